@@ -62,7 +62,7 @@ final class EngineStateMachine extends StateMachineAdapter implements AutoClosea
                 entries.setErrorAndRollback(1, new Status(RaftError.ESTATEMACHINE, "%s", failed.getMessage()));
                 return;
             }
-            if (entries.done() instanceof ProposalClosure proposal) {
+            if (entries.done() instanceof Proposal proposal) {
                 proposal.applied(outcome);
             }
             entries.next();

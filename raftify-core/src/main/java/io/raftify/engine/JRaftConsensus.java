@@ -22,6 +22,7 @@ import com.google.protobuf.ByteString;
 import io.raftify.member.Consensus;
 import io.raftify.member.MemberThreads;
 import io.raftify.member.Membership;
+import io.raftify.member.Outcome;
 import io.raftify.node.ClusterChange;
 import io.raftify.node.NodeStartException;
 import io.raftify.node.RaftNodeSettings;
@@ -195,8 +196,8 @@ final class JRaftConsensus implements Consensus {
     }
 
     @Override
-    public void propose(List<Proposal> proposals) {
-        ProposalClosure.hand(node, proposals);
+    public void propose(byte[] entry, Consumer<Outcome> ended) {
+        Proposal.hand(node, entry, ended);
     }
 
     @Override

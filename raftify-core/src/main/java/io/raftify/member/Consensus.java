@@ -10,7 +10,6 @@ import io.raftify.storage.MemberStore;
 import io.raftify.transport.MemberTransport;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -93,17 +92,13 @@ public interface Consensus {
     /** Lets a member that has never heard of a leader ask for votes without waiting for a timeout, if it would get them. May block. */
     void stand();
 
-    /** Puts entries into the log in their order, if this member leads. */
-    void propose(List<Proposal> proposals);
-
     /**
-     * One entry on its way into the log.
+     * Puts an entry into the log, if this member leads.
      *
      * @param ended told once what became of it, on a thread that must not be kept: what {@link Replica#apply} returned here,
      *     {@link Outcome.Kind#NOT_TAKEN}, or {@link Outcome.Kind#UNKNOWN}
      */
-    @SuppressWarnings("ArrayRecordComponent")
-    record Proposal(byte[] entry, Consumer<Outcome> ended) {}
+    void propose(byte[] entry, Consumer<Outcome> ended);
 
     /**
      * Finds out up to where the log is committed, and that this member still leads (thesis, section 6.4).

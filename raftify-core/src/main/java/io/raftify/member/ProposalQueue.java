@@ -12,34 +12,36 @@ import java.util.function.Consumer;
  */
 final class ProposalQueue implements Calls.Leader {
 
-    private final Consumer<List<Consensus.Proposal>> log;
-    private List<Consensus.Proposal> waiting = new ArrayList<>();
+    private final Calls.Leader log;
+    private List<Proposal> waiting = new ArrayList<>();
     private int underWay;
     private boolean passing;
 
-    ProposalQueue(Consumer<List<Consensus.Proposal>> log) {
+    private record Proposal(byte[] entry, Consumer<Outcome> ended) {}
+
+    ProposalQueue(Calls.Leader log) {
         this.log = log;
     }
 
     @Override
     public void take(byte[] entry, Consumer<Outcome> ended) {
         synchronized (this) {
-            waiting.add(new Consensus.Proposal(entry, outcome -> {
-                synchronized (this) {
-                    underWay--;
-                }
-                ended.accept(outcome);
-                passOn();
-            }));
+            waiting.add(new Proposal(entry, ended));
         }
         passOn();
     }
 
     /** In a loop on one thread at a time, since a proposal that is refused ends within the call that passes it on. */
     private void passOn() {
-        for (List<Consensus.Proposal> group = group(); !group.isEmpty(); group = group()) {
+        for (List<Proposal> group = group(); !group.isEmpty(); group = group()) {
             try {
-                log.accept(group);
+                group.forEach(proposal -> log.take(proposal.entry, outcome -> {
+                    synchronized (this) {
+                        underWay--;
+                    }
+                    proposal.ended.accept(outcome);
+                    passOn();
+                }));
             } finally {
                 synchronized (this) {
                     passing = false;
@@ -48,12 +50,12 @@ final class ProposalQueue implements Calls.Leader {
         }
     }
 
-    private synchronized List<Consensus.Proposal> group() {
+    private synchronized List<Proposal> group() {
         if (passing || waiting.isEmpty() || waiting.size() < underWay) {
             return List.of();
         }
         passing = true;
-        List<Consensus.Proposal> group = waiting;
+        List<Proposal> group = waiting;
         waiting = new ArrayList<>();
         underWay += group.size();
         return group;

@@ -29,6 +29,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -318,42 +319,26 @@ final class RunningMember implements Replica, PeerRules {
         return Math.max(consensus.storedIndex(), applier.snapshotIndex());
     }
 
-    /** Puts entries into the log, if this member leads and could answer their callers. */
-    private void take(List<Consensus.Proposal> proposals) {
-        Outcome refusal = refusal();
-        List<Consensus.Proposal> taken = new ArrayList<>(proposals.size());
-        for (Consensus.Proposal proposal : proposals) {
-            if (refusal != null) {
-                proposal.ended().accept(refusal);
-            } else if (!room.fits(proposal.entry().length)) {
-                proposal.ended().accept(Outcome.of(Outcome.Kind.NOT_TAKEN, "the room on the disk is being measured"));
-            } else {
-                taken.add(proposal);
-            }
-        }
-        if (!taken.isEmpty()) {
-            consensus.propose(taken);
-        }
-    }
-
-    private @Nullable Outcome refusal() {
+    /** Puts an entry into the log, if this member leads and could answer its caller. */
+    private void take(byte[] entry, Consumer<Outcome> ended) {
         String parked = parking.refusal();
-        if (parked != null) {
-            return Outcome.of(Outcome.Kind.NOT_TAKEN, parked);
-        }
         String tooFewHaveRoom = room.refusalOfAll();
-        if (tooFewHaveRoom != null) {
-            return Outcome.of(Outcome.Kind.DISK_FULL, tooFewHaveRoom);
-        }
         String shortOfRoom = room.refusal();
-        if (shortOfRoom != null) {
+        if (parked != null) {
+            ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, parked));
+        } else if (tooFewHaveRoom != null) {
+            ended.accept(Outcome.of(Outcome.Kind.DISK_FULL, tooFewHaveRoom));
+        } else if (shortOfRoom != null) {
             // Others have room, and one of them takes over.
-            return Outcome.of(Outcome.Kind.NOT_TAKEN, shortOfRoom);
+            ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, shortOfRoom));
+        } else if (consensus.role() != Role.LEADER) {
+            // The engine would say so as well, but in the same words as of a command that it has appended.
+            ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, "member " + self + " does not lead"));
+        } else if (!room.fits(entry.length)) {
+            ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, "the room on the disk is being measured"));
+        } else {
+            consensus.propose(entry, ended);
         }
-        // The engine would say so as well, but in the same words as of a command that it has appended.
-        return consensus.role() == Role.LEADER
-                ? null
-                : Outcome.of(Outcome.Kind.NOT_TAKEN, "member " + self + " does not lead");
     }
 
     private void receive(String peer, int kind, ByteString payload, MemberTransport.Responder responder) {

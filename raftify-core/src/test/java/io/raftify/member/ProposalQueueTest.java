@@ -11,8 +11,7 @@ class ProposalQueueTest {
 
     private final List<Consumer<Outcome>> inLog = new ArrayList<>();
     private final List<Outcome> answers = new ArrayList<>();
-    private final ProposalQueue queue =
-            new ProposalQueue(group -> group.forEach(proposal -> inLog.add(proposal.ended())));
+    private final ProposalQueue queue = new ProposalQueue((entry, ended) -> inLog.add(ended));
 
     @Test
     void an_entry_is_passed_on_at_once_unless_more_are_under_way_than_wait() {
@@ -44,8 +43,7 @@ class ProposalQueueTest {
     /** A member that does not lead refuses within the call, and callers may try again within that. */
     @Test
     void any_number_is_refused_at_once_within_one_another() {
-        ProposalQueue refusing = new ProposalQueue(
-                group -> group.forEach(proposal -> proposal.ended().accept(Outcome.of(Outcome.Kind.NOT_TAKEN))));
+        ProposalQueue refusing = new ProposalQueue((entry, ended) -> ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN)));
 
         refusing.take(new byte[1], new Consumer<>() {
             @Override

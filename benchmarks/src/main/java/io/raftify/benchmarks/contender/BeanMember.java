@@ -55,11 +55,6 @@ final class BeanMember implements Member {
     }
 
     @Override
-    public boolean threadPerCall() {
-        return true;
-    }
-
-    @Override
     public ThreadFactory callers() {
         return callers;
     }

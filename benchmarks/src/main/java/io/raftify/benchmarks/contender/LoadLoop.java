@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
@@ -44,10 +45,11 @@ final class LoadLoop {
 
     Measurement run() throws Exception {
         try {
-            if (member.threadPerCall()) {
-                callFromThreads();
-            } else {
+            ThreadFactory callers = member.callers();
+            if (callers == null) {
                 callFromOneThread();
+            } else {
+                callFromThreads(callers);
             }
         } catch (UnsupportedOperationException notOffered) {
             return Measurement.notOffered(String.valueOf(notOffered.getMessage()));
@@ -74,12 +76,12 @@ final class LoadLoop {
         }
     }
 
-    private void callFromThreads() throws Exception {
+    private void callFromThreads(ThreadFactory threads) throws Exception {
         // The first call on this thread: what is not offered is found out here and not by a thousand threads.
         begin(0).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
         List<Thread> callers = new ArrayList<>();
         for (int i = 0; i < cell.inFlight(); i++) {
-            Thread caller = member.callers().newThread(this::callUntilTheEnd);
+            Thread caller = threads.newThread(this::callUntilTheEnd);
             caller.setDaemon(true);
             callers.add(caller);
             caller.start();

@@ -3,6 +3,7 @@ package io.raftify.benchmarks.contender;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
+import org.jspecify.annotations.Nullable;
 
 /** One of three members, in the JVM of whoever calls. */
 public interface Member extends AutoCloseable {
@@ -21,14 +22,9 @@ public interface Member extends AutoCloseable {
     /** What this member knows now. */
     CompletableFuture<?> localRead() throws Exception;
 
-    /** Whether a call keeps its thread until the answer is there, so that each one in flight needs a thread. */
-    default boolean threadPerCall() {
-        return false;
-    }
-
-    /** Makes the threads that call, if each call needs one. */
-    default ThreadFactory callers() {
-        return Thread::new;
+    /** Makes the callers, if a call keeps its thread until the answer is there, so that each one in flight needs one; null if not. */
+    default @Nullable ThreadFactory callers() {
+        return null;
     }
 
     /** Measures one cell. */

@@ -12,6 +12,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadFactory;
+import org.jspecify.annotations.Nullable;
 
 /** Ours without Spring. */
 final class NodeMember implements Member {
@@ -57,8 +59,8 @@ final class NodeMember implements Member {
     }
 
     @Override
-    public boolean threadPerCall() {
-        return variant == Variant.THREAD_PER_CALL;
+    public @Nullable ThreadFactory callers() {
+        return variant == Variant.THREAD_PER_CALL ? Thread::new : null;
     }
 
     @Override

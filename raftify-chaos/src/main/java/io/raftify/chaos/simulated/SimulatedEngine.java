@@ -384,20 +384,14 @@ final class SimulatedEngine implements Consensus {
     }
 
     @Override
-    public void propose(List<Proposal> proposals) {
-        proposals.forEach(this::propose);
-    }
-
-    private void propose(Proposal proposal) {
-        node.replicate(new Operation(proposal.entry())).whenComplete((ordered, failure) -> {
+    public void propose(byte[] entry, Consumer<Outcome> ended) {
+        node.replicate(new Operation(entry)).whenComplete((ordered, failure) -> {
             if (ordered != null && ordered.getResult() instanceof Outcome outcome) {
-                proposal.ended().accept(outcome);
+                ended.accept(outcome);
                 return;
             }
             boolean notTaken = failure instanceof NotLeaderException || failure instanceof CannotReplicateException;
-            proposal.ended()
-                    .accept(Outcome.of(
-                            notTaken ? Outcome.Kind.NOT_TAKEN : Outcome.Kind.UNKNOWN, String.valueOf(failure)));
+            ended.accept(Outcome.of(notTaken ? Outcome.Kind.NOT_TAKEN : Outcome.Kind.UNKNOWN, String.valueOf(failure)));
         });
     }
 

@@ -19,12 +19,8 @@ public final class Elections {
             return MethodHandles.privateLookupIn(NodeImpl.class, MethodHandles.lookup())
                     .findVirtual(NodeImpl.class, name, type);
         } catch (ReflectiveOperationException anotherEngine) {
-            throw isAnother(anotherEngine);
+            throw new LinkageError("This is not the engine that raftify was built with", anotherEngine);
         }
-    }
-
-    static LinkageError isAnother(ReflectiveOperationException found) {
-        return new LinkageError("This is not the engine that raftify was built with", found);
     }
 
     /**

@@ -3,47 +3,30 @@ package io.raftify.engine;
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.Status;
-import com.alipay.sofa.jraft.core.NodeImpl;
-import com.alipay.sofa.jraft.core.Proposals;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.error.RaftError;
-import io.raftify.member.Consensus;
 import io.raftify.member.Outcome;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /** One entry in the hands of this member's engine; ends exactly once. */
-final class ProposalClosure implements Closure {
+final class Proposal implements Closure {
 
     private final Consumer<Outcome> ended;
     private final AtomicBoolean over = new AtomicBoolean();
 
-    private ProposalClosure(Consumer<Outcome> ended) {
+    private Proposal(Consumer<Outcome> ended) {
         this.ended = ended;
     }
 
-    /** Gives them to the engine in their order, and all at once unless its queue is nearly full. */
-    static void hand(NodeImpl node, List<Consensus.Proposal> proposals) {
-        Task[] tasks = proposals.stream().map(ProposalClosure::task).toArray(Task[]::new);
-        if (!Proposals.apply(node, tasks)) {
-            for (Task task : tasks) {
-                hand(node, task);
-            }
-        }
-    }
-
-    static Task task(Consensus.Proposal proposal) {
-        return new Task(ByteBuffer.wrap(proposal.entry()), new ProposalClosure(proposal.ended()));
-    }
-
-    static void hand(Node node, Task task) {
+    static void hand(Node node, byte[] entry, Consumer<Outcome> ended) {
+        Proposal proposal = new Proposal(ended);
         try {
-            node.apply(task);
+            node.apply(new Task(ByteBuffer.wrap(entry), proposal));
         } catch (RuntimeException shuttingDown) {
             // Some of the engine's ways out run the closure as well, some do not.
-            task.getDone().run(new Status(RaftError.ENODESHUTDOWN, "%s", "the engine is shutting down"));
+            proposal.run(new Status(RaftError.ENODESHUTDOWN, "%s", "the engine is shutting down"));
         }
     }
 

@@ -6,7 +6,6 @@ import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.error.RaftError;
-import io.raftify.member.Consensus;
 import io.raftify.member.Outcome;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
@@ -15,7 +14,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /** An engine that is shutting down while a command is handed to it. */
-class ProposalClosureTest {
+class ProposalTest {
 
     private final List<Outcome.Kind> ends = new ArrayList<>();
 
@@ -55,7 +54,6 @@ class ProposalClosureTest {
                     engine.accept((Task) arguments[0]);
                     return null;
                 });
-        ProposalClosure.hand(
-                node, ProposalClosure.task(new Consensus.Proposal(new byte[1], outcome -> ends.add(outcome.kind()))));
+        Proposal.hand(node, new byte[1], outcome -> ends.add(outcome.kind()));
     }
 }
