@@ -20,9 +20,9 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -57,7 +57,7 @@ public final class DataDirectory implements AutoCloseable {
     private final Map<Path, Optional<Object>> openFiles = new HashMap<>();
 
     /** The directories of the open files, as they were when these were looked at last. */
-    private volatile List<Object> seen = List.of();
+    private volatile Seen seen = new Seen(List.of(), 0, false);
 
     private DataDirectory(Path path, Path realPath, FileChannel lock, String clusterName, String nodeId) {
         this.path = path;
@@ -305,32 +305,58 @@ public final class DataDirectory implements AutoCloseable {
      * Looks whether the open files are still those that a restart would find. The operating system lets a process write to
      * a file that was deleted, moved or replaced, and everything succeeds. Any thread.
      *
-     * <p>Looks at the files only when something in their directories has changed. Linux gives a file whose times were asked for a new one at the
-     * next write, and some file systems write that with each sync, which then takes half as long again.
+     * <p>Looks at the files only when something in their directories may have changed. Linux gives a file whose times were asked for a new one at
+     * the next write, and some file systems write that with each sync, which then takes half as long again.
      *
+     * @param others looks at the files that come and go
      * @throws IOException if one of them is gone, is another one, or cannot be looked at
      */
-    void checkInPlace() throws IOException {
-        List<Object> now = List.of(changed(path), changed(log()));
-        if (now.equals(seen)) {
+    void checkInPlace(Check others) throws IOException {
+        long began = System.nanoTime();
+        List<Stamp> now = List.of(Stamp.of(path), Stamp.of(log()));
+        Seen before = seen;
+        boolean same = now.equals(before.stamps);
+        if (same && before.settled) {
             return;
         }
         for (Map.Entry<Path, Optional<Object>> file : openFiles.entrySet()) {
-            if (!Objects.equals(key(file.getKey()), file.getValue())) {
-                throw new FileSystemException(file.getKey().toString(), null, "it was replaced by another file");
-            }
+            checkKey(file.getKey(), file.getValue());
         }
-        seen = now;
+        others.run();
+        long since = same ? before.since : System.nanoTime();
+        seen = new Seen(now, since, now.stream().allMatch(stamp -> began - since > stamp.tickNanos()));
     }
 
-    /** Another value than before if a file in the directory was created, deleted, moved or replaced, or the directory itself. */
-    private static Object changed(Path directory) throws IOException {
-        BasicFileAttributes attributes = Files.readAttributes(directory, BasicFileAttributes.class);
-        return List.of(Optional.ofNullable(attributes.fileKey()), attributes.lastModifiedTime());
+    interface Check {
+        void run() throws IOException;
+    }
+
+    /** @param settled whether the files were looked at after the tick was over in which another change would have left the same stamps */
+    private record Seen(List<Stamp> stamps, long since, boolean settled) {}
+
+    /** Changes when a file in a directory is created, deleted, moved or replaced, or the directory itself. */
+    private record Stamp(@Nullable Object key, Instant modified) {
+
+        static Stamp of(Path directory) throws IOException {
+            BasicFileAttributes attributes = Files.readAttributes(directory, BasicFileAttributes.class);
+            return new Stamp(attributes.fileKey(), attributes.lastModifiedTime().toInstant());
+        }
+
+        /** File systems count time in seconds, or in ticks of the kernel. */
+        long tickNanos() {
+            return TimeUnit.MILLISECONDS.toNanos(modified.getNano() == 0 ? 2_000 : 20);
+        }
+    }
+
+    /** Throws unless the file is still the one that had this {@link #key}. */
+    public static void checkKey(Path file, Optional<Object> key) throws IOException {
+        if (!key(file).equals(key)) {
+            throw new FileSystemException(file.toString(), null, "it was replaced by another file");
+        }
     }
 
     /** Device and inode; empty on Windows, which keeps open files from being deleted. */
-    private static Optional<Object> key(Path file) throws IOException {
+    public static Optional<Object> key(Path file) throws IOException {
         return Optional.ofNullable(
                 Files.readAttributes(file, BasicFileAttributes.class).fileKey());
     }

@@ -39,6 +39,9 @@ public abstract class DiskStore implements MemberStore {
     /** Whether this was thrown for want of space on the disk. */
     protected abstract boolean isOfFullDisk(Throwable met);
 
+    /** Throws if a file of the log was deleted or replaced. Called by any thread, when something in its directory may have changed. */
+    protected void checkFiles() throws IOException {}
+
     /** Closes the files. Idempotent; waits for the operation in progress. */
     protected abstract void closeFiles();
 
@@ -106,7 +109,7 @@ public abstract class DiskStore implements MemberStore {
     @Override
     public final void checkInPlace() {
         try {
-            directory.checkInPlace();
+            directory.checkInPlace(this::checkFiles);
         } catch (IOException lost) {
             failure.raise(Failures.notInPlace(directory.path(), lost), lost);
         }

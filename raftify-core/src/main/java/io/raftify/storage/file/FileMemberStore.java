@@ -102,6 +102,11 @@ public final class FileMemberStore extends DiskStore {
     }
 
     @Override
+    protected void checkFiles() throws IOException {
+        files.checkInPlace();
+    }
+
+    @Override
     protected void closeFiles() {
         try {
             files.close();

@@ -1,5 +1,6 @@
 package io.raftify.storage.file;
 
+import io.raftify.storage.DataDirectory;
 import io.raftify.storage.LogBounds;
 import io.raftify.storage.OwnerOnly;
 import java.io.Closeable;
@@ -11,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
+import java.util.Optional;
 
 /**
  * One file of a log, and where the entries in it lie. Not through a {@link java.nio.channels.FileChannel}, since that is closed when a
@@ -24,6 +26,7 @@ final class LogFile implements Closeable {
     private static final byte[] ZEROS = new byte[GROWTH];
 
     private final Path path;
+    private final Optional<Object> key;
     private final RandomAccessFile content;
 
     /** For syncing alone. */
@@ -42,6 +45,7 @@ final class LogFile implements Closeable {
 
     private LogFile(Path path, boolean writable) throws IOException {
         this.path = path;
+        this.key = DataDirectory.key(path);
         this.content = new RandomAccessFile(path.toFile(), writable ? "rw" : "r");
         this.disk = AsynchronousFileChannel.open(path, writable ? StandardOpenOption.WRITE : StandardOpenOption.READ);
         this.size = content.length();
@@ -58,6 +62,10 @@ final class LogFile implements Closeable {
 
     Path path() {
         return path;
+    }
+
+    void checkInPlace() throws IOException {
+        DataDirectory.checkKey(path, key);
     }
 
     long number() {

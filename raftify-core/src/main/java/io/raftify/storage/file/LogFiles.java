@@ -296,6 +296,19 @@ final class LogFiles implements Closeable {
         }
     }
 
+    /** Throws if somebody has deleted or replaced a file, as a job does that clears away {@code *.log}. */
+    void checkInPlace() throws IOException {
+        Lock shared = places.readLock();
+        shared.lock();
+        try {
+            for (LogFile file : files) {
+                file.checkInPlace();
+            }
+        } finally {
+            shared.unlock();
+        }
+    }
+
     byte @Nullable [] record(String name) {
         return records.get(name);
     }

@@ -8,6 +8,7 @@ import io.raftify.storage.TermAndVote;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
 import org.apache.commons.io.FileUtils;
@@ -46,6 +47,8 @@ class LostFilesTest {
                     Files.move(file, directory.resolve("log").resolve(file.getFileName()), REPLACE_EXISTING);
                 }
             },
+            "one file of the log deleted",
+            directory -> Files.delete(directory.resolve("log/0000000000000001.log")),
             "log deleted",
             directory -> FileUtils.deleteDirectory(directory.resolve("log").toFile()),
             "lock deleted",
@@ -61,6 +64,7 @@ class LostFilesTest {
                 "directory moved",
                 "directory replaced by a copy",
                 "files of the log replaced by copies",
+                "one file of the log deleted",
                 "log deleted",
                 "lock deleted"
             })
@@ -76,6 +80,36 @@ class LostFilesTest {
             assertThat(store.log().appendEntry(entry(2, 1))).isFalse();
             assertThat(store.failure()).contains(directory.toString()).contains("deleted, moved or replaced");
             assertThat(new TermAndVote(store).setTerm(2)).isFalse();
+        }
+    }
+
+    @Test
+    void an_older_file_is_missed_if_somebody_deletes_it_but_not_if_the_log_does() throws Exception {
+        try (FileMemberStore store = FileMemberStore.open(temporary, "orders", "n1", 1, file -> {})) {
+            for (int index = 1; index <= 3; index++) {
+                store.log().appendEntry(entry(index, 1));
+            }
+            assertThat(store.log().truncatePrefix(2)).isTrue();
+            assertThat(temporary.resolve("log/0000000000000002.log")).doesNotExist();
+
+            Files.delete(temporary.resolve("log/0000000000000003.log"));
+
+            assertThat(store.log().appendEntry(entry(4, 1))).isFalse();
+            assertThat(store.failure()).contains("0000000000000003.log");
+        }
+    }
+
+    @Test
+    void a_loss_is_noticed_within_the_same_tick_of_the_file_systems_clock() throws Exception {
+        try (FileMemberStore store = FileMemberStore.open(temporary, "orders", "n1", 0)) {
+            FileTime tick = FileTime.fromMillis(1_000_000);
+            Files.setLastModifiedTime(temporary, tick);
+            assertThat(store.log().appendEntry(entry(1, 1))).isTrue();
+
+            Files.delete(temporary.resolve("member.lock"));
+            Files.setLastModifiedTime(temporary, tick);
+
+            assertThat(store.log().appendEntry(entry(2, 1))).isFalse();
         }
     }
 
