@@ -83,7 +83,7 @@ record RaftifyProperties(
      *     not matter.
      */
     record Snapshot(
-            @DefaultValue("10000") int entries,
+            @DefaultValue("100000") int entries,
             @DefaultValue("64MB") DataSize bytes,
             @DefaultValue("0") Duration interval) {}
 

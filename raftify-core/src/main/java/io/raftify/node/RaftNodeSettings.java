@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param maxProposalSize bytes of one command beyond which {@link ProposalTooLargeException} is the answer
  * @param snapshotEntries a snapshot is written when the log since the last one has so many entries, or {@code snapshotBytes},
  *     and is as large as that snapshot; 0 means that their number does not matter. The log keeps the entries since the last
- *     snapshot but one, so that a member a little behind needs no snapshot. Default 10,000
+ *     snapshot but one, so that a member a little behind needs no snapshot. Default 100,000
  * @param snapshotBytes bytes of commands since the last snapshot, see {@code snapshotEntries}; 0 means that they do not matter.
  *     With both 0, a snapshot is only written when the disk gets short of room. Default 64 MiB
  * @param snapshotInterval a snapshot is also written when the last one, or the start, is so long ago and something was applied
@@ -192,7 +192,7 @@ public record RaftNodeSettings(
         private int maxPendingProposals = 10_000;
         private long maxPendingBytes = 64L << 20;
         private int maxProposalSize = 1 << 20;
-        private int snapshotEntries = 10_000;
+        private int snapshotEntries = 100_000;
         private long snapshotBytes = 64L << 20;
         private Duration snapshotInterval = Duration.ZERO;
         private String storageType = StorageType.FILE;
