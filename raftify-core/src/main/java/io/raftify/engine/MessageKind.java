@@ -12,6 +12,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowResponse;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
@@ -75,7 +76,10 @@ enum MessageKind {
 
     private static Message parse(Parser<? extends Message> parser, ByteString bytes)
             throws InvalidProtocolBufferException {
-        Message message = parser.parseFrom(bytes);
+        CodedInputStream input = bytes.newCodedInput();
+        input.enableAliasing(true); // The engine copies each entry out of it.
+        Message message = parser.parseFrom(input);
+        input.checkLastTagWas(0);
         String wrong = refusal(message);
         if (wrong != null) {
             throw new InvalidProtocolBufferException(wrong);

@@ -1,6 +1,7 @@
 package io.raftify.member;
 
-import java.util.TreeSet;
+import java.util.LinkedHashSet;
+import java.util.Set;
 
 /**
  * A session from the side of its proposer, which counts the commands in it. Once the outcome of one of them is unknown, the
@@ -11,8 +12,8 @@ final class CallerSession {
 
     private final CommandId.Session name;
 
-    /** Of these the outcome is not here yet, or unknown. */
-    private final TreeSet<Long> unanswered = new TreeSet<>();
+    /** Of these the outcome is not here yet, or unknown. Smallest first, as they were added. */
+    private final Set<Long> unanswered = new LinkedHashSet<>();
 
     private long last;
     private boolean retired;
@@ -32,7 +33,7 @@ final class CallerSession {
         // Together: a sequence that others do not see yet must not fall below what they call answered.
         long sequence = ++last;
         unanswered.add(sequence);
-        return new Begun(new CommandId(name, sequence), unanswered.first());
+        return new Begun(new CommandId(name, sequence), unanswered.iterator().next());
     }
 
     synchronized void answered(CommandId id) {

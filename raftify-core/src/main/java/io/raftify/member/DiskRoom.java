@@ -183,7 +183,8 @@ final class DiskRoom implements SnapshotSchedule.Room {
     @Nullable String refusalOfAll() {
         String own = refusal();
         List<String> peers = peersShortOfRoom.get();
-        if (members.get().isMajority(member -> member.equals(self) ? own == null : !peers.contains(member))) {
+        if ((own == null && peers.isEmpty())
+                || members.get().isMajority(member -> member.equals(self) ? own == null : !peers.contains(member))) {
             return null;
         }
         String others = peers.isEmpty() ? "" : "the disks of " + peers + " are short of room";

@@ -1,6 +1,8 @@
 package io.raftify.member;
 
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnsafeByteOperations;
 import io.raftify.member.wire.Entry;
 import io.raftify.node.CommittedCommand;
 import io.raftify.node.FormatVersion;
@@ -73,7 +75,14 @@ final class ExactlyOnce {
     private static Entry parse(long index, ByteBuffer bytes) {
         Entry entry;
         try {
-            entry = Entry.parseFrom(bytes);
+            CodedInputStream input = UnsafeByteOperations.unsafeWrap(bytes).newCodedInput();
+            input.enableAliasing(true);
+            entry = Entry.parser().parseFrom(input);
+            input.checkLastTagWas(0);
+            if (entry.hasKey()) {
+                // Read again, as a copy: a key is kept for a day, and a view would keep the whole command with it.
+                entry = Entry.parseFrom(bytes);
+            }
         } catch (InvalidProtocolBufferException broken) {
             throw new UnsupportedEntryException("Entry " + index + " cannot be read: " + broken.getMessage(), broken);
         }

@@ -140,7 +140,13 @@ final class PeerWatch {
 
     /** The voters among the others that said lately that their disks are short of room. */
     List<String> shortOfRoom() {
-        return members.now().voters().stream().filter(this::diskFull).toList();
+        // Asked for every command, and nearly always there is none.
+        for (Heard heard : reports.values()) {
+            if (heard.report.getDiskFull()) {
+                return members.now().voters().stream().filter(this::diskFull).toList();
+            }
+        }
+        return List.of();
     }
 
     /** Where those are that this member does not reach, as the others say that it does; what they said before may be old. */

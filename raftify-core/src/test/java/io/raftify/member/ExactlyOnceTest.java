@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -67,6 +68,17 @@ class ExactlyOnceTest {
         assertThat(text(apply(command(0, 1, "a")))).isEqualTo("RESULT 1");
         assertThat(text(apply(question(0, 2)))).isEqualTo("RESULT 2");
         assertThat(ledger.lines()).containsExactly("a", "b");
+    }
+
+    @Test
+    void a_key_that_is_kept_shares_no_memory_with_its_entry() {
+        byte[] entry = command(0, 1, "a").setKey(key("x")).build().toByteArray();
+        state.apply(1, 1, ByteBuffer.wrap(entry));
+
+        Arrays.fill(entry, (byte) 0);
+
+        assertThat(text(apply(state, 2, command(0, 2, "a").setKey(key("x")).build())))
+                .isEqualTo("RESULT 1");
     }
 
     @Test

@@ -40,8 +40,8 @@ final class Frame {
     private static final int KIND_AT = 4;
     private static final int ITEM_CHECKSUM_AT = 5;
 
-    /** A larger buffer is given back after the write that needed it. */
-    private static final int KEPT_BUFFER = 1 << 20;
+    /** A larger buffer is given back after the write that needed it. Under load, the engine gathers more than 1 MiB for each. */
+    private static final int KEPT_BUFFER = 4 << 20;
 
     private ByteBuffer bytes = ByteBuffer.allocate(1 << 14);
 
@@ -50,23 +50,26 @@ final class Frame {
         bytes.position(HEADER);
     }
 
-    void add(byte kind, byte[]... content) {
-        int length = Arrays.stream(content).mapToInt(part -> part.length).sum();
+    void add(byte kind, byte[] content) {
+        int length = content.length;
         int at = bytes.position();
         int end = Math.addExact(at, ITEM_HEADER + length);
         if (end > bytes.capacity()) {
             bytes = ByteBuffer.allocate((int) Math.max(end, Math.min(2L * bytes.capacity(), Integer.MAX_VALUE / 2)))
                     .put(bytes.flip());
         }
-        bytes.putInt(length).put(kind).position(at + ITEM_HEADER);
-        for (byte[] part : content) {
-            bytes.put(part);
-        }
+        bytes.putInt(length).put(kind).position(at + ITEM_HEADER).put(content);
         bytes.putInt(at + ITEM_CHECKSUM_AT, checksum(bytes, at, length));
     }
 
     void addRecord(String name, byte[] content) {
-        add(RECORD, name.getBytes(StandardCharsets.UTF_8), new byte[1], content);
+        byte[] named = (name + '\0').getBytes(StandardCharsets.UTF_8);
+        add(
+                RECORD,
+                ByteBuffer.allocate(named.length + content.length)
+                        .put(named)
+                        .put(content)
+                        .array());
     }
 
     /** The whole frame, from the buffer's beginning to its limit. */
