@@ -1,6 +1,7 @@
 package io.raftify.benchmarks;
 
 import io.raftify.benchmarks.contender.Cell;
+import io.raftify.benchmarks.occasion.Idle;
 import io.raftify.benchmarks.process.Layout;
 import io.raftify.benchmarks.report.Fact;
 import io.raftify.benchmarks.report.Report;
@@ -67,6 +68,9 @@ public final class Benchmarks {
                 try (Rounds rounds = new Rounds(layout, options, work, out)) {
                     // After every round: what ends an hour's run before its end must not take the hour along.
                     rounds.run(cells, series, () -> new Report(machine(options), series, facts).write(results));
+                    if (layout == Layout.PROCESSES) {
+                        Occasions.add(facts, out, "rest", () -> Idle.rest(rounds.clusters(), options.rounds()));
+                    }
                 }
                 delete(work);
             }

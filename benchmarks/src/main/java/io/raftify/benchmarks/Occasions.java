@@ -24,7 +24,7 @@ final class Occasions {
         List<Contender> contenders = options.contenders();
         boolean quick = options.quick();
         List<Fact> facts = new ArrayList<>();
-        add(facts, progress, "start and rest", () -> Idle.measure(contenders, classPaths, work));
+        add(facts, progress, "start", () -> Idle.start(contenders, quick ? 1 : 3, classPaths, work));
         add(
                 facts,
                 progress,
@@ -48,7 +48,7 @@ final class Occasions {
         return facts;
     }
 
-    private static void add(List<Fact> facts, PrintStream progress, String what, Callable<List<Fact>> measuring) {
+    static void add(List<Fact> facts, PrintStream progress, String what, Callable<List<Fact>> measuring) {
         progress.println("measuring " + what);
         try {
             List<Fact> measured = measuring.call();

@@ -26,6 +26,7 @@ final class Rounds implements AutoCloseable {
     private static final Duration FIRST_WARM_UP = Duration.ofSeconds(1);
     private static final Duration LOAD_WARM_UP = Duration.ofMinutes(1);
     private static final Cell MANY_WRITES = new Cell(Operation.WRITE, Matrix.SMALL, 256);
+    private static final Cell FEW_WRITES = new Cell(Operation.WRITE, Matrix.SMALL, 2);
     private static final Cell MANY_READS = new Cell(Operation.READ_ON_LEADER, 0, 256);
 
     private final Layout layout;
@@ -47,6 +48,10 @@ final class Rounds implements AutoCloseable {
             close();
             throw notStarted;
         }
+    }
+
+    List<Cluster> clusters() {
+        return clusters;
     }
 
     /** What is done with what there is so far. */
@@ -80,7 +85,9 @@ final class Rounds implements AutoCloseable {
         Duration each = options.quick() ? options.warmUp() : FIRST_WARM_UP;
         if (!options.quick()) {
             measure(cluster, MANY_WRITES, Duration.ZERO, LOAD_WARM_UP);
-            measure(cluster, MANY_READS, Duration.ZERO, each);
+            // What runs once for each group, as the connections do, is still not compiled after large groups.
+            measure(cluster, FEW_WRITES, Duration.ZERO, LOAD_WARM_UP.dividedBy(2));
+            measure(cluster, MANY_READS, Duration.ZERO, LOAD_WARM_UP.dividedBy(6));
         }
         for (Cell cell : cells) {
             measure(cluster, cell, Duration.ZERO, each);

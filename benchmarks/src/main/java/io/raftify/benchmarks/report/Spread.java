@@ -18,6 +18,11 @@ public record Spread(double median, double least, double most) {
         return Optional.of(new Spread(median, sorted[0], sorted[sorted.length - 1]));
     }
 
+    /** Median, least and most of one or more values, as {@link #ratio} writes them. */
+    public static String text(double... values) {
+        return of(values).orElseThrow().ratio();
+    }
+
     /** As in {@code 1.25 (1.10 to 1.40)}. */
     String ratio() {
         return String.format(Locale.ROOT, "%.2f (%.2f to %.2f)", median, least, most);
