@@ -1,8 +1,11 @@
 package io.raftify.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,11 +23,10 @@ class EndlessRecursionTest {
         try (TestCluster cluster = TestCluster.of(1, directory).startAll()) {
             TestCluster.Member leader = cluster.leader();
             for (int kilobytes = 200; kilobytes < 240; kilobytes++) {
-                Thread caller = new Thread(null, () -> proposeForEver(leader), "caller", kilobytes << 10);
-                caller.setUncaughtExceptionHandler(
-                        (thread, thrown) -> assertThat(thrown).isInstanceOf(StackOverflowError.class));
-                caller.start();
-                caller.join();
+                FutureTask<Void> caller = new FutureTask<>(() -> proposeForEver(leader), null);
+                new Thread(null, caller, "caller", kilobytes << 10).start();
+                assertThatThrownBy(() -> caller.get(1, TimeUnit.MINUTES))
+                        .hasRootCauseInstanceOf(StackOverflowError.class);
 
                 leader.writeOnce("after " + kilobytes);
             }

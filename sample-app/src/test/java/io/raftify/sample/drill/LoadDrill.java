@@ -1,11 +1,14 @@
 package io.raftify.sample.drill;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import io.raftify.sample.MembersInOneJvm;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.slf4j.LoggerFactory;
 
 /**
  * Many callers at once and nothing going wrong, so every error is unexpected. Each caller sells the seats of its own
@@ -55,8 +58,8 @@ final class LoadDrill {
         SampleCluster.empty(options.work());
         String electionTimeout =
                 "--raftify.election.timeout=" + options.electionTimeout().toMillis() + "ms";
-        String quiet = "--logging.level.root=warn";
-        try (MembersInOneJvm members = new MembersInOneJvm(3, options.work(), electionTimeout, quiet)) {
+        ((Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME)).setLevel(Level.WARN);
+        try (MembersInOneJvm members = new MembersInOneJvm(3, options.work(), electionTimeout)) {
             report.event("starting three members in this JVM");
             members.startAll();
             SampleCluster.await(

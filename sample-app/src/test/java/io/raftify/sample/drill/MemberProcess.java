@@ -35,6 +35,7 @@ final class MemberProcess {
         this.client = new BoxOfficeClient(restPort);
         List<String> parts = command;
         parts.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        parts.add("-Draftify.snapshot.entries=10000"); // A drill is too short for the default.
         parts.addAll(options.jvmOptions());
         parts.addAll(List.of(
                 "-jar",
