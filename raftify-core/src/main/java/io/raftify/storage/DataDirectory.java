@@ -16,10 +16,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -305,18 +307,17 @@ public final class DataDirectory implements AutoCloseable {
      * Looks whether the open files are still those that a restart would find. The operating system lets a process write to
      * a file that was deleted, moved or replaced, and everything succeeds. Any thread.
      *
-     * <p>Looks at the files only when something in their directories may have changed. Linux gives a file whose times were asked for a new one at
-     * the next write, and some file systems write that with each sync, which then takes half as long again.
-     *
+     * @param always or only if something in their directories may have changed. Linux gives a file whose times were asked for a new one at
+     *     the next write, and some file systems write that with each sync, which then takes half as long again
      * @param others looks at the files that come and go
      * @throws IOException if one of them is gone, is another one, or cannot be looked at
      */
-    void checkInPlace(Check others) throws IOException {
+    void checkInPlace(boolean always, Check others) throws IOException {
         long began = System.nanoTime();
         List<Stamp> now = List.of(Stamp.of(path), Stamp.of(log()));
         Seen before = seen;
         boolean same = now.equals(before.stamps);
-        if (same && before.settled) {
+        if (same && before.settled && !always) {
             return;
         }
         for (Map.Entry<Path, Optional<Object>> file : openFiles.entrySet()) {
@@ -335,16 +336,21 @@ public final class DataDirectory implements AutoCloseable {
     private record Seen(List<Stamp> stamps, long since, boolean settled) {}
 
     /** Changes when a file in a directory is created, deleted, moved or replaced, or the directory itself. */
-    private record Stamp(@Nullable Object key, Instant modified) {
+    private record Stamp(@Nullable Object key, Instant changed) {
 
         static Stamp of(Path directory) throws IOException {
-            BasicFileAttributes attributes = Files.readAttributes(directory, BasicFileAttributes.class);
-            return new Stamp(attributes.fileKey(), attributes.lastModifiedTime().toInstant());
+            // Tools that restore files set the time of modification back; they cannot do that to ctime.
+            boolean unix =
+                    directory.getFileSystem().supportedFileAttributeViews().contains("unix");
+            Map<String, Object> read =
+                    Files.readAttributes(directory, unix ? "unix:fileKey,ctime" : "lastModifiedTime");
+            FileTime changed = (FileTime) Objects.requireNonNull(read.get(unix ? "ctime" : "lastModifiedTime"));
+            return new Stamp(read.get("fileKey"), changed.toInstant());
         }
 
         /** File systems count time in seconds, or in ticks of the kernel. */
         long tickNanos() {
-            return TimeUnit.MILLISECONDS.toNanos(modified.getNano() == 0 ? 2_000 : 20);
+            return TimeUnit.MILLISECONDS.toNanos(changed.getNano() == 0 ? 2_000 : 20);
         }
     }
 

@@ -39,7 +39,7 @@ public abstract class DiskStore implements MemberStore {
     /** Whether this was thrown for want of space on the disk. */
     protected abstract boolean isOfFullDisk(Throwable met);
 
-    /** Throws if a file of the log was deleted or replaced. Called by any thread, when something in its directory may have changed. */
+    /** Throws if a file of the log was deleted or replaced. Any thread. */
     protected void checkFiles() throws IOException {}
 
     /** Closes the files. Idempotent; waits for the operation in progress. */
@@ -58,7 +58,7 @@ public abstract class DiskStore implements MemberStore {
         }
         try {
             work.write();
-            checkInPlace();
+            checkInPlace(false);
             return !failure.isUp();
         } catch (IOException | DamagedException | RuntimeException e) {
             raise(what, e);
@@ -108,8 +108,12 @@ public abstract class DiskStore implements MemberStore {
 
     @Override
     public final void checkInPlace() {
+        checkInPlace(true);
+    }
+
+    private void checkInPlace(boolean always) {
         try {
-            directory.checkInPlace(this::checkFiles);
+            directory.checkInPlace(always, this::checkFiles);
         } catch (IOException lost) {
             failure.raise(Failures.notInPlace(directory.path(), lost), lost);
         }

@@ -3,12 +3,14 @@ package io.raftify.storage.file;
 import static io.raftify.storage.Entries.entry;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.raftify.storage.TermAndVote;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.apache.commons.io.FileUtils;
@@ -100,16 +102,18 @@ class LostFilesTest {
     }
 
     @Test
-    void a_loss_is_noticed_within_the_same_tick_of_the_file_systems_clock() throws Exception {
+    void a_loss_is_noticed_after_a_quiet_time_although_the_directorys_time_is_set_back() throws Exception {
         try (FileMemberStore store = FileMemberStore.open(temporary, "orders", "n1", 0)) {
-            FileTime tick = FileTime.fromMillis(1_000_000);
-            Files.setLastModifiedTime(temporary, tick);
-            assertThat(store.log().appendEntry(entry(1, 1))).isTrue();
+            await().during(Duration.ofMillis(200))
+                    .atMost(Duration.ofMinutes(1))
+                    .until(() -> store.keep("vote", new byte[1]));
+            Path log = temporary.resolve("log");
+            FileTime before = Files.getLastModifiedTime(log);
 
-            Files.delete(temporary.resolve("member.lock"));
-            Files.setLastModifiedTime(temporary, tick);
+            LOSSES.get("one file of the log deleted").of(temporary);
+            Files.setLastModifiedTime(log, before);
 
-            assertThat(store.log().appendEntry(entry(2, 1))).isFalse();
+            assertThat(store.keep("vote", new byte[1])).isFalse();
         }
     }
 
