@@ -7,7 +7,7 @@ import java.util.List;
 
 /**
  * Which cells are measured. Not every payload with every number in flight: the numbers in flight at 128 bytes, and the
- * payloads where throughput shows; so a whole run ends within the hour.
+ * payloads where throughput shows.
  */
 final class Matrix {
 
