@@ -34,7 +34,6 @@ public final class LoopDisks implements Hosts {
     private final Map<String, String> environment = new TreeMap<>();
     private final Set<String> unplugged = new TreeSet<>();
     private final Set<String> roomIsDue = new TreeSet<>();
-    private final Map<String, Path> ballast = new TreeMap<>();
     private final Thread lastResort = new Thread(this::unmountAll);
 
     /** @param megabytes the size of each disk */
@@ -145,7 +144,6 @@ public final class LoopDisks implements Hosts {
 
     private void take(String member, long megabytes) {
         Path file = data(member).resolve("ballast");
-        ballast.put(member, file);
         Commands.succeeds("dd", "if=/dev/zero", "of=" + file, "bs=64k", "count=" + megabytes * 16, "status=none");
     }
 
@@ -155,11 +153,9 @@ public final class LoopDisks implements Hosts {
             roomIsDue.add(member);
             return;
         }
-        Path file = ballast.remove(member);
         try {
-            if (file != null) {
-                Files.deleteIfExists(file);
-            }
+            // Also if it was deleted before: a power cut may have brought it back.
+            Files.deleteIfExists(data(member).resolve("ballast"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
