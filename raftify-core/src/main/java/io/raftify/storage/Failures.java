@@ -34,8 +34,7 @@ final class Failures {
     static String notInPlace(Path dataDirectory, IOException lost) {
         return "The files in " + dataDirectory + " were deleted, moved or replaced while this member ran (" + lost
                 + "), so a restart would not find what is written now. This member takes no more part."
-                + " If they were moved, stop it and put them back. If they are lost, restart it while every"
-                + " other member is up: its data then comes from them.";
+                + " If they were moved, stop it and put them back. If they are lost: " + START_ANEW;
     }
 
     static String damage(String log, String found) {
