@@ -163,6 +163,7 @@ final class MembershipChanges implements AutoCloseable {
                 reason = answer.getReason();
                 switch (answer.getProgress()) {
                     case DONE -> {
+                        awaitKnownHere(change, deadline);
                         return;
                     }
                     case REFUSED -> throw rejected(reason);
@@ -171,6 +172,30 @@ final class MembershipChanges implements AutoCloseable {
             }
             TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
         }
+    }
+
+    /**
+     * The caller looks at this member's status next, which follows the log with a delay. The wait is short, and the change is done
+     * however it ends: this member may be cut off by now, or another change may have undone this one.
+     */
+    private void awaitKnownHere(ClusterChange change, long deadline) throws InterruptedException {
+        long began = System.nanoTime();
+        long patience = Math.min(deadline - began, LONGEST_STEP_NANOS);
+        while (isYetToHearOf(change) && System.nanoTime() - began < patience) {
+            TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS / 10);
+        }
+    }
+
+    private boolean isYetToHearOf(ClusterChange change) {
+        Membership now = members.now();
+        Target own = change.members().get(self);
+        if ((own != null ? own.part() : now.part(self)) == Part.NONE) {
+            return false; // The leader sends nothing more to a member that it has removed.
+        }
+        return (change.leader() != null && !change.leader().equals(leaderKnown.get()))
+                || change.members().entrySet().stream()
+                        .anyMatch(target ->
+                                now.part(target.getKey()) != target.getValue().part());
     }
 
     private static ProposalRejectedException rejected(String reason) {

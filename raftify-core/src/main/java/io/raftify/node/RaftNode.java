@@ -169,7 +169,8 @@ public interface RaftNode extends AutoCloseable {
 
     /**
      * Changes who belongs to the cluster, or who leads it, on the word of any member. One voter at a time changes, so that every majority
-     * shares a member with the one before (thesis, section 4.1); to ask again goes on where it stopped.
+     * shares a member with the one before (thesis, section 4.1); to ask again goes on where it stopped. A member that stays in the cluster
+     * waits up to five seconds more, so that its own {@link #status()} shows the change.
      *
      * @param timeout from now, greater than zero
      * @return completes when all of it is so, or exceptionally with {@link ProposalRejectedException}: this will not be done, or with

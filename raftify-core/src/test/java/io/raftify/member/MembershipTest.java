@@ -92,6 +92,30 @@ class MembershipTest {
 
     @Tag("slow")
     @Test
+    void a_change_that_is_done_shows_in_the_status_of_the_member_that_was_asked() throws Exception {
+        try (TestCluster cluster = TestCluster.of(3, directory).startAll()) {
+            Member asked = cluster.follower();
+            PeerAddress address = cluster.list("n4");
+            cluster.start("n4");
+            Member leader = cluster.leader();
+            // It gets the leader's answers, and none of its entries.
+            leader.transport().lose(asked.name, kind -> kind < MemberCall.PROPOSE);
+
+            CompletableFuture<Set<String>> shown = asked.node
+                    .change(ClusterChange.addLearner("n4", address), PATIENCE)
+                    .thenApply(done -> others(asked));
+            await().atMost(PATIENCE)
+                    .during(Duration.ofMillis(500))
+                    .until(() -> others(leader).contains("n4"));
+            cluster.heal();
+            leader.transport().breakStream(asked.name); // So that the lost entries are sent again at once.
+
+            assertThat(shown.get(40, TimeUnit.SECONDS)).contains("n4");
+        }
+    }
+
+    @Tag("slow")
+    @Test
     void the_first_member_decides_nothing_alone_once_others_belong() throws Exception {
         try (TestCluster cluster = TestCluster.of(1, directory).startAll()) {
             grow(cluster);
