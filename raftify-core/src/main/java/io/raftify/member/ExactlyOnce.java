@@ -79,10 +79,6 @@ final class ExactlyOnce {
             input.enableAliasing(true);
             entry = Entry.parser().parseFrom(input);
             input.checkLastTagWas(0);
-            if (entry.hasKey()) {
-                // Read again, as a copy: a key is kept for a day, and a view would keep the whole command with it.
-                entry = Entry.parseFrom(bytes);
-            }
         } catch (InvalidProtocolBufferException broken) {
             throw new UnsupportedEntryException("Entry " + index + " cannot be read: " + broken.getMessage(), broken);
         }

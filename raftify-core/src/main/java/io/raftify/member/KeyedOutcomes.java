@@ -63,7 +63,13 @@ final class KeyedOutcomes {
     }
 
     /** Keeps the outcome of the first call with the key. */
-    void keep(Key call, Outcome outcome, long now) {
+    void keep(Key inEntry, Outcome outcome, long now) {
+        // A copy: a view into the entry would keep the whole command for a day.
+        Key call = Key.newBuilder()
+                .setName(ByteString.copyFrom(inEntry.getName().asReadOnlyByteBuffer()))
+                .setForm(inEntry.getForm())
+                .setArguments(ByteString.copyFrom(inEntry.getArguments().asReadOnlyByteBuffer()))
+                .build();
         outcomes.put(call.getName(), new Kept(call, outcome, now));
         whole.add(call.getName());
         bytes += outcome.weight();
