@@ -22,7 +22,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -56,7 +55,7 @@ public final class DataDirectory implements AutoCloseable {
     private final FileChannel lock;
     private final String clusterName;
     private final String nodeId;
-    private final Map<Path, Optional<Object>> openFiles = new HashMap<>();
+    private volatile List<OpenFile> openFiles = List.of();
 
     /** The directories of the open files, as they were when these were looked at last. */
     private volatile Seen seen = new Seen(List.of(), 0, false);
@@ -298,9 +297,7 @@ public final class DataDirectory implements AutoCloseable {
     public void logIsOpen(String file) throws IOException {
         sync(log());
         sync(path);
-        for (Path each : List.of(log().resolve(file), path.resolve(LOCK))) {
-            openFiles.put(each, key(each));
-        }
+        openFiles = List.of(OpenFile.of(log().resolve(file)), OpenFile.of(path.resolve(LOCK)));
     }
 
     /**
@@ -320,8 +317,8 @@ public final class DataDirectory implements AutoCloseable {
         if (same && before.settled && !always) {
             return;
         }
-        for (Map.Entry<Path, Optional<Object>> file : openFiles.entrySet()) {
-            checkKey(file.getKey(), file.getValue());
+        for (OpenFile file : openFiles) {
+            file.checkInPlace();
         }
         others.run();
         long since = same ? before.since : System.nanoTime();
@@ -354,17 +351,24 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** Throws unless the file is still the one that had this {@link #key}. */
-    public static void checkKey(Path file, Optional<Object> key) throws IOException {
-        if (!key(file).equals(key)) {
-            throw new FileSystemException(file.toString(), null, "it was replaced by another file");
-        }
-    }
+    /**
+     * A file as it was when it was opened.
+     *
+     * @param key device and inode; null on Windows, which keeps open files from being deleted
+     */
+    public record OpenFile(Path path, @Nullable Object key) {
 
-    /** Device and inode; empty on Windows, which keeps open files from being deleted. */
-    public static Optional<Object> key(Path file) throws IOException {
-        return Optional.ofNullable(
-                Files.readAttributes(file, BasicFileAttributes.class).fileKey());
+        public static OpenFile of(Path path) throws IOException {
+            return new OpenFile(
+                    path, Files.readAttributes(path, BasicFileAttributes.class).fileKey());
+        }
+
+        /** Throws unless the path still leads to this file. */
+        public void checkInPlace() throws IOException {
+            if (!equals(of(path))) {
+                throw new FileSystemException(path.toString(), null, "it was replaced by another file");
+            }
+        }
     }
 
     /** Idempotent. The lock's file stays: deleting it could take it from someone who has just opened it. */

@@ -1,5 +1,7 @@
 package io.raftify.storage.file;
 
+import com.alipay.sofa.jraft.util.NamedThreadFactory;
+import com.alipay.sofa.jraft.util.Utils;
 import io.raftify.storage.DataDirectory;
 import io.raftify.storage.LogBounds;
 import io.raftify.storage.OwnerOnly;
@@ -12,7 +14,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
-import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 
 /**
  * One file of a log, and where the entries in it lie. Not through a {@link java.nio.channels.FileChannel}, since that is closed when a
@@ -25,8 +30,17 @@ final class LogFile implements Closeable {
 
     private static final byte[] ZEROS = new byte[GROWTH];
 
-    private final Path path;
-    private final Optional<Object> key;
+    /** Has a thread only while there is work. If that falls behind, the writer does the work itself. */
+    private static final Executor FREEING = new ThreadPoolExecutor(
+            0,
+            1,
+            1,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(1_000),
+            new NamedThreadFactory("raftify-log-freeing-", true),
+            new ThreadPoolExecutor.CallerRunsPolicy());
+
+    private final DataDirectory.OpenFile file;
     private final RandomAccessFile content;
 
     /** For syncing alone. */
@@ -44,8 +58,7 @@ final class LogFile implements Closeable {
     private int count;
 
     private LogFile(Path path, boolean writable) throws IOException {
-        this.path = path;
-        this.key = DataDirectory.key(path);
+        this.file = DataDirectory.OpenFile.of(path);
         this.content = new RandomAccessFile(path.toFile(), writable ? "rw" : "r");
         this.disk = AsynchronousFileChannel.open(path, writable ? StandardOpenOption.WRITE : StandardOpenOption.READ);
         this.size = content.length();
@@ -61,15 +74,15 @@ final class LogFile implements Closeable {
     }
 
     Path path() {
-        return path;
+        return file.path();
     }
 
     void checkInPlace() throws IOException {
-        DataDirectory.checkKey(path, key);
+        file.checkInPlace();
     }
 
     long number() {
-        return Long.parseLong(path.getFileName().toString().replace(".log", ""));
+        return Long.parseLong(path().getFileName().toString().replace(".log", ""));
     }
 
     long end() {
@@ -144,6 +157,19 @@ final class LogFile implements Closeable {
     ByteBuffer item(long index) throws IOException {
         long place = places[(int) (index - firstIndex)];
         return read(place >>> Integer.SIZE, (int) place);
+    }
+
+    /**
+     * Deletes and closes it. A file system frees a file's blocks and pages when the last handle on it is closed, about a millisecond for each
+     * megabyte. Another thread waits for that, so that writes do not. The name goes at once, since files must go in order.
+     */
+    void delete() throws IOException {
+        try {
+            content.close(); // Windows deletes no file that is open in this way.
+            Files.deleteIfExists(path());
+        } finally {
+            FREEING.execute(() -> Utils.closeQuietly(disk));
+        }
     }
 
     @Override

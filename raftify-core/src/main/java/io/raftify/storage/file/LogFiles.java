@@ -258,9 +258,7 @@ final class LogFiles implements Closeable {
 
     private void removeSpent() throws IOException {
         while (files.getFirst() != files.getLast() && !files.getFirst().hasAnyOf(bounds)) {
-            LogFile spent = files.removeFirst();
-            spent.close();
-            Files.deleteIfExists(spent.path());
+            files.removeFirst().delete();
         }
     }
 

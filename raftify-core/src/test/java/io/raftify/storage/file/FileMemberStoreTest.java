@@ -2,15 +2,21 @@ package io.raftify.storage.file;
 
 import static io.raftify.storage.Entries.entry;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.alipay.sofa.jraft.entity.LogEntry;
 import io.raftify.node.FormatVersion;
 import io.raftify.storage.DurableStoreContract;
 import io.raftify.storage.MemberStore;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.apache.commons.io.FileUtils;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -64,9 +70,25 @@ class FileMemberStoreTest extends DurableStoreContract {
         log.truncatePrefix(40);
 
         assertThat(FileUtils.sizeOfDirectory(directory.toFile())).isLessThan(10 << 20);
+        await().atMost(Duration.ofSeconds(30))
+                .untilAsserted(() -> assertThat(openFiles()).noneMatch(file -> file.endsWith("(deleted)")));
         assertThat(log.getEntry(40).getData().remaining()).isEqualTo(1 << 20);
         reopen();
         assertThat(log.getFirstLogIndex()).isEqualTo(40);
+    }
+
+    /** Those in the directory, as Linux lists them; none on other systems. A deleted file keeps its room while it is open. */
+    private List<String> openFiles() {
+        List<String> open = new ArrayList<>();
+        for (File handle : Objects.requireNonNullElse(new File("/proc/self/fd").listFiles(), new File[0])) {
+            try {
+                open.add(Files.readSymbolicLink(handle.toPath()).toString());
+            } catch (IOException closedMeanwhile) {
+                // Then it is not open.
+            }
+        }
+        open.removeIf(file -> !file.startsWith(directory.toString()));
+        return open;
     }
 
     @Test
