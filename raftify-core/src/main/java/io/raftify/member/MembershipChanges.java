@@ -27,6 +27,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -178,11 +179,13 @@ final class MembershipChanges implements AutoCloseable {
      * The caller looks at this member's status next, which follows the log with a delay. The wait is short, and the change is done
      * however it ends: this member may be cut off by now, or another change may have undone this one.
      */
-    private void awaitKnownHere(ClusterChange change, long deadline) throws InterruptedException {
+    private void awaitKnownHere(ClusterChange change, long deadline) {
         long began = System.nanoTime();
         long patience = Math.min(deadline - began, LONGEST_STEP_NANOS);
-        while (isYetToHearOf(change) && System.nanoTime() - began < patience) {
-            TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS / 10);
+        while (isYetToHearOf(change)
+                && System.nanoTime() - began < patience
+                && !Thread.currentThread().isInterrupted()) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS / 10));
         }
     }
 

@@ -159,7 +159,9 @@ class MembershipTest {
 
             cluster.leader().write("b");
             cluster.awaitAgreement("a", "b");
-            assertThat(others(cluster.leader())).contains("n4").doesNotContain(gone);
+            await().atMost(PATIENCE)
+                    .untilAsserted(() ->
+                            assertThat(others(cluster.leader())).contains("n4").doesNotContain(gone));
         }
     }
 
@@ -346,9 +348,11 @@ class MembershipTest {
             change(cluster.member("n2"), ClusterChange.promote("n2"));
 
             cluster.awaitAgreement("a", "alone");
-            assertThat(cluster.member("n1").status().peers())
-                    .singleElement()
-                    .satisfies(peer -> assertThat(peer.voter()).isTrue());
+            await().atMost(PATIENCE)
+                    .untilAsserted(
+                            () -> assertThat(cluster.member("n1").status().peers())
+                                    .singleElement()
+                                    .satisfies(peer -> assertThat(peer.voter()).isTrue()));
         }
     }
 
@@ -387,7 +391,8 @@ class MembershipTest {
                             .and(ClusterChange.lead("n4")));
 
             assertThat(cluster.leader().name).isEqualTo("n4");
-            assertThat(others(cluster.leader())).containsExactlyInAnyOrder("n2", "n3");
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(others(cluster.leader())).containsExactlyInAnyOrder("n2", "n3"));
             awaitRole(cluster.member("n2"), Role.LEARNER);
             assertNeighboursDifferByOneVoter(cluster.member("n3"));
             cluster.stop("n1");
