@@ -1,6 +1,5 @@
 package io.raftify.storage.file;
 
-import com.alipay.sofa.jraft.util.NamedThreadFactory;
 import com.alipay.sofa.jraft.util.Utils;
 import io.raftify.storage.DataDirectory;
 import io.raftify.storage.LogBounds;
@@ -15,9 +14,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 
 /**
  * One file of a log, and where the entries in it lie. Not through a {@link java.nio.channels.FileChannel}, since that is closed when a
@@ -29,16 +25,6 @@ final class LogFile implements Closeable {
     private static final int GROWTH = 256 << 10;
 
     private static final byte[] ZEROS = new byte[GROWTH];
-
-    /** Has a thread only while there is work. If that falls behind, the writer does the work itself. */
-    private static final Executor FREEING = new ThreadPoolExecutor(
-            0,
-            1,
-            1,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(1_000),
-            new NamedThreadFactory("raftify-log-freeing-", true),
-            new ThreadPoolExecutor.CallerRunsPolicy());
 
     private final DataDirectory.OpenFile file;
     private final RandomAccessFile content;
@@ -161,14 +147,14 @@ final class LogFile implements Closeable {
 
     /**
      * Deletes and closes it. A file system frees a file's blocks and pages when the last handle on it is closed, about a millisecond for each
-     * megabyte. Another thread waits for that, so that writes do not. The name goes at once, since files must go in order.
+     * megabyte. That is left to {@code freeing}. The name goes at once, since files must go in order.
      */
-    void delete() throws IOException {
+    void delete(Executor freeing) throws IOException {
         try {
             content.close(); // Windows deletes no file that is open in this way.
             Files.deleteIfExists(path());
         } finally {
-            FREEING.execute(() -> Utils.closeQuietly(disk));
+            freeing.execute(() -> Utils.closeQuietly(disk));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.raftify.storage.file;
 
+import com.alipay.sofa.jraft.util.NamedThreadFactory;
 import io.raftify.storage.DamagedException;
 import io.raftify.storage.DataDirectory;
 import io.raftify.storage.LogBounds;
@@ -22,6 +23,11 @@ import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.stream.Stream;
@@ -57,6 +63,16 @@ final class LogFiles implements Closeable {
 
     private @Nullable RandomAccessFile synced;
     private final Frame frame = new Frame();
+
+    /** Frees the room of deleted files, so that writes do not wait for it. If it falls behind, the writer does that itself. */
+    private final ExecutorService freeing = new ThreadPoolExecutor(
+            0,
+            1,
+            1,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(1_000),
+            new NamedThreadFactory("raftify-log-freeing-", true),
+            new ThreadPoolExecutor.CallerRunsPolicy());
 
     /** Held alone while places of entries change, and files go. */
     private final ReentrantReadWriteLock places = new ReentrantReadWriteLock();
@@ -149,7 +165,7 @@ final class LogFiles implements Closeable {
             // A process that was killed between writing and syncing left what the next loss of power could take back.
             files.getLast().cutAtEnd();
             files.getLast().sync(sync);
-            removeSpent();
+            removeSpent(Runnable::run); // The first write may need the room.
         }
     }
 
@@ -249,16 +265,16 @@ final class LogFiles implements Closeable {
         alone.lock();
         try {
             apply(bytes, 0, file);
-            removeSpent();
+            removeSpent(freeing);
         } finally {
             alone.unlock();
         }
         writing = false;
     }
 
-    private void removeSpent() throws IOException {
+    private void removeSpent(Executor freeing) throws IOException {
         while (files.getFirst() != files.getLast() && !files.getFirst().hasAnyOf(bounds)) {
-            files.removeFirst().delete();
+            files.removeFirst().delete(freeing);
         }
     }
 
@@ -336,6 +352,10 @@ final class LogFiles implements Closeable {
             for (LogFile file : files) {
                 file.close();
             }
+            freeing.shutdown();
+            freeing.awaitTermination(10, TimeUnit.SECONDS); // So that the disk can be unmounted.
+        } catch (InterruptedException hurried) {
+            Thread.currentThread().interrupt();
         } finally {
             alone.unlock();
         }
