@@ -31,11 +31,11 @@ class FailStop {
         open = false;
     }
 
-    /** Why nothing may be said; null if it may. */
+    /** Why nothing may be said, as a clause; null if it may. */
     @Nullable String refusal() {
         String reason = reason();
         if (reason != null) {
-            return "this member stopped taking part: " + reason;
+            return "this member stopped taking part: " + reason.replaceFirst("\\.$", "");
         }
         return open ? null : "this member is not running";
     }
