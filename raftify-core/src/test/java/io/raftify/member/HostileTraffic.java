@@ -95,7 +95,7 @@ final class HostileTraffic {
 
     private static byte[] call() {
         return Frame.newBuilder()
-                .setCall(Call.newBuilder()
+                .addCalls(Call.newBuilder()
                         .setId(1)
                         .setKind(MemberCall.PROPOSE)
                         .setPayload(ByteString.copyFromUtf8("a stranger's line"))

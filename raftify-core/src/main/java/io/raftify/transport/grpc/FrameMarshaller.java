@@ -56,10 +56,19 @@ final class FrameMarshaller implements MethodDescriptor.Marshaller<Frame> {
         CodedInputStream input = UnsafeByteOperations.unsafeWrap(bytes).newCodedInput();
         input.enableAliasing(true);
         try {
-            return READER.parseFrom(input);
+            return isCrowded(bytes) ? Frame.getDefaultInstance() : READER.parseFrom(input);
         } catch (IOException notAFrame) {
             return Frame.getDefaultInstance();
         }
+    }
+
+    /** An empty call has two bytes, and takes twenty times as many once it is read. */
+    private static boolean isCrowded(byte[] frame) throws IOException {
+        CodedInputStream input = CodedInputStream.newInstance(frame);
+        for (int fields = 0; fields < TransportLimits.MOST_IN_FRAME && !input.isAtEnd(); fields++) {
+            input.skipField(input.readTag());
+        }
+        return !input.isAtEnd();
     }
 
     /** The size was checked against the limit before gRPC gathered the message. */

@@ -5,6 +5,7 @@ import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.netty.channel.EventLoop;
 import io.raftify.transport.MemberTransport.InboundHandler;
 import io.raftify.transport.MemberTransport.Responder;
 import io.raftify.transport.grpc.wire.Answer;
@@ -12,8 +13,11 @@ import io.raftify.transport.grpc.wire.Call;
 import io.raftify.transport.grpc.wire.Frame;
 import io.raftify.transport.grpc.wire.Hello;
 import java.net.SocketAddress;
+import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -42,6 +46,7 @@ final class InboundStream extends ServerCall.Listener<Frame> {
     private final InboundHandler handler;
     private final @Nullable SocketAddress address;
     private final Remote remote;
+    private final EventLoop loop;
 
     // written once, before the first call is read
     private volatile @Nullable String peer;
@@ -50,10 +55,16 @@ final class InboundStream extends ServerCall.Listener<Frame> {
     /** Held while the handler has a call; never taken by answers, which may come from under locks of the handler's. */
     private final Object delivery = new Object();
 
-    // guarded by lock, as is every use of stream
+    // guarded by lock, as is all writing to stream
     private final Object lock = new Object();
     private final Set<InboundCall> open = new HashSet<>();
     private long openBytes;
+    /** The calls of the last frame that the handler has not been given yet. */
+    private final Queue<Call> undelivered = new ArrayDeque<>();
+    /** The answers that the loop is about to send. */
+    private final Frame.Builder unsent = Frame.newBuilder();
+
+    private long unsentBytes;
     /** Of answers that were given since the peer last had room for more. */
     private long unreadBytes;
 
@@ -69,6 +80,7 @@ final class InboundStream extends ServerCall.Listener<Frame> {
         this.handler = handler;
         this.address = stream.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
         this.remote = Remote.of(address);
+        this.loop = member.threads().ownLoop();
     }
 
     @Override
@@ -76,8 +88,11 @@ final class InboundStream extends ServerCall.Listener<Frame> {
         String name = peer;
         if (name == null && frame.hasHello()) {
             greetedBy(frame.getHello());
-        } else if (name != null && frame.hasCall()) {
-            called(name, frame.getCall());
+        } else if (name != null && frame.getCallsCount() > 0) {
+            synchronized (lock) {
+                undelivered.addAll(frame.getCallsList());
+            }
+            deliverAll();
         } else {
             refuse(
                     name == null ? remote.host() : name + " at " + remote.host(),
@@ -129,19 +144,20 @@ final class InboundStream extends ServerCall.Listener<Frame> {
         }
     }
 
-    private void called(String name, Call call) {
-        InboundCall inbound = new InboundCall(call);
-        synchronized (lock) {
-            open.add(inbound);
-            openBytes += inbound.cost;
-        }
-        synchronized (delivery) {
-            if (!ended) {
-                deliver(name, call, inbound);
+    /** Runs on one thread at a time: the one that brought the frame, or after a pause the loop. */
+    private void deliverAll() {
+        String name = Objects.requireNonNull(peer, "it has greeted");
+        for (Call call = nextCall(); call != null; call = nextCall()) {
+            InboundCall inbound = new InboundCall(call);
+            synchronized (lock) {
+                open.add(inbound);
+                openBytes += inbound.cost;
             }
-        }
-        synchronized (lock) {
-            readOn();
+            synchronized (delivery) {
+                if (!ended) {
+                    deliver(name, call, inbound);
+                }
+            }
         }
     }
 
@@ -164,20 +180,48 @@ final class InboundStream extends ServerCall.Listener<Frame> {
     }
 
     /** The peer's next call is read only if there is room for it: TCP then holds the peer back. */
-    private void readOn() {
-        if (ended) {
-            return;
+    private @Nullable Call nextCall() {
+        synchronized (lock) {
+            if (ended || pauseIfFull()) {
+                return null;
+            }
+            if (!undelivered.isEmpty()) {
+                return undelivered.remove();
+            }
         }
+        stream.request(1); // Not under the lock: gRPC may deliver the next frame within this call.
+        return null;
+    }
+
+    private boolean pauseIfFull() {
         paused = open.size() >= limits.maxOpenCalls()
                 || openBytes >= limits.maxOpenBytes()
                 // so that no call is read whose answer might find no room
                 || !fits(peerTakesBytes);
-        if (!paused) {
-            stream.request(1);
-        } else if (!looksForGivenUp) {
+        if (paused && !looksForGivenUp) {
             looksForGivenUp = true;
-            member.threads().nextLoop().schedule(this::forgetGivenUp, GIVEN_UP_MILLIS, TimeUnit.MILLISECONDS);
+            loop.schedule(this::forgetGivenUp, GIVEN_UP_MILLIS, TimeUnit.MILLISECONDS);
         }
+        return paused;
+    }
+
+    private void resume() {
+        if (paused && !ended && !pauseIfFull()) {
+            onLoop(this::deliverAll);
+        }
+    }
+
+    /** A step that fails ends the stream, as it does within gRPC's callbacks: otherwise the stream would look alive and stand still. */
+    private void onLoop(Runnable step) {
+        TransportThreads.run(loop, () -> {
+            try {
+                step.run();
+            } catch (RuntimeException | Error failed) {
+                end(Status.INTERNAL.withDescription(
+                        member.nodeId() + " failed: " + failed.getClass().getName()));
+                throw failed;
+            }
+        });
     }
 
     /** Calls that the handler never answers must not close the stream for good: they count until their timeout. */
@@ -189,13 +233,13 @@ final class InboundStream extends ServerCall.Listener<Frame> {
                 List.copyOf(open).stream()
                         .filter(call -> now - call.givenUpAt >= 0 && !call.answered.get())
                         .forEach(this::remove);
-                readOn();
+                resume();
             }
         }
     }
 
     private boolean fits(int answerBytes) {
-        return unreadBytes + TransportLimits.costOf(answerBytes) <= limits.maxWaitingBytes();
+        return unsentBytes + unreadBytes + TransportLimits.costOf(answerBytes) <= limits.maxWaitingBytes();
     }
 
     private void answer(InboundCall call, Answer answer) {
@@ -206,12 +250,29 @@ final class InboundStream extends ServerCall.Listener<Frame> {
             remove(call);
             int size = answer.getPayload().size();
             Answer sent = size == 0 || fits(size) ? answer : call.refusal("too many answers are waiting to be sent");
-            stream.sendMessage(Frame.newBuilder().setAnswer(sent).build());
-            if (!stream.isReady()) {
-                unreadBytes += TransportLimits.costOf(sent.getPayload().size());
+            int cost = TransportLimits.costOf(sent.getSerializedSize());
+            if (!TransportLimits.shareFrame(unsentBytes + cost, peerTakesBytes)) {
+                sendAnswers();
             }
-            if (paused) {
-                readOn();
+            unsent.addAnswers(sent);
+            unsentBytes += cost;
+            if (unsent.getAnswersCount() == 1) {
+                // Those that are given until the loop gets to it share its frame.
+                onLoop(this::sendAnswers);
+            }
+            resume();
+        }
+    }
+
+    private void sendAnswers() {
+        synchronized (lock) {
+            if (!ended && unsentBytes > 0) {
+                Frame frame = unsent.build();
+                unsent.clear();
+                unreadBytes += unsentBytes;
+                unsentBytes = 0;
+                stream.sendMessage(frame);
+                onReady();
             }
         }
     }
@@ -222,9 +283,7 @@ final class InboundStream extends ServerCall.Listener<Frame> {
             if (stream.isReady()) {
                 unreadBytes = 0;
             }
-            if (paused) {
-                readOn();
-            }
+            resume();
         }
     }
 
@@ -253,6 +312,7 @@ final class InboundStream extends ServerCall.Listener<Frame> {
 
     void end(Status why) {
         synchronized (lock) {
+            sendAnswers();
             if (!ended) {
                 ended = true;
                 stream.close(why, new Metadata());

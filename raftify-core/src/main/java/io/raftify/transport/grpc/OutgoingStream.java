@@ -20,7 +20,6 @@ import io.raftify.transport.grpc.wire.Frame;
 import io.raftify.transport.grpc.wire.Hello;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -107,7 +106,8 @@ final class OutgoingStream extends ClientCall.Listener<Frame> {
             long id = ++lastId;
             waiting.put(id, call);
             call.timeout(loop.schedule(() -> timedOut(id), remaining, TimeUnit.NANOSECONDS));
-            writeWaiting();
+            // After the calls that the loop has been given already, so that they share a frame.
+            loop.execute(this::writeWaiting);
         }
     }
 
@@ -118,26 +118,31 @@ final class OutgoingStream extends ClientCall.Listener<Frame> {
 
     private void writeWaiting() {
         while (!waiting.isEmpty() && stream.isReady()) {
-            Iterator<Map.Entry<Long, OutgoingCall>> all = waiting.entrySet().iterator();
-            Map.Entry<Long, OutgoingCall> first = all.next();
-            all.remove();
-            write(first.getKey(), first.getValue());
+            Frame.Builder frame = Frame.newBuilder();
+            long cost = 0;
+            for (var all = waiting.entrySet().iterator(); all.hasNext(); ) {
+                Map.Entry<Long, OutgoingCall> next = all.next();
+                cost += next.getValue().cost();
+                if (frame.getCallsCount() > 0 && !TransportLimits.shareFrame(cost, peerTakesBytes)) {
+                    break;
+                }
+                add(frame, next.getKey(), next.getValue());
+                all.remove();
+            }
+            stream.sendMessage(frame.build());
         }
     }
 
-    private void write(long id, OutgoingCall call) {
+    private void add(Frame.Builder frame, long id, OutgoingCall call) {
         long remainingMillis = Math.max(0, call.remainingNanos()) / 1_000_000 + 1;
-        Frame frame = Frame.newBuilder()
-                .setCall(Call.newBuilder()
-                        .setId(id)
-                        .setKind(call.kind())
-                        .setPayload(call.payload())
-                        .setTimeoutMillis((int) Math.min(Integer.MAX_VALUE, remainingMillis)))
-                .build();
+        frame.addCalls(Call.newBuilder()
+                .setId(id)
+                .setKind(call.kind())
+                .setPayload(call.payload())
+                .setTimeoutMillis((int) Math.min(Integer.MAX_VALUE, remainingMillis)));
         written.put(id, call);
         call.handedOver();
         link.written(call);
-        stream.sendMessage(frame);
     }
 
     private void timedOut(long id) {
@@ -164,8 +169,8 @@ final class OutgoingStream extends ClientCall.Listener<Frame> {
         if (ended) {
             return;
         }
-        if (greeted && frame.hasAnswer()) {
-            answered(frame.getAnswer());
+        if (greeted && frame.getAnswersCount() > 0) {
+            frame.getAnswersList().forEach(this::answered);
         } else if (!greeted && frame.hasHello()) {
             greetedBy(frame.getHello());
         } else {

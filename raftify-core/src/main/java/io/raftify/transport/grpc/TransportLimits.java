@@ -40,6 +40,17 @@ record TransportLimits(int maxPayloadBytes, int maxOpenCalls) {
     /** What a frame has beside its payload: ids, kind, timeout, tags and lengths need less than half of it. */
     private static final int FRAME_OVERHEAD = 128;
 
+    /** Calls or answers share a frame up to this {@link #costOf cost}. */
+    private static final int SHARED_FRAME = 64 << 10;
+
+    /** Calls or answers in one frame. */
+    static final int MOST_IN_FRAME = SHARED_FRAME / FRAME_OVERHEAD;
+
+    /** Whether calls or answers that cost so much together may share a frame. */
+    static boolean shareFrame(long cost, int peerTakesBytes) {
+        return cost <= Math.min(SHARED_FRAME, peerTakesBytes);
+    }
+
     static TransportLimits forFramesOf(int maxFrameSize) {
         return new TransportLimits(maxFrameSize, 4096);
     }

@@ -33,7 +33,7 @@ class FuzzedFramesTest {
                     .to("n1")
                     .toByteArray(),
             Frame.newBuilder()
-                    .setCall(Call.newBuilder()
+                    .addCalls(Call.newBuilder()
                             .setId(77)
                             .setKind(2)
                             .setPayload(payload)
@@ -41,11 +41,11 @@ class FuzzedFramesTest {
                     .build()
                     .toByteArray(),
             Frame.newBuilder()
-                    .setAnswer(Answer.newBuilder().setId(77).setPayload(payload))
+                    .addAnswers(Answer.newBuilder().setId(77).setPayload(payload))
                     .build()
                     .toByteArray(),
             Frame.newBuilder()
-                    .setAnswer(Answer.newBuilder().setId(78).setRefusal("no"))
+                    .addAnswers(Answer.newBuilder().setId(78).setRefusal("no"))
                     .build()
                     .toByteArray()
         };
@@ -107,9 +107,17 @@ class FuzzedFramesTest {
             fields.writeInt32(i, 1);
             fields.flush();
         }
-        Fuzz.target("large frames", groups.toByteArray(), numbers.toByteArray())
+        Fuzz.target("large frames", groups.toByteArray(), numbers.toByteArray(), inHello(groups), inHello(numbers))
                 .oneOf(Integer.MAX_VALUE)
                 .allocating(4, 1 << 20)
                 .run(bytes -> marshaller.parse(new Gathered(bytes)));
+    }
+
+    private static byte[] inHello(ByteArrayOutputStream fields) throws IOException {
+        ByteArrayOutputStream frame = new ByteArrayOutputStream();
+        CodedOutputStream out = CodedOutputStream.newInstance(frame);
+        out.writeByteArray(Frame.HELLO_FIELD_NUMBER, fields.toByteArray());
+        out.flush();
+        return frame.toByteArray();
     }
 }

@@ -128,7 +128,7 @@ class HandshakeTest extends MembersTest {
             assertThat(first.ended().getDescription()).contains("replaced by a newer stream");
 
             second.call(1, 10);
-            assertThat(second.read().getAnswer().getId()).isEqualTo(1);
+            assertThat(second.read().getAnswers(0).getId()).isEqualTo(1);
         }
         assertThat(deliveredToN1).containsExactly("n3");
     }

@@ -154,9 +154,18 @@ class HostileBytesTest extends MembersTest {
     void aFrameAboveTheLimitIsRefusedByItsLengthAlone() throws Exception {
         try (RawStream stream = new RawStream(peers.get("n1")).greetAs("n3", "n1")) {
             stream.send(Frame.newBuilder()
-                    .setCall(Call.newBuilder().setId(1).setPayload(ByteString.copyFrom(new byte[LARGEST + 200])))
+                    .addCalls(Call.newBuilder().setId(1).setPayload(ByteString.copyFrom(new byte[LARGEST + 200])))
                     .build());
             assertThat(stream.ended().getCode()).isIn(Status.Code.RESOURCE_EXHAUSTED, Status.Code.CANCELLED);
+        }
+        assertThat(delivered).isEmpty();
+    }
+
+    @Test
+    void aFrameWithMoreCallsThanAnyMemberSendsIsRefused() throws Exception {
+        try (RawStream stream = new RawStream(peers.get("n1")).greetAs("n3", "n1")) {
+            stream.calls(TransportLimits.MOST_IN_FRAME + 1);
+            assertThat(stream.ended().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
         }
         assertThat(delivered).isEmpty();
     }

@@ -14,6 +14,8 @@ import io.raftify.transport.CallFailure.Kind;
 import io.raftify.transport.MemberTransport.InboundHandler;
 import io.raftify.transport.MemberTransport.Responder;
 import io.raftify.transport.TestMembers.Outcome;
+import io.raftify.transport.grpc.wire.Call;
+import io.raftify.transport.grpc.wire.Frame;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,8 +23,10 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -159,8 +163,73 @@ class LimitsTest extends MembersTest {
 
             // once it reads, everything comes
             for (int i = 0; i < 1000; i++) {
-                assertThat(stream.read().getAnswer().getId()).isEqualTo(i);
+                assertThat(stream.read().getAnswers(0).getId()).isEqualTo(i);
             }
+        }
+    }
+
+    @Test
+    void callsThatShareAFrameAreTakenInOrderAndOnlyAsThereIsRoom() throws Exception {
+        startWithOpenCalls(2, "n1", (peer, kind, payload, responder) -> unanswered.add(responder));
+        try (RawStream stream = new RawStream(peers.get("n1")).greetAs("n3", "n1")) {
+            stream.calls(5);
+            stream.call(6, 0);
+            await().atMost(SOON).during(Duration.ofMillis(200)).until(() -> unanswered.size() == 2);
+
+            for (int id = 1; id <= 6; id++) {
+                await().atMost(SOON).until(() -> !unanswered.isEmpty());
+                unanswered.remove().answer(ByteString.EMPTY);
+                assertThat(stream.read().getAnswers(0).getId()).isEqualTo(id);
+            }
+        }
+    }
+
+    @Test
+    void anErrorInACallThatHadToWaitEndsTheStream() throws Exception {
+        startWithOpenCalls(1, "n1", (peer, kind, payload, responder) -> {
+            if (received.incrementAndGet() > 1) {
+                throw new OutOfMemoryError("of a test");
+            }
+        });
+        try (RawStream stream = new RawStream(peers.get("n1")).greetAs("n3", "n1")) {
+            stream.send(Frame.newBuilder()
+                    .addCalls(Call.newBuilder().setId(1).setTimeoutMillis(1))
+                    .addCalls(Call.newBuilder().setId(2))
+                    .build());
+
+            assertThat(stream.ended().getDescription()).contains("n1 failed", "OutOfMemoryError");
+        }
+    }
+
+    @Test
+    void answersThatAreReadyTogetherShareAFrame() throws Exception {
+        member("n1", ECHO);
+        try (RawStream stream = new RawStream(peers.get("n1")).greetAs("n3", "n1")) {
+            stream.calls(100);
+
+            assertThat(stream.read().getAnswersCount()).isEqualTo(100);
+        }
+    }
+
+    @Test
+    void moreCallsAtOnceThanFitAFrameAreAllAnswered() throws Exception {
+        GrpcMemberTransport n1 = member("n1", ECHO);
+        member("n2", ECHO);
+        awaitConnected(n1, "n2");
+        CompletableFuture<List<CompletableFuture<Outcome>>> calls = new CompletableFuture<>();
+
+        // From a callback, so that the loop writes none of them before it has all.
+        n1.call(
+                "n2",
+                1,
+                ByteString.EMPTY,
+                SOON,
+                (answer, failure) -> calls.complete(Stream.generate(() -> call(n1, "n2", ByteString.EMPTY, SOON))
+                        .limit(3L * TransportLimits.MOST_IN_FRAME)
+                        .toList()));
+
+        for (CompletableFuture<Outcome> call : calls.get(SOON.toSeconds(), TimeUnit.SECONDS)) {
+            assertThat(ended(call).answer()).isEmpty();
         }
     }
 

@@ -93,11 +93,20 @@ final class RawStream implements AutoCloseable {
 
     void call(long id, int size) {
         send(Frame.newBuilder()
-                .setCall(Call.newBuilder()
+                .addCalls(Call.newBuilder()
                         .setId(id)
                         .setPayload(com.google.protobuf.ByteString.copyFrom(new byte[size]))
                         .setTimeoutMillis(60_000))
                 .build());
+    }
+
+    /** So many empty calls in one frame, with ids from 1 on. */
+    void calls(int count) {
+        Frame.Builder frame = Frame.newBuilder();
+        for (int id = 1; id <= count; id++) {
+            frame.addCalls(Call.newBuilder().setId(id));
+        }
+        send(frame.build());
     }
 
     void send(Frame frame) {
