@@ -52,10 +52,10 @@ public final class Idle {
         TimeUnit.SECONDS.sleep(SETTLE_SECONDS);
         double[][] percent = new double[leaders.size()][rounds];
         for (int round = 0; round < rounds; round++) {
-            long[] before = leaders.stream().mapToLong(Idle::cpuNanos).toArray();
+            long[] before = leaders.stream().mapToLong(MemberProcess::cpuNanos).toArray();
             TimeUnit.SECONDS.sleep(ROUND_SECONDS);
             for (int i = 0; i < leaders.size(); i++) {
-                percent[i][round] = 100.0 * (cpuNanos(leaders.get(i)) - before[i]) / (ROUND_SECONDS * 1e9);
+                percent[i][round] = 100.0 * (leaders.get(i).cpuNanos() - before[i]) / (ROUND_SECONDS * 1e9);
             }
         }
         List<Fact> facts = new ArrayList<>();
@@ -69,9 +69,5 @@ public final class Idle {
                             + (usage.heapBytes() >> 20) + " MiB heap after a collection"));
         }
         return facts;
-    }
-
-    private static long cpuNanos(MemberProcess process) {
-        return (long) Objects.requireNonNull(process.ask(new Request.Cpu()));
     }
 }

@@ -115,9 +115,7 @@ public final class Cluster implements AutoCloseable {
     }
 
     private long cpuNanos() {
-        return processes.stream()
-                .mapToLong(process -> (long) Objects.requireNonNull(process.ask(new Request.Cpu())))
-                .sum();
+        return processes.stream().mapToLong(MemberProcess::cpuNanos).sum();
     }
 
     private void all(Consumer<MemberProcess> action) {

@@ -7,6 +7,7 @@ import java.io.ObjectOutputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +60,11 @@ public final class MemberProcess implements AutoCloseable {
 
     public long pid() {
         return process.pid();
+    }
+
+    /** The processor time that it has used so far. */
+    public long cpuNanos() {
+        return (long) Objects.requireNonNull(ask(new Request.Cpu()));
     }
 
     /** Sends a request and waits for the answer to it. */
