@@ -340,6 +340,50 @@
           </execution>
         </executions>
       </plugin>
+      <plugin>
+        <!--
+          Fails on any Error Prone finding, warnings included, in main and test sources. The files in .mvn/lint-exempt.txt
+          predate this rule; do not add to that list. Ant is used because the compiler plugin cannot read exclusions from a file.
+        -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <version>3.1.0</version>
+        <dependencies>
+          <dependency>
+            <groupId>com.google.errorprone</groupId>
+            <artifactId>error_prone_core</artifactId>
+            <version>${error-prone.version}</version>
+          </dependency>
+        </dependencies>
+        <executions>
+          <execution>
+            <id>lint</id>
+            <phase>verify</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target name="lint" unless="maven.test.skip">
+                <property name="lint.root" location="${maven.multiModuleProjectDirectory}"/>
+                <property name="lint.module" location="${project.basedir}" basedir="${lint.root}" relative="true"/>
+                <mkdir dir="${project.build.directory}/lint"/>
+                <javac srcdir="${lint.root}" excludesfile="${lint.root}/.mvn/lint-exempt.txt" sourcepath=""
+                       destdir="${project.build.directory}/lint" includeDestClasses="false" createMissingPackageInfoClass="false"
+                       classpathref="maven.test.classpath" includeantruntime="false"
+                       release="${maven.compiler.release}" encoding="${project.build.sourceEncoding}">
+                  <include name="${lint.module}/src/*/java/**/*.java"/>
+                  <!-- javac warns if main and test both describe a package -->
+                  <exclude name="**/src/test/**/package-info.java"/>
+                  <compilerarg line="-Werror -Xlint:-options,-removal -proc:none -parameters -Xplugin:ErrorProne"/>
+                  <compilerarg line="-XDcompilePolicy=simple --should-stop=ifError=FLOW -XDaddTypeAnnotationsToSymbol=true"/>
+                  <compilerarg value="-processorpath"/>
+                  <compilerarg pathref="maven.plugin.classpath"/>
+                </javac>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 
