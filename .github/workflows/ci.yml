@@ -20,6 +20,9 @@ jobs:
         java: [17, 25]
     steps:
       - uses: actions/checkout@v4
+        with:
+          # The rolling upgrade test builds the previous release from history.
+          fetch-depth: 0
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
@@ -41,3 +44,28 @@ jobs:
             **/target/surefire-reports/
             **/target/failsafe-reports/
             sample-app/target/drills/**/*.log
+            raftify-compatibility/target/rolling-upgrade/*.log
+
+  platforms:
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [windows-latest, macos-latest]
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: ./mvnw -B --fail-at-end verify
+        shell: bash
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: test-output-${{ matrix.os }}
+          path: |
+            **/target/surefire-reports/
+            **/target/failsafe-reports/
