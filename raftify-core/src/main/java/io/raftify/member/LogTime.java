@@ -5,8 +5,8 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 
 /**
- * The time in the log: the latest at which any entry so far was proposed, by the clocks of the proposers. It never goes
- * back, and is the same on every member at the same index. A clock that is ahead takes it along until the others catch up.
+ * The time in the log: the latest at which any entry so far was proposed. It never goes back, and is the same on every
+ * member at the same index. Entries carry {@link ClusterTime}, or the proposer's clock if a leader of release 8d85181 appended them.
  *
  * <p>What may be forgotten goes by {@link #agreed()} instead, or the one clock would end every term of keeping at once.
  */
@@ -22,7 +22,7 @@ final class LogTime {
         }
     }
 
-    private Latest latest = Latest.NEVER;
+    private volatile Latest latest = Latest.NEVER;
 
     /** The same of all other proposers. */
     private Latest latestOfOthers = Latest.NEVER;
@@ -38,6 +38,11 @@ final class LogTime {
         } else if (another && proposedAtMillis > latestOfOthers.millis) {
             latestOfOthers = new Latest(proposer, proposedAtMillis);
         }
+        return latest.millis;
+    }
+
+    /** The time of the last entry; 0 if there is none. Callable from any thread. */
+    long latest() {
         return latest.millis;
     }
 

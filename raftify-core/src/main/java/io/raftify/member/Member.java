@@ -40,6 +40,7 @@ final class Member implements RaftNode {
     private final RaftNodeSettings settings;
     private final StateMachine stateMachine;
     private final MemberParts parts;
+    private final MemberClock clock;
     private final FailStop failStop;
     private final Listeners listeners;
     private final Announcements announcements;
@@ -50,6 +51,16 @@ final class Member implements RaftNode {
     private volatile @Nullable RunningMember running;
 
     Member(RaftNodeSettings settings, StateMachine stateMachine, MemberParts parts, FailStop failStop) {
+        this(settings, stateMachine, parts, failStop, MemberClock.SYSTEM);
+    }
+
+    Member(
+            RaftNodeSettings settings,
+            StateMachine stateMachine,
+            MemberParts parts,
+            FailStop failStop,
+            MemberClock clock) {
+        this.clock = clock;
         this.settings = settings;
         this.stateMachine = stateMachine;
         this.parts = parts;
