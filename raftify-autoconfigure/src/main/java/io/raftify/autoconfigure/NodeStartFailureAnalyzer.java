@@ -40,7 +40,8 @@ final class NodeStartFailureAnalyzer extends AbstractFailureAnalyzer<NodeStartEx
                         + " to this member's own directory, or 'raftify.node-id' and 'raftify.cluster.name' to those of"
                         + " the member the directory belongs to.";
             case UNKNOWN_FORMAT ->
-                "Start the version of the application that wrote what is in " + dataDir + ", or a newer one.";
+                "Start the version of the application that wrote what is in " + dataDir + ", or a newer one, with"
+                        + " the same 'raftify.storage.type'. If the description names a migration or a dependency, follow it.";
             // A voter that forgets what it acknowledged can take a commit back, unless all others have it.
             case CORRUPT ->
                 "Keep a copy of " + dataDir + " and check the disk. Begin with an empty directory only when"

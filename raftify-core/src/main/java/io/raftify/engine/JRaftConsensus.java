@@ -119,6 +119,7 @@ final class JRaftConsensus implements Consensus {
                     NodeStartException.Reason.ENGINE,
                     "The consensus engine could not start; the log lines of com.alipay.sofa.jraft above say why.");
         }
+        parts.store().activate();
         beganAsLearner = node.getCurrentConf().getLearners().contains(self);
         promise.begin();
     }

@@ -1,10 +1,14 @@
 package io.raftify.engine;
 
 import io.raftify.member.MemberParts;
+import io.raftify.node.NodeStartException;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeProvider;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.StateMachine;
+import io.raftify.storage.StoredType;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /** Makes members on SOFAJRaft for {@link RaftNode#create}. */
 public final class JRaftNodeProvider implements RaftNodeProvider {
@@ -17,5 +21,13 @@ public final class JRaftNodeProvider implements RaftNodeProvider {
     @Override
     public RaftNode create(RaftNodeSettings settings, StateMachine stateMachine) {
         return parts().create(settings, stateMachine);
+    }
+
+    public @Nullable String recordedStorageType(Path dataDir) {
+        try {
+            return StoredType.of(dataDir);
+        } catch (NodeStartException reportedAtStart) {
+            return null;
+        }
     }
 }

@@ -1,11 +1,13 @@
 package io.raftify.member;
 
 import io.raftify.node.InvalidSettingException;
+import io.raftify.node.NodeStartException;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.StateMachine;
 import io.raftify.storage.MemberStore;
 import io.raftify.storage.MemberStoreProvider;
+import io.raftify.storage.StoredType;
 import io.raftify.transport.MemberTransport;
 import io.raftify.transport.grpc.GrpcMemberTransport;
 import java.util.Map;
@@ -43,7 +45,15 @@ public record MemberParts(
         }) {
             ServiceLoader.load(MemberStoreProvider.class, loader).forEach(each -> known.put(each.name(), each));
         }
+        String stored = settings.dataDir() == null ? null : StoredType.of(settings.dataDir());
         MemberStoreProvider provider = known.get(settings.storageType());
+        if (provider == null && settings.storageType().equals(stored)) {
+            throw new NodeStartException(
+                    NodeStartException.Reason.UNKNOWN_FORMAT,
+                    "The data directory " + settings.dataDir() + " holds a '" + stored + "' store, but the class path"
+                            + " has only " + known.keySet() + ". Add the dependency that provides it, such as"
+                            + " io.raftify:raftify-rocksdb or io.raftify:raftify-lmdb.");
+        }
         if (provider == null) {
             throw new InvalidSettingException(
                     "storageType",

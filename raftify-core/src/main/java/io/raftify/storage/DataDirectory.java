@@ -53,6 +53,7 @@ public final class DataDirectory implements AutoCloseable {
     private final Path path;
     private final Path realPath;
     private final FileChannel lock;
+    private final @Nullable String type;
     private final String clusterName;
     private final String nodeId;
     private volatile List<OpenFile> openFiles = List.of();
@@ -60,10 +61,12 @@ public final class DataDirectory implements AutoCloseable {
     /** The directories of the open files, as they were when these were looked at last. */
     private volatile Seen seen = new Seen(List.of(), 0, false);
 
-    private DataDirectory(Path path, Path realPath, FileChannel lock, String clusterName, String nodeId) {
+    private DataDirectory(
+            Path path, Path realPath, FileChannel lock, @Nullable String type, String clusterName, String nodeId) {
         this.path = path;
         this.realPath = realPath;
         this.lock = lock;
+        this.type = type;
         this.clusterName = clusterName;
         this.nodeId = nodeId;
     }
@@ -80,8 +83,20 @@ public final class DataDirectory implements AutoCloseable {
      *     in it is damaged or of an unknown format; the message names the directory, what was found and the remedy
      */
     public static <T> T open(Path dataDir, String clusterName, String nodeId, Opening<T> opening) {
+        return open(dataDir, null, clusterName, nodeId, opening);
+    }
+
+    /**
+     * Like {@link #open(Path, String, String, Opening)}, but records the store type in a new directory and rejects the
+     * directory of another store.
+     *
+     * @param type as in {@link MemberStoreProvider#name()}; null to record none
+     */
+    public static <T> T open(
+            Path dataDir, @Nullable String type, String clusterName, String nodeId, Opening<T> opening) {
         Path path = dataDir.toAbsolutePath().normalize(); // so that messages can be acted on
-        DataDirectory directory = lock(path, clusterName, nodeId);
+        StoredType.require(path, type);
+        DataDirectory directory = lock(path, type, clusterName, nodeId);
         T opened = null;
         try {
             create(directory.log(), OwnerOnly.directory(path));
@@ -146,7 +161,7 @@ public final class DataDirectory implements AutoCloseable {
         return identity.field(field);
     }
 
-    private static DataDirectory lock(Path path, String clusterName, String nodeId) {
+    private static DataDirectory lock(Path path, @Nullable String type, String clusterName, String nodeId) {
         requireNoLinks(path);
         Path realPath = createAndResolve(path);
         String owner = "pid " + ProcessHandle.current().pid() + ", member '" + nodeId + "' of cluster '" + clusterName
@@ -156,7 +171,8 @@ public final class DataDirectory implements AutoCloseable {
             if (other != null) {
                 throw inUse(realPath, "this process itself (" + other + ")");
             }
-            DataDirectory directory = new DataDirectory(path, realPath, lock(realPath, owner), clusterName, nodeId);
+            DataDirectory directory =
+                    new DataDirectory(path, realPath, lock(realPath, owner), type, clusterName, nodeId);
             OPEN_HERE.put(realPath, owner);
             return directory;
         }
@@ -272,7 +288,8 @@ public final class DataDirectory implements AutoCloseable {
      */
     public byte[] newIdentity() throws DamagedException {
         StoreIdentity.requireNoFile(path.resolve(StoreIdentity.FILE));
-        return StoreIdentity.drawn(clusterName, nodeId).text().getBytes(StandardCharsets.UTF_8);
+        byte[] identity = StoreIdentity.drawn(clusterName, nodeId).text().getBytes(StandardCharsets.UTF_8);
+        return type == null ? identity : StoredType.identityFor(identity, type);
     }
 
     /**

@@ -17,6 +17,8 @@ public abstract class DiskStore implements MemberStore {
     /** For the log. */
     protected final FailureFlag failure;
 
+    private final Object preparing = new Object();
+    private volatile boolean prepared;
     private volatile boolean closed;
 
     /** @param diskId as of {@link DataDirectory#identify} */
@@ -42,6 +44,9 @@ public abstract class DiskStore implements MemberStore {
     /** Throws if a file of the log was deleted or replaced. Any thread. */
     protected void checkFiles() throws IOException {}
 
+    /** Makes the changes that opening deferred, such as repairs. Runs once, at {@link #activate} or the first write. */
+    protected void prepareToWrite() throws IOException, DamagedException {}
+
     /** Closes the files. Idempotent; waits for the operation in progress. */
     protected abstract void closeFiles();
 
@@ -53,6 +58,22 @@ public abstract class DiskStore implements MemberStore {
      * @param work returns when it is on stable storage; throws if it may not be
      */
     protected final boolean write(String what, Writing work) {
+        if (!prepared) {
+            activate();
+        }
+        return attempt(what, work);
+    }
+
+    @Override
+    public final void activate() {
+        synchronized (preparing) {
+            if (!prepared && !closed) {
+                prepared = attempt("opening the log for writing", this::prepareToWrite);
+            }
+        }
+    }
+
+    private boolean attempt(String what, Writing work) {
         if (failure.isUp()) {
             return false;
         }

@@ -36,6 +36,17 @@ public interface MemberStore extends AutoCloseable {
     /** Type, durability, directory, format version and size, for people. Callable in every state. */
     StorageStatus status();
 
+    /** Bytes that the store occupies on disk but will reuse for new entries; not part of the size in {@link #status()}. Any thread. */
+    default long reusableBytes() {
+        return 0;
+    }
+
+    /**
+     * Called once the member's start is accepted, before it answers anyone. Until then, or until its first write, a
+     * store should leave existing files unchanged. An error is reported through {@link #failure()}.
+     */
+    default void activate() {}
+
     /** Why the store failed and what may be done, for an operator; null while it has not. Any thread. */
     @Nullable String failure();
 

@@ -135,6 +135,16 @@ public final class UnreliableStore implements MemberStore {
     }
 
     @Override
+    public long reusableBytes() {
+        return real.reusableBytes();
+    }
+
+    @Override
+    public void activate() {
+        real.activate();
+    }
+
+    @Override
     public void checkInPlace() {
         real.checkInPlace();
     }

@@ -2,6 +2,7 @@ package io.raftify.storage.file;
 
 import com.alipay.sofa.jraft.storage.LogStorage;
 import io.raftify.node.StorageStatus;
+import io.raftify.node.StorageType;
 import io.raftify.storage.DataDirectory;
 import io.raftify.storage.DiskStore;
 import io.raftify.storage.LogBounds;
@@ -47,7 +48,7 @@ public final class FileMemberStore extends DiskStore {
     }
 
     static FileMemberStore open(Path dataDir, String clusterName, String nodeId, int fullAt, LogFiles.Sync sync) {
-        return DataDirectory.open(dataDir, clusterName, nodeId, directory -> {
+        return DataDirectory.open(dataDir, StorageType.FILE, clusterName, nodeId, directory -> {
             LogFiles files = LogFiles.open(directory.log(), fullAt, sync);
             FileMemberStore store = null;
             try {

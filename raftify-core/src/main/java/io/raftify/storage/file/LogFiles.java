@@ -327,6 +327,10 @@ final class LogFiles implements Closeable {
         return records.get(name);
     }
 
+    Map<String, byte[]> records() {
+        return Map.copyOf(records);
+    }
+
     LogBounds bounds() {
         return bounds;
     }

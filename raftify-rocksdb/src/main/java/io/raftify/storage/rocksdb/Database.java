@@ -64,7 +64,7 @@ final class Database implements AutoCloseable {
     }
 
     /** RocksDB itself would leave 16 MB in the temporary directory whenever a process is killed. */
-    private static synchronized void loadLibrary() throws IOException {
+    static synchronized void loadLibrary() throws IOException {
         Path extracted = Files.createTempDirectory("raftify-native-");
         // Where what is loaded cannot be deleted, on Windows, it goes at the end; before the file in it is registered.
         extracted.toFile().deleteOnExit();
@@ -80,7 +80,7 @@ final class Database implements AutoCloseable {
         }
     }
 
-    private static Options options() {
+    static Options options() {
         Properties withoutSetter = new Properties();
         // Else a log whose newest files were deleted opens as a shorter one.
         withoutSetter.setProperty("track_and_verify_wals", "true");
@@ -154,7 +154,7 @@ final class Database implements AutoCloseable {
         }
     }
 
-    private static IOException translated(RocksDBException e) throws DamagedException {
+    static IOException translated(RocksDBException e) throws DamagedException {
         if (e.getStatus() != null && e.getStatus().getCode() == Status.Code.Corruption) {
             throw new DamagedException(String.valueOf(e.getMessage()));
         }

@@ -26,7 +26,7 @@ final class RocksDbMemberStore extends DiskStore {
 
     /** Opens the store, and checks the whole log; see {@link DataDirectory#open}. */
     static RocksDbMemberStore open(Path dataDir, String clusterName, String nodeId) {
-        return DataDirectory.open(dataDir, clusterName, nodeId, directory -> {
+        return DataDirectory.open(dataDir, "rocksdb", clusterName, nodeId, directory -> {
             Database database = new Database(directory.log());
             RocksDbMemberStore store = null;
             try {
