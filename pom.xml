@@ -21,6 +21,7 @@
     <module>raftify-core</module>
     <module>raftify-client</module>
     <module>raftify-rocksdb</module>
+    <module>raftify-lmdb</module>
     <module>raftify-autoconfigure</module>
     <module>raftify-test</module>
     <module>raftify-spring-boot-starter</module>
@@ -43,6 +44,7 @@
     <protoc-gen-grpc.version>1.83.0</protoc-gen-grpc.version>
     <jraft.version>1.4.1</jraft.version>
     <bolt.version>1.6.12</bolt.version>
+    <lmdbjava.version>0.9.3</lmdbjava.version>
     <disruptor.version>3.4.4</disruptor.version>
     <jctools.version>4.0.5</jctools.version>
     <microraft.version>0.9</microraft.version>
@@ -97,6 +99,11 @@
       </dependency>
       <dependency>
         <groupId>io.raftify</groupId>
+        <artifactId>raftify-lmdb</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftify</groupId>
         <artifactId>raftify-client</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -115,6 +122,11 @@
         <groupId>io.raftify</groupId>
         <artifactId>raftify-test</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.lmdbjava</groupId>
+        <artifactId>lmdbjava</artifactId>
+        <version>${lmdbjava.version}</version>
       </dependency>
       <dependency>
         <groupId>com.lmax</groupId>

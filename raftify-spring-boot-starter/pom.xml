@@ -19,5 +19,9 @@
       <groupId>io.raftify</groupId>
       <artifactId>raftify-autoconfigure</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.raftify</groupId>
+      <artifactId>raftify-lmdb</artifactId>
+    </dependency>
   </dependencies>
 </project>

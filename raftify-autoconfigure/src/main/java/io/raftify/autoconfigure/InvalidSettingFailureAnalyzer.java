@@ -26,6 +26,7 @@ final class InvalidSettingFailureAnalyzer extends AbstractFailureAnalyzer<Invali
             Map.entry("snapshotBytes", "raftify.snapshot.bytes"),
             Map.entry("snapshotInterval", "raftify.snapshot.interval"),
             Map.entry("storageType", "raftify.storage.type"),
+            Map.entry("lmdbMapSize", "raftify.storage.lmdb.map-size"),
             Map.entry("minFreeSpace", "raftify.storage.min-free-space"),
             Map.entry("security", "raftify.transport.ssl.bundle"),
             Map.entry("allowInsecure", "raftify.transport.allow-insecure"),
@@ -62,7 +63,7 @@ final class InvalidSettingFailureAnalyzer extends AbstractFailureAnalyzer<Invali
                         + "', or 'raftify.storage.type' to 'memory' if everything may be lost.";
             case "storageType" ->
                 "Set 'raftify.storage.type' to one of those, or add what brings the other: for 'rocksdb' the dependency"
-                        + " 'io.raftify:raftify-rocksdb'.";
+                        + " 'io.raftify:raftify-rocksdb', for 'lmdb' the dependency 'io.raftify:raftify-lmdb'.";
             case "heartbeatInterval", "electionTimeout" ->
                 "Set 'raftify.election.heartbeat-interval' to at most half of"
                         + " 'raftify.election.timeout', or leave it out: it is a tenth of the election timeout then.";

@@ -2,12 +2,14 @@ package io.raftify.autoconfigure;
 
 import io.raftify.node.PeerAddress;
 import io.raftify.node.RaftNodeSettings;
+import io.raftify.node.StorageType;
 import io.raftify.node.TransportSecurity;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.diagnostics.FailureAnalyzedException;
 import org.springframework.boot.ssl.NoSuchSslBundleException;
@@ -66,7 +68,8 @@ final class MemberSettings {
                 .snapshotEntries(properties.snapshot().entries())
                 .snapshotBytes(properties.snapshot().bytes().toBytes())
                 .snapshotInterval(properties.snapshot().interval())
-                .storageType(properties.storage().type())
+                .storageType(storageType())
+                .lmdbMapSize(properties.storage().lmdb().mapSize().toBytes())
                 .minFreeSpace(properties.storage().minFreeSpace().toBytes())
                 .security(security())
                 .allowInsecure(properties.transport().allowInsecure())
@@ -76,6 +79,18 @@ final class MemberSettings {
                         properties.transport().maxFrameSize()));
         properties.cluster().peers().forEach((peer, address) -> builder.peer(peer, address(peer, address)));
         return builder.build();
+    }
+
+    /** The built-in names are case-insensitive, like the values of an enum property. */
+    private @Nullable String storageType() {
+        String type = properties.storage().type();
+        if (type == null || type.isBlank()) {
+            return null;
+        }
+        return Stream.of(StorageType.FILE, StorageType.LMDB, StorageType.MEMORY)
+                .filter(type.strip()::equalsIgnoreCase)
+                .findFirst()
+                .orElse(type);
     }
 
     private @Nullable Path dataDir() {

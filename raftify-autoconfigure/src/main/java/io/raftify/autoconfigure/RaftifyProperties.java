@@ -1,6 +1,5 @@
 package io.raftify.autoconfigure;
 
-import io.raftify.node.StorageType;
 import io.raftify.replication.DeterminismCheck;
 import java.time.Duration;
 import java.util.Map;
@@ -88,14 +87,24 @@ record RaftifyProperties(
             @DefaultValue("0") Duration interval) {}
 
     /**
-     * @param type What the log is kept in: 'file'; 'memory', which loses everything when the process ends; 'rocksdb', with the
-     *     dependency raftify-rocksdb; or a store of the application's own.
+     * @param type What the log is kept in: 'file'; 'lmdb'; 'memory', which loses everything when the process ends; 'rocksdb', with the
+     *     dependency raftify-rocksdb; or a store of the application's own. Default is the type that the data directory
+     *     already holds, or else 'file'.
      * @param minFreeSpace What is to stay free on the disk of the data directory; with less, commands are refused. 0 for no
      *     limit.
      */
     record Storage(
-            @DefaultValue(StorageType.FILE) String type,
-            @DefaultValue("64MB") DataSize minFreeSpace) {}
+            @Nullable String type,
+            @DefaultValue("64MB") DataSize minFreeSpace,
+            @DefaultValue Lmdb lmdb) {
+
+        /**
+         * Settings of the LMDB store.
+         *
+         * @param mapSize Initial size of the LMDB memory map. The map grows on demand.
+         */
+        record Lmdb(@DefaultValue("256MB") DataSize mapSize) {}
+    }
 
     /**
      * @param allowInsecure Whether plain text may leave the loopback interface.

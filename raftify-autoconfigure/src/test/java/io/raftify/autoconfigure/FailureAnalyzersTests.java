@@ -377,8 +377,10 @@ class FailureAnalyzersTests {
                 .map(RecordComponent::getName)
                 .toList();
 
-        assertThat(InvalidSettingFailureAnalyzer.PROPERTIES).containsOnlyKeys(components);
-        for (String component : components) {
+        List<String> settings =
+                Stream.concat(components.stream(), Stream.of("lmdbMapSize")).toList();
+        assertThat(InvalidSettingFailureAnalyzer.PROPERTIES).containsOnlyKeys(settings);
+        for (String component : settings) {
             FailureAnalysis analysis = new InvalidSettingFailureAnalyzer(new MockEnvironment())
                     .analyze(new InvalidSettingException(component, "It is wrong."));
             assertThat(analysis.getDescription()).contains("'raftify.").contains("It is wrong.");

@@ -18,8 +18,7 @@ import java.lang.annotation.Target;
  * restored: it depends on the container's past, so a command must not let it decide anything. Use a
  * {@code LinkedHashMap}, a {@code TreeMap} or a list where order matters.
  *
- * <p>An object that changes must be in one place only. One that is in two fields, or twice in one, is two objects once
- * it was restored.
+ * <p>Identity is preserved: a mutable object that is in two fields, or twice in one, is restored as one object.
  *
  * <p>A snapshot outlives the version of the application that wrote it. A field that it does not have gets the value it
  * had when the application started; what it has of a field that is gone is left out with a line in the log, and lost: a
@@ -37,4 +36,12 @@ public @interface ReplicatedState {
      * stand in snapshots beside the field, so that a former build, on the way back, finds it under the name it knows.
      */
     String[] formerly() default {};
+
+    /**
+     * Whether {@code raftify.proposal.atomic} rolls this field back.
+     *
+     * @deprecated declare the commands that need a rollback {@link ReplicatedCommand#atomic() atomic}
+     */
+    @Deprecated
+    boolean rollback() default true;
 }

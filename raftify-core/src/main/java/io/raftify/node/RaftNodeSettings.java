@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param snapshotInterval a snapshot is also written when the last one, or the start, is so long ago and something was applied
  *     since; zero means that the time does not matter. Default zero
  * @param storageType the name of what the log is kept in: one of {@link StorageType}, or another that is on the class path.
- *     Default {@value StorageType#FILE}
+ *     Default: the type that {@code dataDir} holds when the settings are built, or else {@value StorageType#FILE}
  * @param minFreeSpace bytes that are to stay free on the disk of the data directory. With less, a member takes no more
  *     entries, and commands fail with {@link DiskFullException}, until there is room again; 0 switches this off, and a
  *     disk that is full then stops the member. At least four times {@code maxProposalSize}. Default 64 MiB
@@ -96,7 +96,7 @@ public record RaftNodeSettings(
             throw new InvalidSettingException(
                     "join", "This member is to join a cluster, but lists none of its members, only itself.");
         }
-        if (storageType.equals(StorageType.MEMORY)) {
+        if (StorageSpec.type(storageType).equals(StorageType.MEMORY)) {
             dataDir = null; // what was in it would not fit to an empty log
         } else if (dataDir == null) {
             throw new InvalidSettingException("dataDir", "There is no data directory.");
@@ -168,6 +168,20 @@ public record RaftNodeSettings(
         }
     }
 
+    /** The name of the log store. */
+    @Override
+    public String storageType() {
+        return StorageSpec.type(storageType);
+    }
+
+    /**
+     * The initial size of the LMDB map in bytes; it grows on demand. Default 256 MiB. This is not a record component, so
+     * a copy made with the canonical constructor has the default.
+     */
+    public long lmdbMapSize() {
+        return StorageSpec.mapSize(storageType);
+    }
+
     /** This member's own address. */
     public PeerAddress address() {
         return Objects.requireNonNull(peers.get(nodeId), "checked in the constructor");
@@ -195,7 +209,8 @@ public record RaftNodeSettings(
         private int snapshotEntries = 100_000;
         private long snapshotBytes = 64L << 20;
         private Duration snapshotInterval = Duration.ZERO;
-        private String storageType = StorageType.FILE;
+        private @Nullable String storageType;
+        private long lmdbMapSize = StorageSpec.DEFAULT_MAP_SIZE;
         private long minFreeSpace = 64L << 20;
         private @Nullable TransportSecurity security;
         private boolean allowInsecure;
@@ -279,8 +294,13 @@ public record RaftNodeSettings(
             return this;
         }
 
-        public Builder storageType(String storageType) {
+        public Builder storageType(@Nullable String storageType) {
             this.storageType = storageType;
+            return this;
+        }
+
+        public Builder lmdbMapSize(long lmdbMapSize) {
+            this.lmdbMapSize = lmdbMapSize;
             return this;
         }
 
@@ -330,7 +350,7 @@ public record RaftNodeSettings(
                     snapshotEntries,
                     snapshotBytes,
                     snapshotInterval,
-                    storageType,
+                    StorageSpec.of(storageType != null ? storageType : StorageSpec.defaultType(dataDir), lmdbMapSize),
                     minFreeSpace,
                     security,
                     allowInsecure,

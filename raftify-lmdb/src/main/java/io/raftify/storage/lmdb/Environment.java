@@ -1,0 +1,208 @@
+package io.raftify.storage.lmdb;
+
+import io.raftify.storage.OwnerOnly;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Set;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import org.jspecify.annotations.Nullable;
+import org.lmdbjava.ByteArrayProxy;
+import org.lmdbjava.Dbi;
+import org.lmdbjava.Env;
+import org.lmdbjava.EnvFlags;
+import org.lmdbjava.LmdbNativeException;
+import org.lmdbjava.Stat;
+import org.lmdbjava.Txn;
+
+/**
+ * An open LMDB environment with one database and a map that grows on demand. Thread-safe.
+ *
+ * <p>Resizing or closing unmaps the memory that a reader uses, and LMDB does not prevent it. Readers therefore share
+ * {@code mapping}, and those two operations hold it exclusively. Writers are serialized by the monitor.
+ */
+final class Environment implements AutoCloseable {
+
+    /**
+     * Excludes {@code MDB_NOSYNC} and {@code MDB_NOMETASYNC}, which can lose an acknowledged commit, and {@code MDB_WRITEMAP},
+     * which crashes the process on a full disk.
+     */
+    static final Set<EnvFlags> FLAGS = Set.of(EnvFlags.MDB_NOSUBDIR, EnvFlags.MDB_NOTLS);
+
+    private static final long MIB = 1L << 20;
+    private static final long MAX_GROWTH = 1L << 30;
+    private static final int OWNER_ONLY = 0600;
+
+    /** Enough for about 1,000 concurrent readers. */
+    private static final int LOCK_FILE_BYTES = 64 << 10;
+
+    private static final int EIO = 5;
+    private static final int ENOMEM = 12;
+    private static final int ENOSPC = 28;
+    private static final int EDQUOT = 122;
+
+    private final ReentrantReadWriteLock mapping = new ReentrantReadWriteLock();
+    private final Path file;
+    private final Env<byte[]> env;
+    private final Dbi<byte[]> database;
+    private boolean mapped = true;
+    private @Nullable Throwable writeFailure;
+    private volatile long usedBytes;
+    private volatile long reusableBytes;
+
+    /** The body of a write transaction. It runs again after the map has grown, so it must have no other effect. */
+    interface Change {
+        void apply(Dbi<byte[]> database, Txn<byte[]> transaction);
+    }
+
+    Environment(Path file, long mapSize) throws IOException {
+        NativeLibrary.load();
+        allocateLockFile(file);
+        this.file = file;
+        try {
+            // The byte array proxy is the only one that needs no JVM flags.
+            this.env = Env.create(ByteArrayProxy.PROXY_BA)
+                    .setMapSize(Math.max(1, mapSize / MIB) * MIB)
+                    .open(file.toFile(), OWNER_ONLY, FLAGS.toArray(EnvFlags[]::new));
+        } catch (LmdbNativeException e) {
+            if (e.getResultCode() == ENOMEM) {
+                throw notMapped(mapSize, e);
+            }
+            throw new IOException(e.getMessage(), e);
+        }
+        try {
+            this.database = env.openDbi((byte[]) null);
+            measure();
+        } catch (RuntimeException e) {
+            env.close();
+            throw e;
+        }
+    }
+
+    static Path lockFile(Path file) {
+        return file.resolveSibling(file.getFileName() + "-lock");
+    }
+
+    /** LMDB would map a sparse file, and the first write to one of its pages on a full disk would crash the process. */
+    private static void allocateLockFile(Path file) throws IOException {
+        try (FileChannel channel = FileChannel.open(
+                lockFile(file), Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND), OwnerOnly.file(file))) {
+            ByteBuffer zeros = ByteBuffer.allocate((int) Math.max(0, LOCK_FILE_BYTES - channel.size()));
+            while (zeros.hasRemaining()) {
+                channel.write(zeros);
+            }
+        }
+    }
+
+    byte @Nullable [] get(long index) {
+        mapping.readLock().lock();
+        try {
+            requireMapped();
+            try (Txn<byte[]> transaction = env.txnRead()) {
+                return database.get(transaction, Values.key(index));
+            }
+        } finally {
+            mapping.readLock().unlock();
+        }
+    }
+
+    /**
+     * Commits one transaction and returns when it is synced. After a failure every write fails: the kernel marks pages
+     * that failed to sync as clean, so a later sync could succeed without them.
+     */
+    synchronized void write(Change change) {
+        requireMapped();
+        if (writeFailure != null) {
+            throw new IllegalStateException("An earlier write failed: " + writeFailure, writeFailure);
+        }
+        try {
+            while (!tryCommit(change)) {
+                grow();
+            }
+            measure();
+        } catch (RuntimeException | Error e) {
+            writeFailure = e;
+            throw e;
+        }
+    }
+
+    private boolean tryCommit(Change change) {
+        try (Txn<byte[]> transaction = env.txnWrite()) {
+            change.apply(database, transaction);
+            transaction.commit();
+            return true;
+        } catch (Env.MapFullException full) {
+            // LMDB allocates all pages before it syncs any, so a retry never repeats a sync.
+            return false;
+        }
+    }
+
+    private void grow() {
+        long size = mapSize();
+        long larger = size + Math.min(size, MAX_GROWTH);
+        mapping.writeLock().lock();
+        try {
+            env.setMapSize(larger);
+        } catch (LmdbNativeException e) {
+            // LMDB releases the old map before it creates the new one.
+            mapped = false;
+            throw notMapped(larger, e);
+        } finally {
+            mapping.writeLock().unlock();
+        }
+    }
+
+    private static IllegalStateException notMapped(long size, LmdbNativeException cause) {
+        return new IllegalStateException(
+                "LMDB could not map " + size + " bytes (" + cause.getMessage()
+                        + "). Reduce raftify.storage.lmdb.map-size or raise the address space limit (ulimit -v)",
+                cause);
+    }
+
+    private void measure() {
+        Stat stat = env.stat();
+        long used = (stat.branchPages + stat.leafPages + stat.overflowPages) * stat.pageSize;
+        usedBytes = used;
+        reusableBytes = (env.info().lastPageNumber - 1) * stat.pageSize - used;
+    }
+
+    synchronized long mapSize() {
+        requireMapped();
+        return env.info().mapSize;
+    }
+
+    long usedBytes() {
+        return usedBytes;
+    }
+
+    /** Approximately the size of the free pages. LMDB reuses them and never shrinks its file. */
+    long reusableBytes() {
+        return reusableBytes;
+    }
+
+    boolean isDiskFull(Throwable failure) {
+        int code = failure instanceof LmdbNativeException lmdb ? lmdb.getResultCode() : 0;
+        // LMDB reports a short write as EIO.
+        return code == ENOSPC || code == EDQUOT || (code == EIO && file.toFile().getUsableSpace() < MIB);
+    }
+
+    private void requireMapped() {
+        if (!mapped) {
+            throw new IllegalStateException("The LMDB environment is closed");
+        }
+    }
+
+    /** Waits for the transactions in progress. Idempotent. */
+    @Override
+    public synchronized void close() {
+        mapping.writeLock().lock();
+        try {
+            mapped = false;
+            env.close();
+        } finally {
+            mapping.writeLock().unlock();
+        }
+    }
+}

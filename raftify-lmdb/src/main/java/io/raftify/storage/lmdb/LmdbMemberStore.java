@@ -1,0 +1,148 @@
+package io.raftify.storage.lmdb;
+
+import com.alipay.sofa.jraft.entity.LogEntry;
+import com.alipay.sofa.jraft.storage.LogStorage;
+import io.raftify.node.StorageStatus;
+import io.raftify.node.StorageType;
+import io.raftify.storage.DataDirectory;
+import io.raftify.storage.DiskStore;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** The log and the records in one LMDB file in {@code <data directory>/log}. */
+final class LmdbMemberStore extends DiskStore {
+
+    private final Environment environment;
+    private final LmdbLog log;
+    private volatile Header header;
+
+    private LmdbMemberStore(DataDirectory directory, String diskId, Environment environment, StoredLog stored) {
+        super(directory, diskId);
+        this.environment = environment;
+        this.header = stored.header();
+        this.log = new LmdbLog(this, failure, stored);
+    }
+
+    /** Opens the store. The whole file is checked before LMDB maps it; see also {@link DataDirectory#open}. */
+    static LmdbMemberStore open(Path dataDir, String clusterName, String nodeId, long mapSize) {
+        return DataDirectory.open(dataDir, StorageType.LMDB, clusterName, nodeId, directory -> {
+            Path path = directory.log().resolve(DataFile.NAME);
+            if (Files.notExists(path)) {
+                create(path, Header.ofNewLog(directory.newIdentity()), mapSize);
+                DataDirectory.sync(directory.log());
+            }
+            StoredLog stored;
+            try (DataFile file = new DataFile(path)) {
+                stored = StoredLog.check(file, file.commits());
+            }
+            String diskId = directory.identify(stored.header().identity());
+            rewriteTransactionId(path, stored.commit());
+            directory.logIsOpen(DataFile.NAME);
+            return new LmdbMemberStore(directory, diskId, new Environment(path, mapSize), stored);
+        });
+    }
+
+    /** Creates the file under a temporary name, so that an interrupted first start does not look like damage. */
+    private static void create(Path path, Header header, long mapSize) throws IOException {
+        Path temporary = path.resolveSibling(DataFile.NAME + ".new");
+        Files.deleteIfExists(temporary);
+        try (Environment created = new Environment(temporary, mapSize)) {
+            created.write(
+                    (database, transaction) -> database.put(transaction, Values.key(Header.INDEX), header.encode()));
+        }
+        Files.delete(Environment.lockFile(temporary));
+        Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /**
+     * Makes the checked commit durable and the one that LMDB opens. Its meta page may hold a stale ID (see {@link StoredLog}),
+     * or exist only in the page cache after a killed process or a failed sync.
+     */
+    private static void rewriteTransactionId(Path path, Meta commit) throws IOException {
+        ByteBuffer id =
+                ByteBuffer.allocate(Long.BYTES).order(ByteOrder.nativeOrder()).putLong(0, commit.transaction());
+        long offset = (commit.transaction() % 2) * commit.pageSize() + Meta.TRANSACTION_AT;
+        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.WRITE)) {
+            while (id.hasRemaining()) {
+                channel.write(id, offset + id.position());
+            }
+            channel.force(false);
+        }
+    }
+
+    boolean commit(String what, Environment.Change change) {
+        return write(what, () -> environment.write(change));
+    }
+
+    /** Applies the change, then writes the updated header, in one transaction. */
+    synchronized boolean commit(String what, UnaryOperator<Header> update, Environment.Change change) {
+        Header updated = update.apply(header);
+        boolean durable = commit(what, (database, transaction) -> {
+            change.apply(database, transaction);
+            database.put(transaction, Values.key(Header.INDEX), updated.encode());
+        });
+        if (durable) {
+            header = updated;
+        }
+        return durable;
+    }
+
+    Optional<LogEntry> entry(long index) {
+        return read("reading entry " + index, () -> {
+            byte[] value = environment.get(index);
+            return value == null ? Optional.empty() : Optional.of(Values.decode(index, value));
+        });
+    }
+
+    long mapSize() {
+        return environment.mapSize();
+    }
+
+    @Override
+    public LogStorage log() {
+        return log;
+    }
+
+    @Override
+    public byte @Nullable [] record(String name) {
+        byte[] content = header.records().get(name);
+        return content == null ? null : content.clone();
+    }
+
+    @Override
+    public boolean keep(String name, byte[] content) {
+        return commit(
+                "writing the record '" + name + "'",
+                current -> current.withRecord(name, content),
+                (database, transaction) -> {});
+    }
+
+    @Override
+    public StorageStatus status() {
+        return status(StorageType.LMDB, environment.usedBytes());
+    }
+
+    @Override
+    public long reusableBytes() {
+        return environment.reusableBytes();
+    }
+
+    @Override
+    protected boolean isOfFullDisk(Throwable met) {
+        return environment.isDiskFull(met);
+    }
+
+    @Override
+    protected void closeFiles() {
+        environment.close();
+    }
+}

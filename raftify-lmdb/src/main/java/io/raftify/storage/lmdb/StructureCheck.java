@@ -1,0 +1,97 @@
+package io.raftify.storage.lmdb;
+
+import io.raftify.storage.DamagedException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.BitSet;
+
+/** Walks both trees of one commit, and checks key order, counts, and that no page is referenced twice. */
+final class StructureCheck {
+
+    /** Receives the entries of a tree in key order. */
+    interface Visitor {
+        void visit(long key, byte[] value) throws DamagedException;
+    }
+
+    private final DataFile file;
+    private final Meta meta;
+    private final BitSet seen = new BitSet();
+
+    private StructureCheck(DataFile file, Meta meta) {
+        this.file = file;
+        this.meta = meta;
+    }
+
+    static void run(DataFile file, Meta meta, Visitor entries) throws IOException, DamagedException {
+        // Every transaction but the first frees at least the previous root, so the free tree confirms the ID.
+        long confirmed = meta.free().depth() == 0 ? 1 : file.lastKey(meta.free());
+        if (confirmed != meta.transaction()) {
+            throw new DamagedException(
+                    "the meta page of LMDB transaction " + confirmed + " has the ID " + meta.transaction());
+        }
+        StructureCheck check = new StructureCheck(file, meta);
+        check.walk(meta.free(), check::markFree);
+        check.walk(meta.main(), entries);
+        // A leaked page is harmless, but an inflated page count would make LMDB write far beyond the end of the file.
+        Page.require(
+                meta.lastPage() < Math.max(check.seen.length(), file.pages()),
+                meta.lastPage(),
+                "is neither used nor free");
+    }
+
+    private void walk(Meta.Tree tree, Visitor visitor) throws IOException, DamagedException {
+        Meta.Size found = tree.depth() == 0 ? Meta.Size.EMPTY : walk(tree, tree.root(), 1, 0, Long.MAX_VALUE, visitor);
+        if (!found.equals(tree.size())) {
+            throw new DamagedException("an LMDB tree has " + found + " instead of " + tree.size());
+        }
+    }
+
+    /** Walks a subtree whose keys must be at least {@code low} and less than {@code high}. */
+    private Meta.Size walk(Meta.Tree tree, long number, int level, long low, long high, Visitor visitor)
+            throws IOException, DamagedException {
+        mark(number, 1);
+        Page page = file.page(number, level == tree.depth());
+        Meta.Size size = page.isLeaf() ? new Meta.Size(0, 1, 0, page.nodes()) : new Meta.Size(1, 0, 0, 0);
+        for (int node = 0; node < page.nodes(); node++) {
+            long key = node == 0 && !page.isLeaf() ? low : page.key(node, tree.keyOrder());
+            long next = node + 1 < page.nodes() ? page.key(node + 1, tree.keyOrder()) : high;
+            Page.require(low <= key && key < next, number, "has keys out of order");
+            if (!page.isLeaf()) {
+                size = size.plus(walk(tree, page.child(node), level + 1, key, next, visitor));
+                continue;
+            }
+            if (page.overflows(node)) {
+                long pages = file.overflowPages(page.overflowPage(node));
+                mark(page.overflowPage(node), pages);
+                size = size.plus(new Meta.Size(0, 0, pages, 0));
+            }
+            visitor.visit(key, file.value(page, node));
+        }
+        return size;
+    }
+
+    /** A free list is a count followed by page numbers in descending order. */
+    private void markFree(long transaction, byte[] value) throws DamagedException {
+        ByteBuffer list = ByteBuffer.wrap(value).order(ByteOrder.nativeOrder());
+        long count = value.length < Long.BYTES ? -1 : list.getLong();
+        if (transaction < 1 || count < 0 || count > list.remaining() / Long.BYTES) {
+            throw new DamagedException("the free list of LMDB transaction " + transaction + " is malformed");
+        }
+        long previous = Long.MAX_VALUE;
+        for (long i = 0; i < count; i++) {
+            long page = list.getLong();
+            Page.require(page < previous, page, "is out of order in a free list");
+            mark(page, 1);
+            previous = page;
+        }
+    }
+
+    private void mark(long first, long count) throws DamagedException {
+        Page.require(first >= 2 && first <= meta.lastPage() - count + 1, first, "was never allocated");
+        for (long page = first; page < first + count; page++) {
+            Page.require(!seen.get((int) page), page, "is used twice");
+            seen.set((int) page);
+        }
+    }
+}
