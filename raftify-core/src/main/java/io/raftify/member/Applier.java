@@ -46,6 +46,11 @@ final class Applier {
         this.schedule = schedule;
     }
 
+    /** For {@link ExactlyOnce#logTime} and {@link ExactlyOnce#keys}; the rest belongs to the apply thread. */
+    ExactlyOnce state() {
+        return state;
+    }
+
     /** The last command that was applied, or the end of a restored snapshot after it. */
     long appliedIndex() {
         return schedule.position().index();

@@ -35,6 +35,22 @@ final class KeyedOutcomes {
     private final ArrayDeque<ByteString> whole = new ArrayDeque<>();
 
     private long bytes;
+    private long newestSince;
+    private long evictedEarly;
+    private volatile Usage usage = new Usage(0, 0, 0);
+
+    /** For monitoring; not part of the replicated state. */
+    record Usage(int keys, long oldestSince, long evictedEarly) {}
+
+    /** Callable from any thread. */
+    Usage usage() {
+        return usage;
+    }
+
+    private void publishUsage() {
+        long oldestSince = outcomes.isEmpty() ? 0 : outcomes.values().iterator().next().since;
+        usage = new Usage(outcomes.size(), oldestSince, evictedEarly);
+    }
 
     void expire(long now) {
         Iterator<Map.Entry<ByteString, Kept>> oldestFirst = outcomes.entrySet().iterator();
@@ -48,6 +64,10 @@ final class KeyedOutcomes {
             if (oldest.getKey().equals(whole.peek())) {
                 whole.remove();
             }
+            if (Math.max(now, newestSince) - oldest.getValue().since <= KEPT.toMillis()) {
+                evictedEarly++;
+            }
+            publishUsage();
         }
     }
 
@@ -79,6 +99,13 @@ final class KeyedOutcomes {
                 return new Kept(kept.call, Outcome.of(Outcome.Kind.NOT_KEPT), kept.since);
             });
         }
+        newestSince = now;
+        publishUsage();
+    }
+
+    /** The name of the oldest key; empty if there is none. */
+    ByteString oldestName() {
+        return outcomes.isEmpty() ? ByteString.EMPTY : outcomes.keySet().iterator().next();
     }
 
     int size() {
@@ -110,7 +137,9 @@ final class KeyedOutcomes {
             read.outcomes.put(call.getName(), new Kept(call, outcome, since));
             read.whole.add(call.getName());
             read.bytes += outcome.weight();
+            read.newestSince = since;
         }
+        read.publishUsage();
         return read;
     }
 }

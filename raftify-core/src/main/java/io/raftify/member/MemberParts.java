@@ -66,4 +66,9 @@ public record MemberParts(
     public RaftNode create(RaftNodeSettings settings, StateMachine stateMachine) {
         return new Member(settings, stateMachine, this, new FailStop());
     }
+
+    /** Creates a member that is not started yet and derives cluster time from the given clock. */
+    public RaftNode create(RaftNodeSettings settings, StateMachine stateMachine, MemberClock clock) {
+        return new Member(settings, stateMachine, this, new FailStop(), clock);
+    }
 }
