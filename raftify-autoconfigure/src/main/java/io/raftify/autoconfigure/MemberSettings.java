@@ -68,7 +68,7 @@ final class MemberSettings {
                 .snapshotEntries(properties.snapshot().entries())
                 .snapshotBytes(properties.snapshot().bytes().toBytes())
                 .snapshotInterval(properties.snapshot().interval())
-                .storageType(storageType())
+                .storageType(storageType(properties))
                 .lmdbMapSize(properties.storage().lmdb().mapSize().toBytes())
                 .minFreeSpace(properties.storage().minFreeSpace().toBytes())
                 .security(security())
@@ -82,7 +82,7 @@ final class MemberSettings {
     }
 
     /** The built-in names are case-insensitive, like the values of an enum property. */
-    private @Nullable String storageType() {
+    static @Nullable String storageType(RaftifyProperties properties) {
         String type = properties.storage().type();
         if (type == null || type.isBlank()) {
             return null;

@@ -46,7 +46,8 @@ public final class RaftifyAutoConfiguration {
     @ConditionalOnMissingBean
     ReplicationSettings replicationSettings(RaftifyProperties properties) {
         String nodeId = properties.nodeId();
-        String dataDir = properties.storage().type().equals(StorageType.MEMORY) ? null : properties.dataDir();
+        String dataDir =
+                StorageType.MEMORY.equals(MemberSettings.storageType(properties)) ? null : properties.dataDir();
         return new ReplicationSettings(
                 nodeId != null ? nodeId : "",
                 MemberSettings.timeout(
