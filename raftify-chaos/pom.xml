@@ -13,7 +13,7 @@
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
-    <!-- a few rounds of each rig in the ordinary build; see docs/testing.md -->
+    <!-- a few rounds of each rig in the ordinary build; see docs/fault-injection.md -->
     <chaos.jvm.rounds>2</chaos.jvm.rounds>
     <chaos.loopback.rounds>1</chaos.loopback.rounds>
     <chaos.network.rounds>1</chaos.network.rounds>

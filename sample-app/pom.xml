@@ -70,7 +70,7 @@
           <forceCreation>true</forceCreation>
           <archive>
             <manifestEntries>
-              <!-- answers the JVM's question about native access on JDK 24 and later; see docs/operations.md -->
+              <!-- answers the JVM's question about native access on JDK 24 and later; see docs/troubleshooting.md -->
               <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
             </manifestEntries>
           </archive>

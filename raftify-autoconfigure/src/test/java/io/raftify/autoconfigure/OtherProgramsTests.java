@@ -40,11 +40,11 @@ import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.annotation.Bean;
 
-/** Programs in several languages, as docs/other-programs.md shows them, with a cluster whose members fail. */
+/** Programs in several languages, as docs/remote-clients.md shows them, with a cluster whose members fail. */
 @Tag("slow")
 class OtherProgramsTests {
 
-    private static final Path PAGE = Path.of("../docs/other-programs.md");
+    private static final Path PAGE = Path.of("../docs/remote-clients.md");
     private static final Path PROTO = Path.of("../raftify-client/src/main/proto/raftify/v1/raft_service.proto");
 
     private final List<Integer> ports = FreePorts.find(3);

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
@@ -36,33 +37,42 @@ import org.springframework.context.annotation.Configuration;
 /** The snippets of the documentation are compiled, and what they show works. */
 class DocumentedSnippetsTests {
 
-    private static final List<Path> PAGES =
-            List.of(Path.of("../docs/programming-model.md"), Path.of("../docs/new-versions.md"));
-    private static final Path SOURCE = Path.of("src/test/java/io/raftify/docs/ProgrammingModel.java");
-    private static final Pattern SNIPPET = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
+    private static final List<Path> SOURCES =
+            List.of(Path.of("src/test/java/io/raftify/docs"), Path.of("../sample-app/src/test/java/io/raftify/docs"));
+    private static final Pattern SNIPPET = Pattern.compile("```java\\R(.*?)```", Pattern.DOTALL);
 
     @Test
-    void everySnippetOfTheProgrammingModelIsInTheSourceThatIsCompiled() throws IOException {
-        String source = withoutSpace(Files.readString(SOURCE));
+    void everySnippetIsInACompiledSource() throws IOException {
+        StringBuilder sources = new StringBuilder();
+        for (Path directory : SOURCES) {
+            for (Path source : files(directory, ".java")) {
+                sources.append(withoutSpace(Files.readString(source)));
+            }
+        }
+        List<Path> pages = new ArrayList<>(files(Path.of("../docs"), ".md"));
+        pages.add(Path.of("../README.md"));
+        // OtherProgramsTests runs the programs of this page directly.
+        pages.remove(Path.of("../docs/remote-clients.md"));
         List<String> missing = new ArrayList<>();
         int found = 0;
-        StringBuilder pages = new StringBuilder();
-        for (Path page : PAGES) {
-            pages.append(Files.readString(page)).append('\n');
-        }
-        Matcher snippets = SNIPPET.matcher(pages);
-        while (snippets.find()) {
-            // In parts: the class of the first snippet goes on in the source with what later ones show.
-            for (String part : snippets.group(1).split("\n\n")) {
+        for (Path page : pages) {
+            Matcher snippets = SNIPPET.matcher(Files.readString(page));
+            while (snippets.find()) {
                 found++;
-                if (!source.contains(withoutSpace(part).replaceAll("}}$", "}"))) {
-                    missing.add(part);
+                if (sources.indexOf(withoutSpace(snippets.group(1))) < 0) {
+                    missing.add(page + ": " + snippets.group(1));
                 }
             }
         }
 
         assertThat(missing).isEmpty();
         assertThat(found).isGreaterThan(15);
+    }
+
+    private static List<Path> files(Path directory, String suffix) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            return files.filter(file -> file.toString().endsWith(suffix)).toList();
+        }
     }
 
     private static String withoutSpace(String code) {
@@ -83,7 +93,7 @@ class DocumentedSnippetsTests {
                     assertThatExceptionOfType(OutOfStockException.class).isThrownBy(() -> callers.reserve("pen", 9));
                     assertThat(inventory.available("pen")).isEqualTo(3);
                     assertThat(inventory.count()).isEqualTo(3);
-                    assertThat(callers.describe("4711-9f86d081-1")).isEqualTo("not done, and never will be");
+                    assertThat(callers.describe("4711-9f86d081-1")).isEqualTo("not applied");
 
                     Orders orders = context.getBean(Orders.class);
                     UUID order = new UUID(0, 7);

@@ -13,6 +13,7 @@ import io.raftify.node.OutcomeUnknownException;
 import io.raftify.node.ProposalRejectedException;
 import io.raftify.replication.CommandOutcomes;
 import io.raftify.replication.CommandUpcaster;
+import io.raftify.replication.RetiredCommand;
 import io.raftify.replication.SessionToken;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,7 +29,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 
-/** What docs/programming-model.md shows, as it is shown there. */
+/** The bean examples of the guides in docs/. */
 final class ProgrammingModel {
 
     private ProgrammingModel() {}
@@ -65,13 +66,8 @@ final class ProgrammingModel {
             return stock.getOrDefault(sku, 0);
         }
 
-        @ReplicatedQuery(ReadConsistency.LOCAL)
-        public int availableAsKnownHere(String sku) {
-            return stock.getOrDefault(sku, 0);
-        }
-
         @ReplicatedQuery(value = ReadConsistency.BOUNDED, maxLag = "2s")
-        public int availableLately(String sku) {
+        public int recentlyAvailable(String sku) {
             return stock.getOrDefault(sku, 0);
         }
 
@@ -91,35 +87,28 @@ final class ProgrammingModel {
         int reserve(String sku, int quantity) throws Exception {
             try {
                 return inventory.reserve(sku, quantity);
-            } catch (OutOfStockException refused) {
-                // The command's own exception, thrown before it changed anything.
-                throw refused;
-            } catch (ProposalRejectedException notApplied) {
-                // Surely not applied, now or later: call again, or tell the user to.
-                throw notApplied;
             } catch (OutcomeUnknownException unknown) {
-                // Nobody could say before the deadline. Find out, now or later.
                 return (Integer) unknown.resolve();
             }
         }
 
         String describe(String commandId) {
             try {
-                return "done: " + outcomes.resolve(commandId);
+                return "applied: " + outcomes.resolve(commandId);
             } catch (ProposalRejectedException notApplied) {
-                return "not done, and never will be";
-            } catch (OutcomeUnknownException notNow) {
-                return notNow.getMessage();
+                return "not applied";
+            } catch (OutcomeUnknownException stillUnknown) {
+                return "still unknown";
             } catch (Exception business) {
-                return "refused: " + business.getMessage();
+                return "applied and threw: " + business.getMessage();
             }
         }
 
-        String addAndLook(String tokenOfLastCall) {
-            try (SessionToken position = SessionToken.resume(tokenOfLastCall)) {
+        String restock(String previousToken) {
+            try (SessionToken session = SessionToken.resume(previousToken)) {
                 inventory.restock("pen", 1).join();
-                inventory.availableAsKnownHere("pen");
-                return position.token();
+                inventory.recentlyAvailable("pen"); // sees the restock
+                return session.token();
             }
         }
     }
@@ -198,7 +187,12 @@ final class ProgrammingModel {
     static class Upcasters {
 
         @Bean
-        CommandUpcaster sellGotAChannel() {
+        RetiredCommand retiredHold() {
+            return new RetiredCommand("box-office.hold");
+        }
+
+        @Bean
+        CommandUpcaster addChannel() {
             return new CommandUpcaster("box-office.sell", 1, arguments -> arguments.addNull());
         }
     }
@@ -214,8 +208,12 @@ final class ProgrammingModel {
 
         @LeaderOnly
         @Scheduled(fixedDelay = 60_000)
-        public void send() {
-            leadership.token().ifPresent(token -> System.out.println("sent by the leader of term " + token));
+        public void sendReminders() {
+            leadership.token().ifPresent(this::sendWithFencingToken);
+        }
+
+        private void sendWithFencingToken(long token) {
+            System.out.println("Sent with fencing token " + token);
         }
     }
 }

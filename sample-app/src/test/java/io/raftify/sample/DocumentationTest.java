@@ -122,8 +122,12 @@ class DocumentationTest {
         assertThat(found).isGreaterThan(50);
     }
 
-    private static List<Path> pages() throws IOException {
-        List<Path> pages = new ArrayList<>(List.of(ROOT.resolve("README.md"), ROOT.resolve("CONTRIBUTING.md")));
+    static List<Path> pages() throws IOException {
+        List<Path> pages = new ArrayList<>(List.of(
+                ROOT.resolve("README.md"),
+                ROOT.resolve("CONTRIBUTING.md"),
+                ROOT.resolve("CHANGELOG.md"),
+                ROOT.resolve("SECURITY.md")));
         try (Stream<Path> docs = Files.walk(ROOT.resolve("docs"))) {
             docs.filter(file -> file.toString().endsWith(".md")).forEach(pages::add);
         }
@@ -142,7 +146,7 @@ class DocumentationTest {
                 .toList();
     }
 
-    private static List<JsonNode> properties() throws IOException {
+    static List<JsonNode> properties() throws IOException {
         JsonMapper json = JsonMapper.builder().build();
         List<JsonNode> found = new ArrayList<>();
         for (URL metadata : Collections.list(

@@ -57,6 +57,8 @@ class KubernetesPageTest {
         assertThat(pods.getProperty("spec.podManagementPolicy")).isEqualTo("Parallel");
         assertThat(pods.getProperty(container + "readinessProbe.httpGet.path")).isEqualTo("/actuator/health/readiness");
         assertThat(pods.getProperty(container + "livenessProbe.httpGet.path")).isEqualTo("/actuator/health/liveness");
+        assertThat(pods.getProperty(container + "lifecycle.preStop.exec.command[0]"))
+                .isEqualTo("sleep");
         assertThat(budget.getProperty("spec.maxUnavailable")).isEqualTo(1);
         assertThat(budget.getProperty("spec.selector.matchLabels.app"))
                 .isEqualTo(pods.getProperty("spec.template.metadata.labels.app"));
