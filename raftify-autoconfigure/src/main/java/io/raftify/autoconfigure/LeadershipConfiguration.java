@@ -3,8 +3,10 @@ package io.raftify.autoconfigure;
 import io.raftify.leadership.LeaderOnlyAdvisor;
 import io.raftify.leadership.Leadership;
 import io.raftify.node.RaftNode;
+import io.raftify.replication.LeaderOnlyCheck;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Role;
@@ -22,5 +24,12 @@ class LeadershipConfiguration {
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static LeaderOnlyAdvisor raftLeaderOnlyAdvisor(ObjectProvider<Leadership> leadership) {
         return new LeaderOnlyAdvisor(leadership::getObject);
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static LeaderOnlyCheck raftLeaderOnlyCheck(
+            ConfigurableListableBeanFactory beanFactory, LeaderOnlyAdvisor raftLeaderOnlyAdvisor) {
+        return new LeaderOnlyCheck(beanFactory, raftLeaderOnlyAdvisor.getPointcut());
     }
 }

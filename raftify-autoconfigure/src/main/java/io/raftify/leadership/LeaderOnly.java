@@ -14,8 +14,12 @@ import java.lang.annotation.Target;
  * the work writes elsewhere carries {@link Leadership#token()}, and whatever takes it refuses a smaller one than it has seen.
  *
  * <p>The method returns nothing; a call of any other is refused.
+ *
+ * <p>The annotation is inherited from interfaces and superclasses, and can be used as a meta-annotation. A Spring proxy enforces it, so the
+ * application fails to start if the proxy cannot intercept the method: it is private, static, final or a lifecycle callback, or a method
+ * that is not leader-only calls it on {@code this}.
  */
 @Documented
-@Target(ElementType.METHOD)
+@Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)
 public @interface LeaderOnly {}

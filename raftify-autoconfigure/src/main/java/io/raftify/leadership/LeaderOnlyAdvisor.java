@@ -5,12 +5,11 @@ import org.aopalliance.aop.Advice;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.Pointcut;
 import org.springframework.aop.support.AbstractPointcutAdvisor;
-import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
 
 /** Stands before methods with {@link LeaderOnly}. */
 public final class LeaderOnlyAdvisor extends AbstractPointcutAdvisor {
 
-    private final transient Pointcut methods = AnnotationMatchingPointcut.forMethodAnnotation(LeaderOnly.class);
+    private final transient Pointcut methods = new LeaderOnlyPointcut();
     private final transient Advice advice;
 
     /** @param leadership asked with every call, and not before the first: advice is made before the beans it serves */

@@ -1,0 +1,81 @@
+package io.raftify.replication.bytecode;
+
+import java.lang.reflect.Method;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.objectweb.asm.Type;
+import org.springframework.util.ClassUtils;
+
+/** Finds the calls by which a bean reaches its own guarded methods without passing the guard in its proxy. */
+public final class SelfInvocations {
+
+    private final Program program;
+    private final Predicate<Method> guarded;
+    private final Set<String> found = new LinkedHashSet<>();
+
+    private SelfInvocations(Program program, Predicate<Method> guarded) {
+        this.program = program;
+        this.guarded = guarded;
+    }
+
+    /**
+     * Describes each such call with its source line. Calls from a guarded method and its private helpers have passed the guard already.
+     *
+     * @throws RuntimeException if the class files cannot be read
+     */
+    public static List<String> find(Class<?> beanClass, Predicate<Method> guarded) {
+        Program program = new Program(new BeanClasses(beanClass, Void.class));
+        SelfInvocations search = new SelfInvocations(program, guarded);
+        Entry.of(program).forEach(search::follow);
+        return List.copyOf(search.found);
+    }
+
+    private void follow(Entry entry) {
+        Set<Code> visited = new HashSet<>();
+        Deque<Code> pending = new ArrayDeque<>(List.of(entry.code()));
+        for (Code code = pending.poll(); code != null; code = pending.poll()) {
+            if (!isGuarded(code, entry) && visited.add(code)) {
+                code.calls().forEach(call -> inspect(entry, call));
+                pending.addAll(program.runBy(code));
+            }
+        }
+    }
+
+    private void inspect(Entry entry, Call call) {
+        Code target = program.target(call);
+        if (target != null && isGuarded(target, entry)) {
+            found.add(entry.code().describe() + " calls " + target.describe() + " on 'this' (" + call.place() + ")");
+        }
+        Type[] parameters = Type.getArgumentTypes(call.descriptor());
+        for (int i = 0; target == null && i < parameters.length; i++) {
+            if (isGuardedCallback(parameters[i]) && program.isSelf(call.passed().get(i))) {
+                found.add(entry.code().describe() + " passes 'this' to " + call.describe() + " (" + call.place() + ")");
+            }
+        }
+    }
+
+    private boolean isGuarded(Code code, Entry entry) {
+        Method method = program.classes().method(code);
+        // A nested command is part of the outer command, which every member applies.
+        boolean nestedCommand =
+                entry.kind() == Entry.Kind.COMMAND && program.classes().mark(code) != null;
+        return method != null && !nestedCommand && guarded.test(method);
+    }
+
+    /** Whether the type is an interface or a framework superclass of the bean, and has a guarded method. */
+    private boolean isGuardedCallback(Type type) {
+        Class<?> bean = program.classes().bean();
+        if (!program.classes().supertypes(Type.getInternalName(bean)).contains(type.getInternalName())) {
+            return false;
+        }
+        Class<?> callback = ClassUtils.resolveClassName(type.getClassName(), bean.getClassLoader());
+        return (callback.isInterface() || !program.classes().isOwn(type.getInternalName()))
+                && Stream.of(callback.getMethods()).anyMatch(guarded);
+    }
+}
