@@ -28,6 +28,7 @@
     <module>raftify-cli</module>
     <module>raftify-chaos</module>
     <module>sample-app</module>
+    <module>raftify-compatibility</module>
   </modules>
 
   <properties>

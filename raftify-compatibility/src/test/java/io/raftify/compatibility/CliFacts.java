@@ -1,0 +1,52 @@
+package io.raftify.compatibility;
+
+import static java.util.Objects.requireNonNull;
+
+import io.raftify.cli.Raftify;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.springframework.test.util.ReflectionTestUtils;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/** Commands, flags and positional parameters of the command line. */
+final class CliFacts {
+
+    private CliFacts() {}
+
+    static void collect(Set<String> facts) {
+        CommandLine root = requireNonNull(ReflectionTestUtils.invokeMethod(Raftify.class, "commandLine"));
+        command("cli raftify", root.getCommandSpec(), facts);
+    }
+
+    private static void command(String subject, CommandSpec command, Set<String> facts) {
+        facts.add(subject + " requires "
+                + command.args().stream().filter(ArgSpec::required).count() + " arguments");
+        for (OptionSpec option : command.options()) {
+            if (!option.inherited()) {
+                for (String name : option.names()) {
+                    argument(subject + " " + name, option, facts);
+                }
+            }
+        }
+        command.positionalParameters().forEach(each -> argument(subject + " parameter " + each.index(), each, facts));
+        command.subcommands().forEach((name, each) -> command(subject + " " + name, each.getCommandSpec(), facts));
+    }
+
+    private static void argument(String subject, ArgSpec argument, Set<String> facts) {
+        facts.add(subject + " takes " + argument.arity() + " " + argument.type().getSimpleName());
+        if (argument.scopeType() == CommandLine.ScopeType.INHERIT) {
+            facts.add(subject + " applies to subcommands");
+        }
+        // Not interpolated, so that the environment of the build has no effect.
+        Object defaultValue = ReflectionTestUtils.getField(argument, "defaultValue");
+        if (defaultValue != null) {
+            facts.add(subject + " defaults to " + defaultValue);
+        }
+        if (argument.type().isEnum()) {
+            Stream.of(argument.type().getEnumConstants()).forEach(value -> facts.add(subject + " accepts " + value));
+        }
+    }
+}

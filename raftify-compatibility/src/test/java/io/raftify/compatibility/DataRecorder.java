@@ -1,0 +1,77 @@
+package io.raftify.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftify.node.ClusterChange;
+import io.raftify.node.PeerAddress;
+import io.raftify.node.RaftNode;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.math.BigDecimal;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * Records three data directories, a backup and the state they hold. The snapshot and the log after it each contain commands with
+ * idempotency keys, a failed command and a membership change: n1 starts alone, n2 joins as a voter, and n3 as a learner.
+ */
+final class DataRecorder {
+
+    private DataRecorder() {}
+
+    static void record(String store, Path work, Path baseline) throws IOException {
+        String type = "--raftify.storage.type=" + store;
+        try (LocalCluster cluster = new LocalCluster(work)) {
+            cluster.start("n1", List.of("n1"), type);
+            Ledger ledger = cluster.ledger("n1");
+            RaftNode node = cluster.node("n1");
+            cluster.start("n2", List.of("n1", "n2"), type);
+            node.change(ClusterChange.add("n2", PeerAddress.parse(cluster.address("n2"))), LocalCluster.TIMEOUT)
+                    .join();
+            post(ledger, "snapshot");
+            snapshot(cluster.node("n1"));
+            snapshot(cluster.node("n2"));
+
+            cluster.start("n3", LocalCluster.MEMBERS, type);
+            node.change(ClusterChange.addLearner("n3", PeerAddress.parse(cluster.address("n3"))), LocalCluster.TIMEOUT)
+                    .join();
+            post(ledger, "tail");
+            Ledger.Statement statement = ledger.statement();
+            for (String id : LocalCluster.MEMBERS) {
+                assertThat(cluster.ledger(id).statement()).isEqualTo(statement);
+            }
+            assertThat(node.status().snapshotIndex())
+                    .isPositive()
+                    .isLessThan(node.status().lastIndex() - 4);
+            Files.writeString(
+                    baseline.resolve("statement.json"), JsonMapper.shared().writeValueAsString(statement) + "\n");
+
+            // Copied from idle members, as a crash would leave them. Locks and RocksDB's diagnostics describe the
+            // machine.
+            Archives.write(
+                    baseline.resolve("members.zip"),
+                    Archives.read(work, name -> !name.matches(".*/(member\\.lock|LOCK|LOG.*)")));
+
+            snapshot(node);
+            try (OutputStream backup = Files.newOutputStream(baseline.resolve("backup.zip"))) {
+                node.backUp(backup);
+            }
+        }
+    }
+
+    private static void snapshot(RaftNode node) {
+        node.readIndex(LocalCluster.TIMEOUT).join();
+        node.snapshot().join();
+    }
+
+    private static void post(Ledger ledger, String prefix) {
+        ledger.post(prefix + "-credit", new BigDecimal("500.10"), null);
+        assertThatThrownBy(() -> ledger.post(prefix + "-failed", BigDecimal.ZERO, null))
+                .hasMessage("The amount is zero");
+        ledger.post(prefix + "-debit", new BigDecimal("-0.05"), null);
+        ledger.post(prefix + "-größe-円-🙂", new BigDecimal("123456789012345678901234567890"), null);
+    }
+}

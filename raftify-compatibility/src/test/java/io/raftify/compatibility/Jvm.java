@@ -1,0 +1,64 @@
+package io.raftify.compatibility;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Class paths and child processes. */
+final class Jvm {
+
+    private Jvm() {}
+
+    static List<Path> classPath() {
+        return Pattern.compile(File.pathSeparator)
+                .splitAsStream(System.getProperty("java.class.path"))
+                .filter(entry -> !entry.isEmpty())
+                .map(entry -> Path.of(entry).toAbsolutePath())
+                .filter(Files::exists)
+                .toList();
+    }
+
+    /** Whether a class path entry holds the main classes of a raftify module. */
+    static boolean isProduct(Path entry) {
+        String name = entry.getFileName().toString();
+        return name.equals("classes") || (name.startsWith("raftify-") && !name.endsWith("-tests.jar"));
+    }
+
+    static ProcessBuilder command(List<Path> classPath, Class<?> main, List<String> arguments) {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx384m",
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                main.getName()));
+        command.addAll(arguments);
+        ProcessBuilder builder = new ProcessBuilder(command);
+        builder.environment()
+                .put(
+                        "CLASSPATH",
+                        classPath.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator)));
+        return builder;
+    }
+
+    static Process start(ProcessBuilder builder, Path log) throws IOException {
+        return builder.redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
+                .start();
+    }
+
+    /** Returns whether the process exited with 0 within 20 minutes. */
+    static boolean succeeds(ProcessBuilder builder, Path log) throws IOException, InterruptedException {
+        Process process = start(builder, log);
+        try {
+            return process.waitFor(20, TimeUnit.MINUTES) && process.exitValue() == 0;
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+}

@@ -1,0 +1,87 @@
+package io.raftify.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import tools.jackson.databind.JsonNode;
+
+/** Clients that post to all members in turn, and retry each command with its key until it is acknowledged. */
+final class Load implements AutoCloseable {
+
+    private static final int CLIENTS = 4;
+
+    private final ScheduledExecutorService executor = Executors.newScheduledThreadPool(CLIENTS);
+    private final List<Future<?>> clients = new ArrayList<>();
+    private final Map<String, JsonNode> acknowledged = new ConcurrentHashMap<>();
+    private final AtomicInteger keys = new AtomicInteger();
+    private final AtomicInteger turn = new AtomicInteger();
+    private final List<Http> members;
+
+    Load(List<Http> members) {
+        this.members = members;
+        for (int i = 0; i < CLIENTS; i++) {
+            clients.add(executor.scheduleWithFixedDelay(this::post, 0, 10, TimeUnit.MILLISECONDS));
+        }
+    }
+
+    private void post() {
+        String key = "key-" + keys.incrementAndGet();
+        acknowledged.put(
+                key,
+                await(key)
+                        .atMost(LocalCluster.TIMEOUT)
+                        .pollInSameThread()
+                        .dontCatchUncaughtExceptions()
+                        .pollDelay(Duration.ZERO)
+                        .pollInterval(Duration.ofMillis(10))
+                        .ignoreExceptionsInstanceOf(IOException.class)
+                        .until(
+                                () -> members.get(turn.incrementAndGet() % members.size())
+                                        .json("POST", "/ledger/" + key),
+                                Objects::nonNull));
+    }
+
+    /** Waits until another 50 commands are acknowledged. */
+    void awaitProgress() {
+        int target = acknowledged.size() + 50;
+        await().atMost(LocalCluster.TIMEOUT).until(() -> {
+            rethrowFailure();
+            return acknowledged.size() >= target;
+        });
+    }
+
+    private void rethrowFailure() throws InterruptedException, ExecutionException {
+        for (Future<?> client : clients) {
+            if (client.isDone() && !client.isCancelled()) {
+                client.get();
+            }
+        }
+    }
+
+    /** Completes the commands in flight and returns every receipt by key. */
+    Map<String, JsonNode> finish() throws InterruptedException, ExecutionException {
+        executor.shutdown();
+        assertThat(executor.awaitTermination(LocalCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+                .isTrue();
+        rethrowFailure();
+        return Map.copyOf(acknowledged);
+    }
+
+    @Override
+    public void close() {
+        executor.shutdownNow();
+    }
+}

@@ -1,0 +1,85 @@
+package io.raftify.compatibility;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.raftify.member.FreePorts;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/** One member as a process, which can restart on another version with the same ports and data directory. */
+final class MemberProcess {
+
+    private final String id;
+    private final Path work;
+    private final int raftPort = FreePorts.one();
+    private final Http http = new Http(FreePorts.one());
+    private @Nullable Process process;
+
+    MemberProcess(String id, Path work) {
+        this.id = id;
+        this.work = work;
+    }
+
+    Http http() {
+        return http;
+    }
+
+    Path log() {
+        return work.resolve(id + ".log");
+    }
+
+    void start(List<Path> classPath, List<MemberProcess> peers) throws IOException {
+        List<String> arguments = new ArrayList<>(List.of(
+                "--spring.main.web-application-type=servlet",
+                "--server.port=" + http.port(),
+                "--raftify.node-id=" + id,
+                "--raftify.data-dir=" + work.resolve(id)));
+        peers.forEach(peer -> arguments.add("--raftify.cluster.peers." + peer.id + "=127.0.0.1:" + peer.raftPort));
+        process = Jvm.start(Jvm.command(classPath, LedgerApplication.class, arguments), log());
+    }
+
+    void lead() {
+        await(id + " leads")
+                .atMost(LocalCluster.TIMEOUT)
+                .until(() -> http.send("POST", "/actuator/raft/transfer?nodeId=" + id)
+                                .statusCode()
+                        == 200);
+    }
+
+    void awaitReady() {
+        call("GET", "/actuator/health/readiness");
+    }
+
+    /** Retries while the member is starting or the cluster is unavailable. */
+    JsonNode call(String method, String path) {
+        return await(method + " " + path + "; see " + log())
+                .atMost(LocalCluster.TIMEOUT)
+                .failFast(
+                        id + " exited; see " + log(),
+                        () -> !requireNonNull(process).isAlive())
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(() -> http.json(method, path), Objects::nonNull);
+    }
+
+    void stop(boolean gracefully) throws InterruptedException {
+        if (process == null) {
+            return;
+        }
+        if (gracefully) {
+            process.destroy();
+        } else {
+            process.destroyForcibly();
+        }
+        assertThat(process.waitFor(LocalCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+                .as("%s exited", id)
+                .isTrue();
+    }
+}
