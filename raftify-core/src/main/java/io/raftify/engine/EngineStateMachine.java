@@ -5,13 +5,16 @@ import com.alipay.sofa.jraft.Iterator;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.core.StateMachineAdapter;
 import com.alipay.sofa.jraft.entity.LeaderChangeContext;
+import com.alipay.sofa.jraft.error.LogEntryCorruptedException;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RaftException;
+import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import io.raftify.member.MemberThreads;
 import io.raftify.member.Outcome;
 import io.raftify.member.Replica;
+import io.raftify.storage.EntryLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.ExecutorService;
@@ -27,6 +30,7 @@ final class EngineStateMachine extends StateMachineAdapter implements AutoClosea
     private final String self;
     private final Replica replica;
     private final LeaderLease lease;
+    private final LogStorage storedLog;
     private final ExecutorService snapshots;
 
     /** Used by the engine's thread. */
@@ -37,7 +41,8 @@ final class EngineStateMachine extends StateMachineAdapter implements AutoClosea
     /** A command that outlasts its member is the last one. */
     private volatile boolean closed;
 
-    EngineStateMachine(String self, Replica replica, LeaderLease lease) {
+    EngineStateMachine(String self, Replica replica, LeaderLease lease, LogStorage entries) {
+        this.storedLog = entries;
         this.self = self;
         this.replica = replica;
         this.lease = lease;
@@ -81,17 +86,34 @@ final class EngineStateMachine extends StateMachineAdapter implements AutoClosea
         }
     }
 
-    private static void write(SnapshotWriter writer, Replica.SnapshotWriter state, Closure done) {
+    private void write(SnapshotWriter writer, Replica.SnapshotWriter state, Closure done) {
         try {
-            state.write(Path.of(writer.getPath(), VerifiedSnapshots.STATE));
-            if (!writer.addFile(VerifiedSnapshots.STATE)) {
-                throw new IOException("The engine did not take the file in " + writer.getPath());
-            }
+            state.write(Path.of(writer.getPath(), VerifiedSnapshots.STATE), () -> commit(writer));
         } catch (IOException notWritten) {
             fail(done, notWritten);
             return;
         }
         done.run(Status.OK());
+    }
+
+    /** Done here and not left to the engine, so that a failure is counted and retried instead of stopping the member. */
+    private void commit(SnapshotWriter writer) throws IOException {
+        pinLastEntry(writer.getCurrentMeta().getLastIncludedIndex());
+        if (!writer.addFile(VerifiedSnapshots.STATE) || !writer.saveMeta(writer.getCurrentMeta())) {
+            throw new IOException("The engine did not take the file in " + writer.getPath());
+        }
+        writer.close();
+    }
+
+    /** The engine reads a snapshot's last entry after saving or loading it, and never finishes if that read throws. */
+    private void pinLastEntry(long index) throws IOException {
+        try {
+            if (storedLog instanceof EntryLog entries) {
+                entries.pinEntry(index);
+            }
+        } catch (LogEntryCorruptedException unreadable) {
+            throw new IOException(unreadable.getMessage(), unreadable);
+        }
     }
 
     /** Not with EIO, at which the engine stops the member. */
@@ -102,6 +124,7 @@ final class EngineStateMachine extends StateMachineAdapter implements AutoClosea
     @Override
     public boolean onSnapshotLoad(SnapshotReader reader) {
         try {
+            pinLastEntry(reader.load().getLastIncludedIndex());
             replica.restore(reader.load().getLastIncludedIndex(), Path.of(reader.getPath(), VerifiedSnapshots.STATE));
             return true;
         } catch (IOException failed) {

@@ -1,9 +1,11 @@
 package io.raftify.engine;
 
 import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
@@ -155,7 +157,16 @@ final class InboundCalls implements AutoCloseable {
             promise.handedOver(timeoutNow.getTerm());
             return node.handleTimeoutNowRequest(timeoutNow, done);
         }
-        return FileService.getInstance().handleGetFile((GetFileRequest) request, done);
+        Message part = FileService.getInstance().handleGetFile((GetFileRequest) request, done);
+        if (part instanceof GetFileResponse failed
+                && failed.getErrorResponse().getErrorCode() == RaftError.EIO.getNumber()) {
+            // The peer's engine would take EIO for a failure of its own disk, and stop.
+            return failed.toBuilder()
+                    .setErrorResponse(
+                            failed.getErrorResponse().toBuilder().setErrorCode(RaftError.EINTERNAL.getNumber()))
+                    .build();
+        }
+        return part;
     }
 
     private Message vote(MessageKind kind, RequestVoteRequest vote) {

@@ -8,14 +8,12 @@ import com.alipay.sofa.jraft.entity.EnumOutter;
 import com.alipay.sofa.jraft.entity.EnumOutter.ReadOnlyType;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.error.LogEntryCorruptedException;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RaftException;
-import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
-import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
-import com.alipay.sofa.jraft.util.Utils;
 import com.alipay.sofa.jraft.util.concurrent.DefaultFixedThreadsExecutorGroupFactory;
 import com.alipay.sofa.jraft.util.concurrent.FixedThreadsExecutorGroup;
 import com.google.protobuf.ByteString;
@@ -25,15 +23,19 @@ import io.raftify.member.Membership;
 import io.raftify.member.Outcome;
 import io.raftify.node.ClusterChange;
 import io.raftify.node.NodeStartException;
+import io.raftify.node.ProposalRejectedException;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.Role;
+import io.raftify.storage.DataDirectory;
 import io.raftify.storage.TermAndVote;
 import io.raftify.transport.MemberTransport;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,6 +48,8 @@ final class JRaftConsensus implements Consensus {
 
     /** How long closing waits for the engine before it goes on without it. */
     static final Duration STOP_PATIENCE = Duration.ofSeconds(10);
+
+    private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(20);
 
     /** Threads that deal with the answers to appends, each for some of the peers. */
     private static final int SENDERS = 2;
@@ -97,7 +101,8 @@ final class JRaftConsensus implements Consensus {
                 settings.electionTimeout(),
                 meta::getTerm);
         this.promise = new LeaderPromise(settings.electionTimeout(), meta::getTerm, parts.rules()::lostDisk);
-        this.stateMachine = new EngineStateMachine(nodeId, parts.replica(), lease);
+        this.stateMachine = new EngineStateMachine(
+                nodeId, parts.replica(), lease, parts.store().log());
         this.services = new MemberServices(parts, meta, lease, promise);
         this.senders = DefaultFixedThreadsExecutorGroupFactory.INSTANCE.newExecutorGroup(
                 SENDERS, "raftify-" + nodeId + "-append-answers", 32_768, true);
@@ -110,11 +115,23 @@ final class JRaftConsensus implements Consensus {
 
     @Override
     public void start() {
-        takeTermOfBackup();
+        try {
+            takeTermOfBackup(StartupCheck.run(parts.snapshots(), parts.store().log()));
+            if (settings.dataDir() != null) {
+                DataDirectory.sync(settings.dataDir()); // The snapshot directory may be new.
+            }
+            init();
+        } catch (IOException failed) {
+            throw StartupCheck.unreadable(parts.snapshots(), failed);
+        } catch (LogEntryCorruptedException unreadable) {
+            throw new NodeStartException(
+                    NodeStartException.Reason.ENGINE, String.valueOf(unreadable.getMessage()), unreadable);
+        }
+    }
+
+    private void init() {
         initialised = true;
         if (!node.init(EngineSettings.nodeOptions(settings, services, stateMachine, parts.snapshots(), senders))) {
-            // The engine says no more where it is, and why it did not start may be seen by where the log begins.
-            last = new State(parts.store().log().getFirstLogIndex(), 0, 0, 0, Membership.NONE);
             throw new NodeStartException(
                     NodeStartException.Reason.ENGINE,
                     "The consensus engine could not start; the log lines of com.alipay.sofa.jraft above say why.");
@@ -133,15 +150,9 @@ final class JRaftConsensus implements Consensus {
     }
 
     /** A backup is of a term that a new disk has not heard of; what is written next must not seem to be older. */
-    private void takeTermOfBackup() {
-        if (meta.getTerm() > 0) {
-            return;
-        }
-        VerifiedSnapshots snapshots = new VerifiedSnapshots(parts.snapshots().toString(), null, new RaftOptions());
-        SnapshotReader backup = snapshots.init(null) ? snapshots.open() : null;
-        if (backup != null) {
-            meta.setTermAndVotedFor(backup.load().getLastIncludedTerm(), PeerId.emptyPeer());
-            Utils.closeQuietly(backup);
+    private void takeTermOfBackup(long snapshotTerm) {
+        if (meta.getTerm() == 0 && snapshotTerm > 0) {
+            meta.setTermAndVotedFor(snapshotTerm, PeerId.emptyPeer()); // If this fails, so does TermAndVote.init.
         }
     }
 
@@ -251,7 +262,25 @@ final class JRaftConsensus implements Consensus {
 
     @Override
     public void lead() {
-        node.resetPeers(new Configuration(List.of(self)));
+        Configuration alone = new Configuration(List.of(self));
+        long membershipIndex = alone.equals(node.getCurrentConf()) ? 0 : state().lastIndex() + 1;
+        Status reset = node.resetPeers(alone);
+        if (!reset.isOk()) {
+            throw new ProposalRejectedException(
+                    "Recovery rejected: " + reset.getErrorMsg() + ". Restart this member and try again.");
+        }
+        // The engine has changed the membership only in memory. It is stored when this member becomes the leader.
+        stand();
+        long deadline = System.nanoTime() + RECOVERY_TIMEOUT.toNanos();
+        while (storedIndex() < membershipIndex) {
+            if (parts.store().failure() != null
+                    || Thread.currentThread().isInterrupted()
+                    || System.nanoTime() - deadline > 0) {
+                throw new IllegalStateException(
+                        "Recovery is incomplete: the new membership was not stored. Check the disk, restart this member and try again.");
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+        }
     }
 
     @Override

@@ -15,6 +15,7 @@ public final class JRaftNodeProvider implements RaftNodeProvider {
 
     /** What members are put together from; test kits replace some of it. */
     public static MemberParts parts() {
+        EngineClassPath.check(JRaftNodeProvider.class.getClassLoader());
         return MemberParts.with(JRaftConsensus::new);
     }
 

@@ -66,8 +66,7 @@ final class MemberServices implements JRaftServiceFactory {
 
     @Override
     public SnapshotStorage createSnapshotStorage(NodeOptions nodeOptions) {
-        VerifiedSnapshots created = new VerifiedSnapshots(
-                nodeOptions.getSnapshotUri(), nodeOptions.getSnapshotTempUri(), nodeOptions.getRaftOptions());
+        VerifiedSnapshots created = new VerifiedSnapshots(nodeOptions.getSnapshotUri(), nodeOptions.getRaftOptions());
         snapshots = created;
         return created;
     }

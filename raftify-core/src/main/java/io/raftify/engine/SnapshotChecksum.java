@@ -1,9 +1,9 @@
 package io.raftify.engine;
 
 import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
+import io.raftify.storage.DataDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -28,9 +28,7 @@ final class SnapshotChecksum {
                 StandardOpenOption.WRITE,
                 StandardOpenOption.SYNC);
         // Its name, too, or a loss of power would leave a snapshot without it.
-        try (FileChannel directory = FileChannel.open(snapshot, StandardOpenOption.READ)) {
-            directory.force(true);
-        }
+        DataDirectory.sync(snapshot);
     }
 
     /** @throws IOException if the file is not what was sealed */

@@ -1,20 +1,25 @@
 package io.raftify.engine;
 
+import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.option.RaftOptions;
+import com.alipay.sofa.jraft.option.SnapshotCopierOptions;
 import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
+import com.alipay.sofa.jraft.storage.snapshot.SnapshotCopier;
+import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
+import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotCopier;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotWriter;
+import com.alipay.sofa.jraft.util.Utils;
 import io.raftify.member.SnapshotFile;
 import io.raftify.node.NodeStartException;
 import io.raftify.node.NodeStartException.Reason;
+import io.raftify.storage.DurableFiles;
 import io.raftify.storage.OwnerOnly;
 import java.io.IOException;
-import java.nio.channels.ClosedByInterruptException;
-import java.nio.channels.FileChannel;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,25 +40,66 @@ final class VerifiedSnapshots extends LocalSnapshotStorage {
     static final String STATE = "state";
 
     private final Path path;
+    private final Path temporary;
     private final RaftOptions options;
+    private volatile boolean opened;
 
-    VerifiedSnapshots(String path, @Nullable String temporaryPath, RaftOptions options) {
-        super(path, temporaryPath, options);
+    /** The index of the snapshot that is being copied from the leader. */
+    private volatile long arrivingIndex;
+
+    VerifiedSnapshots(String path, RaftOptions options) {
+        super(path, Path.of(path, "temp").toString(), options);
         this.path = Path.of(path);
+        this.temporary = Path.of(path, "temp");
         this.options = options;
     }
 
-    /** @throws NodeStartException if the newest one is not what was written */
+    /**
+     * The engine's first call is at startup, where it takes null for "no snapshot" and would go on without the state.
+     * Later it treats null as an error.
+     */
     @Override
-    public boolean init(@Nullable Void none) {
-        if (!super.init(none)) {
-            return false;
+    public @Nullable SnapshotReader open() {
+        if (opened) {
+            return super.open();
         }
-        long newest = getLastSnapshotIndex();
-        if (newest != 0) {
-            verify(directoryOf(newest));
+        opened = true;
+        try {
+            Path newest = SnapshotFile.newest(path);
+            // The engine's own listing ignores errors.
+            SnapshotReader reader = directoryOf(getLastSnapshotIndex()).equals(newest) ? super.open() : null;
+            if (newest != null && reader == null) {
+                throw new IOException("the engine could not open " + newest);
+            }
+            return reader;
+        } catch (IOException failed) {
+            throw StartupCheck.unreadable(path, failed);
         }
-        return true;
+    }
+
+    /**
+     * The engine ignores a failure to move a copied snapshot into place. It would load the previous snapshot and treat
+     * it as the new one. Without a reader, it fails the installation and the leader retries.
+     */
+    @Override
+    public @Nullable SnapshotCopier startToCopyFrom(String uri, SnapshotCopierOptions copierOptions) {
+        LocalSnapshotCopier copier = new LocalSnapshotCopier() {
+            @Override
+            public @Nullable SnapshotReader getReader() {
+                SnapshotReader reader = super.getReader();
+                if (reader != null && reader.load().getLastIncludedIndex() != arrivingIndex) {
+                    Utils.closeQuietly(reader);
+                    return null;
+                }
+                return reader;
+            }
+        };
+        copier.setStorage(this);
+        if (!copier.init(uri, copierOptions)) {
+            return null;
+        }
+        copier.start();
+        return copier;
     }
 
     /** Whether it is of the entries that it says. */
@@ -88,7 +134,7 @@ final class VerifiedSnapshots extends LocalSnapshotStorage {
         while (true) {
             long newest = getLastSnapshotIndex();
             Path expected = directoryOf(newest);
-            if (newest == 0 || Files.exists(expected)) {
+            if (newest == 0 || !Files.notExists(expected)) {
                 return null;
             }
             if (newest == getLastSnapshotIndex()) {
@@ -101,73 +147,72 @@ final class VerifiedSnapshots extends LocalSnapshotStorage {
         return path.resolve(Snapshot.JRAFT_SNAPSHOT_PREFIX + index);
     }
 
-    /** For one that this member writes. */
+    /** For one that this member writes. Null would stop the member; without its directory, only the snapshot fails. */
     @Override
-    public @Nullable SnapshotWriter create() {
-        return sealed(super.create(true), false);
+    public SnapshotWriter create() {
+        super.create(true);
+        return new Sealed(false);
     }
 
     /** For one that comes from a peer. */
     @Override
     public @Nullable SnapshotWriter create(boolean fromEmpty) {
-        return sealed(super.create(fromEmpty), true);
+        return super.create(fromEmpty) == null ? null : new Sealed(true);
     }
 
-    private @Nullable SnapshotWriter sealed(@Nullable SnapshotWriter created, boolean arriving) {
-        if (created == null) {
-            return null;
-        }
-        Sealed sealed = new Sealed(created.getPath(), this, options, arriving);
-        return sealed.init(null) ? sealed : null;
-    }
+    private final class Sealed extends LocalSnapshotWriter {
 
-    private static final class Sealed extends LocalSnapshotWriter {
-
+        private final boolean arriving;
         private boolean proven;
+        private volatile boolean finished;
 
-        Sealed(String path, LocalSnapshotStorage storage, RaftOptions options, boolean arriving) {
-            super(path, storage, options);
+        Sealed(boolean arriving) {
+            super(temporary.toString(), VerifiedSnapshots.this, options);
+            this.arriving = arriving;
             this.proven = !arriving;
         }
 
+        @Override
+        public boolean saveMeta(SnapshotMeta meta) {
+            if (arriving) {
+                arrivingIndex = meta.getLastIncludedIndex();
+            }
+            return finished || super.saveMeta(meta);
+        }
+
+        /** Moves the snapshot into place, or discards it. The engine calls it again after {@link EngineStateMachine} did. */
+        @Override
+        public void close(boolean keepDataOnError) throws IOException {
+            if (!finished) {
+                finished = true;
+                super.close(keepDataOnError);
+            }
+        }
+
         /**
-         * The engine calls it after each file that it has copied, and at the end. If it fails, the disk has failed, and with
-         * it the member; if it throws, a copy is given up, and the leader sends another one later.
+         * The engine calls it after each file that it has copied, and on closing. Never returns false: on closing, the
+         * engine would delete the snapshot, report success and compact the log.
          */
         @Override
         public boolean sync() throws IOException {
             if (!proven && listFiles().contains(STATE)) {
                 Path file = Path.of(getPath(), STATE);
-                if (!synced(file)) {
-                    return false;
-                }
+                DurableFiles.rewriteAndSync(file); // The engine has synced it, and ignored any failure.
                 SnapshotFile.verify(file);
                 proven = true;
             }
-            return super.sync() && isSealed();
-        }
-
-        private boolean isSealed() {
+            if (!super.sync()) {
+                throw new IOException("Could not write the snapshot metadata in " + temporary);
+            }
+            SnapshotChecksum.write(temporary);
             try {
-                SnapshotChecksum.write(Path.of(getPath()));
-                OwnerOnly.restrict(Path.of(getPath()));
-                return true;
-            } catch (IOException failed) {
-                log.error("The snapshot in {} could not be sealed", getPath(), failed);
-                return false;
+                OwnerOnly.restrict(temporary);
+            } catch (IOException | UncheckedIOException refused) {
+                // Some mounts, such as SMB, have fixed permissions. Startup warns if the data directory is open to
+                // others.
+                log.debug("Could not restrict the permissions of {}", temporary, refused);
             }
-        }
-
-        private static boolean synced(Path file) throws ClosedByInterruptException {
-            try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-                channel.force(true);
-                return true;
-            } catch (ClosedByInterruptException givenUp) {
-                throw givenUp;
-            } catch (IOException failed) {
-                log.error("The snapshot {} that came from the leader could not be synced", file, failed);
-                return false;
-            }
+            return true;
         }
     }
 }

@@ -143,14 +143,27 @@ final class Applier {
         } catch (RuntimeException | Error noSnapshot) {
             throw snapshotFailed(upTo.index(), noSnapshot);
         }
-        return file -> write(file, fixed, upTo);
+        return new Replica.SnapshotWriter() {
+            @Override
+            public void write(Path file) throws IOException {
+                write(file, () -> {});
+            }
+
+            @Override
+            public void write(Path file, Replica.SnapshotCommit commit) throws IOException {
+                Applier.this.write(file, fixed, upTo, commit);
+            }
+        };
     }
 
-    private void write(Path file, StateSnapshot fixed, SnapshotSchedule.Position upTo) throws IOException {
+    private void write(Path file, StateSnapshot fixed, SnapshotSchedule.Position upTo, Replica.SnapshotCommit commit)
+            throws IOException {
         long start = System.nanoTime();
         try {
             SnapshotFile.write(file, fixed, room::checkForSnapshot);
-            schedule.written(upTo, Files.size(file));
+            long size = Files.size(file);
+            commit.run();
+            schedule.written(upTo, size);
         } catch (IOException | RuntimeException | Error notWritten) {
             throw snapshotFailed(upTo.index(), notWritten);
         }

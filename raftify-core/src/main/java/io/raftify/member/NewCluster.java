@@ -1,17 +1,18 @@
 package io.raftify.member;
 
+import io.raftify.node.NodeStartException;
 import io.raftify.node.ProposalRejectedException;
 import io.raftify.node.RaftNodeSettings;
+import io.raftify.storage.DataDirectory;
+import io.raftify.storage.DurableFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +43,7 @@ final class NewCluster {
         this.diskIdentity = diskIdentity;
         this.consensus = consensus;
         this.note = settings.dataDir() == null ? null : settings.dataDir().resolve(NOTE);
-        this.restored = note != null && Files.exists(note);
+        this.restored = note != null && !Files.notExists(note);
         if (restored) {
             log.warn("Member {} has its state from a backup, and waits to begin a new cluster: raftify recover", self);
         }
@@ -77,33 +78,48 @@ final class NewCluster {
         followLog.run();
         if (note != null) {
             Files.deleteIfExists(note);
+            DataDirectory.sync(note.toAbsolutePath().resolveSibling("."));
         }
         restored = false;
     }
 
+    /** Rejects a partly unpacked backup, from which a cluster would begin with no state. */
+    static void checkBackup(Path dataDir, Path snapshots) throws IOException {
+        Path note = dataDir.resolve(NOTE);
+        if (DurableFiles.exists(note)) {
+            if (SnapshotFile.newest(snapshots) == null) {
+                throw new NodeStartException(
+                        NodeStartException.Reason.CORRUPT,
+                        "The backup in " + dataDir + " is incomplete: it has " + NOTE + " but no snapshot. Unpack it"
+                                + " again into an empty directory.");
+            }
+            DurableFiles.sync(note);
+        }
+    }
+
     /** Writes the newest of the engine's snapshots. */
     static void backUp(Path snapshots, String about, OutputStream out) throws IOException {
-        ZipOutputStream zip = new ZipOutputStream(out);
-        zip.putNextEntry(new ZipEntry(NOTE));
-        zip.write(about.getBytes(StandardCharsets.UTF_8));
         Path newest = SnapshotFile.newest(snapshots);
         if (newest == null) {
             throw new NoSuchFileException(snapshots.toString(), null, "there is no snapshot");
         }
-        for (Path file : files(newest)) {
+        List<Path> files = DurableFiles.list(newest);
+        if (!newest.equals(SnapshotFile.newest(snapshots))) {
+            // It is being deleted, so the list may be incomplete.
+            throw new IOException("The snapshot was replaced while the backup began. Try again.");
+        }
+        ZipOutputStream zip = new ZipOutputStream(out);
+        zip.putNextEntry(new ZipEntry(NOTE));
+        zip.write(about.getBytes(StandardCharsets.UTF_8));
+        for (Path file : files) {
             zip.putNextEntry(new ZipEntry("snapshots/" + newest.getFileName() + "/" + file.getFileName()));
             try (InputStream in = Files.newInputStream(file)) {
+                if (file.endsWith("state")) {
+                    SnapshotFile.verify(file);
+                }
                 in.transferTo(zip);
             }
         }
         zip.finish();
-    }
-
-    private static List<Path> files(Path directory) throws IOException {
-        try (Stream<Path> files = Files.list(directory)) {
-            return files.toList();
-        } catch (UncheckedIOException failed) {
-            throw failed.getCause();
-        }
     }
 }

@@ -42,6 +42,17 @@ public interface Replica {
 
         /** @throws IOException if the file is not on stable storage; the log must be kept */
         void write(Path file) throws IOException;
+
+        /** Writes the file, then commits it. The snapshot counts as written only if both succeed. */
+        default void write(Path file, SnapshotCommit commit) throws IOException {
+            write(file);
+            commit.run();
+        }
+    }
+
+    /** Makes a written snapshot the one that a restart finds. */
+    interface SnapshotCommit {
+        void run() throws IOException;
     }
 
     /**

@@ -2,7 +2,6 @@ package io.raftify.member;
 
 import io.raftify.node.NodeStartException;
 import io.raftify.node.RaftNodeSettings;
-import io.raftify.storage.OwnerOnly;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -28,12 +27,13 @@ record SnapshotDirectory(Path path, boolean temporary) {
             if (dataDir == null) {
                 return new SnapshotDirectory(Files.createTempDirectory("raftify-" + settings.nodeId() + "-"), true);
             }
-            return new SnapshotDirectory(
-                    Files.createDirectories(dataDir.resolve("snapshots"), OwnerOnly.directory(dataDir)), false);
+            Path snapshots = dataDir.resolve("snapshots");
+            NewCluster.checkBackup(dataDir, snapshots);
+            return new SnapshotDirectory(snapshots, false); // The engine creates it once the log has been checked.
         } catch (IOException notMade) {
             throw new NodeStartException(
                     NodeStartException.Reason.DIRECTORY_UNWRITABLE,
-                    "The directory for snapshots in " + dataDir + " cannot be created: " + notMade.getMessage(),
+                    "The directory for snapshots in " + dataDir + " cannot be used: " + notMade.getMessage(),
                     notMade);
         }
     }

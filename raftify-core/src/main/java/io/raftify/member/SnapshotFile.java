@@ -4,6 +4,7 @@ import io.raftify.node.FormatVersion;
 import io.raftify.node.NodeStartException;
 import io.raftify.node.StateSnapshot;
 import io.raftify.node.StoredSnapshot;
+import io.raftify.storage.DurableFiles;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -132,11 +133,11 @@ public final class SnapshotFile {
     /** The directory of the newest snapshot; null if there is none. */
     public static @Nullable Path newest(Path snapshots) throws IOException {
         String prefix = "snapshot_";
-        if (!Files.isDirectory(snapshots)) {
+        if (!DurableFiles.exists(snapshots)) {
             return null;
         }
         try (Stream<Path> all = Files.list(snapshots)) {
-            return all.filter(path -> path.getFileName().toString().matches(prefix + "\\d+"))
+            return all.filter(path -> path.getFileName().toString().matches(prefix + "\\d{1,18}"))
                     .max(Comparator.comparingLong(
                             path -> Long.parseLong(path.getFileName().toString().substring(prefix.length()))))
                     .orElse(null);

@@ -1,19 +1,13 @@
 package io.raftify.storage;
 
 import io.raftify.node.NodeStartException;
-import io.raftify.node.NodeStartException.Reason;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.FileTime;
@@ -22,7 +16,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -41,18 +34,11 @@ public final class DataDirectory implements AutoCloseable {
 
     private static final Logger logger = LoggerFactory.getLogger(DataDirectory.class);
 
-    private static final String LOCK = "member.lock";
-
-    /** Locked instead of the content, since on some systems nobody else can read what is locked. */
-    private static final long LOCKED_BYTE = Long.MAX_VALUE - 1;
-
-    private static final int LONGEST_OWNER = 4096;
-
     private static final Map<Path, String> OPEN_HERE = new HashMap<>();
 
     private final Path path;
     private final Path realPath;
-    private final FileChannel lock;
+    private final DirectoryLock lock;
     private final @Nullable String type;
     private final String clusterName;
     private final String nodeId;
@@ -62,7 +48,7 @@ public final class DataDirectory implements AutoCloseable {
     private volatile Seen seen = new Seen(List.of(), 0, false);
 
     private DataDirectory(
-            Path path, Path realPath, FileChannel lock, @Nullable String type, String clusterName, String nodeId) {
+            Path path, Path realPath, DirectoryLock lock, @Nullable String type, String clusterName, String nodeId) {
         this.path = path;
         this.realPath = realPath;
         this.lock = lock;
@@ -99,6 +85,9 @@ public final class DataDirectory implements AutoCloseable {
         DataDirectory directory = lock(path, type, clusterName, nodeId);
         T opened = null;
         try {
+            if (!DurableFiles.exists(directory.log())) {
+                StoreIdentity.requireNoFile(path.resolve(StoreIdentity.FILE));
+            }
             create(directory.log(), OwnerOnly.directory(path));
             if (OwnerOnly.isOpenToOthers(path)) {
                 logger.warn(
@@ -169,10 +158,10 @@ public final class DataDirectory implements AutoCloseable {
         synchronized (OPEN_HERE) {
             String other = OPEN_HERE.get(realPath);
             if (other != null) {
-                throw inUse(realPath, "this process itself (" + other + ")");
+                throw Failures.inUse(realPath, "this process itself (" + other + ")");
             }
-            DataDirectory directory =
-                    new DataDirectory(path, realPath, lock(realPath, owner), type, clusterName, nodeId);
+            DataDirectory directory = new DataDirectory(
+                    path, realPath, DirectoryLock.acquire(realPath, owner), type, clusterName, nodeId);
             OPEN_HERE.put(realPath, owner);
             return directory;
         }
@@ -189,7 +178,7 @@ public final class DataDirectory implements AutoCloseable {
                     }
                 }
             }
-        } catch (IOException e) {
+        } catch (IOException | UncheckedIOException e) {
             throw Failures.unwritable(path, "it cannot be read (" + e + ")", e);
         }
     }
@@ -204,49 +193,6 @@ public final class DataDirectory implements AutoCloseable {
                     : "it cannot be created (" + e + ")";
             throw Failures.unwritable(path, why, e);
         }
-    }
-
-    private static FileChannel lock(Path directory, String owner) {
-        FileChannel channel = null;
-        boolean kept = false;
-        try {
-            channel = FileChannel.open(
-                    directory.resolve(LOCK),
-                    Set.of(
-                            StandardOpenOption.CREATE,
-                            StandardOpenOption.READ,
-                            StandardOpenOption.WRITE,
-                            LinkOption.NOFOLLOW_LINKS),
-                    OwnerOnly.file(directory));
-            FileLock lock = channel.tryLock(LOCKED_BYTE, 1, false);
-            if (lock == null) {
-                throw inUse(directory, "another process (" + read(channel) + ")");
-            }
-            channel.truncate(0);
-            channel.write(ByteBuffer.wrap((owner + "\n").getBytes(StandardCharsets.UTF_8)), 0);
-            kept = true;
-            return channel;
-        } catch (IOException e) {
-            throw Failures.unwritable(directory, "the file " + LOCK + " in it cannot be written (" + e + ")", e);
-        } finally {
-            if (channel != null && !kept) {
-                close(channel);
-            }
-        }
-    }
-
-    private static String read(FileChannel channel) throws IOException {
-        ByteBuffer content = ByteBuffer.allocate(LONGEST_OWNER);
-        channel.read(content, 0);
-        String owner = new String(content.array(), 0, content.position(), StandardCharsets.UTF_8).strip();
-        return owner.isEmpty() ? "it has not said yet which" : owner;
-    }
-
-    private static NodeStartException inUse(Path directory, String owner) {
-        return new NodeStartException(
-                Reason.DIRECTORY_IN_USE,
-                "The data directory " + directory + " is in use by " + owner
-                        + ". Stop that one, or set raftify.data-dir to another directory: every member needs its own.");
     }
 
     /** Creates a directory, and its parents; syncs the entry of each that is new, so that a loss of power leaves them. */
@@ -265,11 +211,13 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Makes what was created in a directory durable. Windows cannot open directories, and journals them itself. */
     public static void sync(Path directory) throws IOException {
-        if (!System.getProperty("os.name").startsWith("Windows")) {
-            try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-                channel.force(true);
-            }
+        if (!DurableFiles.isWindows()) {
+            DurableFiles.sync(directory);
         }
+    }
+
+    DirectoryLock processLock() {
+        return lock;
     }
 
     Path path() {
@@ -288,6 +236,7 @@ public final class DataDirectory implements AutoCloseable {
      */
     public byte[] newIdentity() throws DamagedException {
         StoreIdentity.requireNoFile(path.resolve(StoreIdentity.FILE));
+        lock.accept();
         byte[] identity = StoreIdentity.drawn(clusterName, nodeId).text().getBytes(StandardCharsets.UTF_8);
         return type == null ? identity : StoredType.identityFor(identity, type);
     }
@@ -314,7 +263,7 @@ public final class DataDirectory implements AutoCloseable {
     public void logIsOpen(String file) throws IOException {
         sync(log());
         sync(path);
-        openFiles = List.of(OpenFile.of(log().resolve(file)), OpenFile.of(path.resolve(LOCK)));
+        openFiles = List.of(OpenFile.of(log().resolve(file)), OpenFile.of(path.resolve(DirectoryLock.FILE)));
     }
 
     /**
@@ -388,22 +337,14 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** Idempotent. The lock's file stays: deleting it could take it from someone who has just opened it. */
+    /** Idempotent. */
     @Override
     public void close() {
         synchronized (OPEN_HERE) {
             if (lock.isOpen()) {
-                close(lock);
+                lock.release();
                 OPEN_HERE.remove(realPath);
             }
-        }
-    }
-
-    private static void close(FileChannel channel) {
-        try {
-            channel.close();
-        } catch (IOException e) {
-            throw new UncheckedIOException("The lock of a data directory could not be released", e);
         }
     }
 }

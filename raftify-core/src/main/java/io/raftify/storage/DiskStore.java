@@ -47,6 +47,9 @@ public abstract class DiskStore implements MemberStore {
     /** Makes the changes that opening deferred, such as repairs. Runs once, at {@link #activate} or the first write. */
     protected void prepareToWrite() throws IOException, DamagedException {}
 
+    /** Periodic work that writes must not wait for. Runs about once a second, on any thread. */
+    protected void maintain() throws IOException {}
+
     /** Closes the files. Idempotent; waits for the operation in progress. */
     protected abstract void closeFiles();
 
@@ -68,6 +71,7 @@ public abstract class DiskStore implements MemberStore {
     public final void activate() {
         synchronized (preparing) {
             if (!prepared && !closed) {
+                directory.processLock().accept();
                 prepared = attempt("opening the log for writing", this::prepareToWrite);
             }
         }
@@ -130,6 +134,14 @@ public abstract class DiskStore implements MemberStore {
     @Override
     public final void checkInPlace() {
         checkInPlace(true);
+        if (!closed && !failure.isUp()) {
+            try {
+                directory.processLock().renew();
+                maintain();
+            } catch (IOException e) {
+                raise("maintaining the log", e);
+            }
+        }
     }
 
     private void checkInPlace(boolean always) {
@@ -143,7 +155,10 @@ public abstract class DiskStore implements MemberStore {
     @Override
     public final void close() {
         closed = true;
-        closeFiles();
-        directory.close();
+        try {
+            closeFiles();
+        } finally {
+            directory.close();
+        }
     }
 }

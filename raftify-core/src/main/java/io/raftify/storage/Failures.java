@@ -74,6 +74,13 @@ final class Failures {
                 cause);
     }
 
+    static NodeStartException inUse(Path directory, String owner) {
+        return new NodeStartException(
+                Reason.DIRECTORY_IN_USE,
+                "The data directory " + directory + " is in use by " + owner
+                        + ". Stop that one, or set raftify.data-dir to another directory: every member needs its own.");
+    }
+
     static NodeStartException link(Path directory, Path link) {
         return new NodeStartException(
                 Reason.DIRECTORY_UNWRITABLE,

@@ -2,6 +2,7 @@ package io.raftify.storage;
 
 import io.raftify.node.FormatVersion;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -59,8 +60,12 @@ record StoreIdentity(String text) {
 
     /** A new log may be begun only where none was. */
     static void requireNoFile(Path file) throws DamagedException {
-        if (Files.exists(file)) {
-            throw new DamagedException("it is gone or empty, though " + file + " says that this member had one");
+        try {
+            if (DurableFiles.exists(file)) {
+                throw new DamagedException("it is gone or empty, though " + file + " says that this member had one");
+            }
+        } catch (IOException unknown) {
+            throw new UncheckedIOException(unknown);
         }
     }
 
@@ -73,7 +78,7 @@ record StoreIdentity(String text) {
 
     /** Whether the file is there; it must say the same. */
     boolean isIn(Path file) throws IOException, DamagedException {
-        if (!Files.exists(file)) {
+        if (!DurableFiles.exists(file)) {
             return false;
         }
         if (!Arrays.equals(Files.readAllBytes(file), text.getBytes(StandardCharsets.UTF_8))) {
@@ -89,7 +94,10 @@ record StoreIdentity(String text) {
         Files.deleteIfExists(written);
         try (FileChannel channel = FileChannel.open(
                 written, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), OwnerOnly.file(written))) {
-            channel.write(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)));
+            ByteBuffer content = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
+            while (content.hasRemaining()) {
+                channel.write(content);
+            }
             channel.force(true);
         }
         Files.move(written, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StoredType {
 
+    /** The subdirectory in which a migration stages its output. It is removed last. */
+    public static final String INCOMPLETE_MIGRATION = "migration-incomplete";
+
     private static final String FIELD = "storage=";
 
     private static final String MIGRATE = "raftify migrate OLD NEW";
@@ -68,6 +71,12 @@ public final class StoredType {
     }
 
     private static @Nullable String recorded(Path dataDir) {
+        if (Files.exists(dataDir.resolve(INCOMPLETE_MIGRATION))) {
+            throw new NodeStartException(
+                    NodeStartException.Reason.UNKNOWN_FORMAT,
+                    "The data directory " + dataDir + " holds an incomplete migration. Run the same '" + MIGRATE
+                            + "' again.");
+        }
         if (isLegacy(dataDir)) {
             throw new NodeStartException(
                     NodeStartException.Reason.UNKNOWN_FORMAT,

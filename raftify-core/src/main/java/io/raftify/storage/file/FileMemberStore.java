@@ -5,7 +5,9 @@ import io.raftify.node.StorageStatus;
 import io.raftify.node.StorageType;
 import io.raftify.storage.DataDirectory;
 import io.raftify.storage.DiskStore;
+import io.raftify.storage.DurableFiles;
 import io.raftify.storage.LogBounds;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -26,11 +28,13 @@ public final class FileMemberStore extends DiskStore {
 
     static final String IDENTITY = "identity";
 
+    private final File volume;
     private final LogFiles files;
     private final FileLog log;
 
     private FileMemberStore(DataDirectory directory, String diskId, LogFiles files) {
         super(directory, diskId);
+        this.volume = directory.log().toFile();
         this.files = files;
         this.log = new FileLog(this, failure, files);
     }
@@ -57,8 +61,11 @@ public final class FileMemberStore extends DiskStore {
                     files.write(null, frame -> frame.addRecord(IDENTITY, identity));
                 }
                 String diskId = directory.identify(Objects.requireNonNull(files.record(IDENTITY), "just written"));
-                store = new FileMemberStore(directory, diskId, files);
+                if (!DurableFiles.exists(directory.log().resolve(LogFiles.SYNCED))) {
+                    files.repair(); // The first start was interrupted.
+                }
                 directory.logIsOpen(LogFiles.SYNCED);
+                store = new FileMemberStore(directory, diskId, files);
                 return store;
             } finally {
                 if (store == null) {
@@ -99,7 +106,21 @@ public final class FileMemberStore extends DiskStore {
 
     @Override
     protected boolean isOfFullDisk(Throwable met) {
-        return String.valueOf(met.getMessage()).contains("No space left");
+        // The message depends on the system and its language.
+        return String.valueOf(met.getMessage()).contains("No space left")
+                || (met instanceof IOException
+                        && volume.getTotalSpace() > 0
+                        && volume.getUsableSpace() < SMALLEST_FILE);
+    }
+
+    @Override
+    protected void prepareToWrite() throws IOException {
+        files.repair();
+    }
+
+    @Override
+    protected void maintain() throws IOException {
+        files.maintain();
     }
 
     @Override

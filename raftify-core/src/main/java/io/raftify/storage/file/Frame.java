@@ -91,6 +91,13 @@ final class Frame {
                 : 0;
     }
 
+    /** The number in the header that begins there, whatever follows it; 0 if there is no intact header. */
+    static long headerNumber(ByteBuffer in, int at) {
+        return in.limit() - at >= HEADER && in.getInt(at + CHECKSUM_AT) == checksum(in.array(), at, CHECKSUM_AT)
+                ? in.getLong(at)
+                : 0;
+    }
+
     private static boolean areSound(ByteBuffer in, int from, long end) {
         int item = from;
         while (item < end && end <= in.limit()) {

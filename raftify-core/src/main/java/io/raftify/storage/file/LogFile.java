@@ -5,6 +5,7 @@ import io.raftify.storage.DataDirectory;
 import io.raftify.storage.LogBounds;
 import io.raftify.storage.OwnerOnly;
 import java.io.Closeable;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -13,7 +14,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One file of a log, and where the entries in it lie. Not through a {@link java.nio.channels.FileChannel}, since that is closed when a
@@ -27,9 +31,11 @@ final class LogFile implements Closeable {
     private static final byte[] ZEROS = new byte[GROWTH];
 
     private final DataDirectory.OpenFile file;
-    private final RandomAccessFile content;
 
-    /** For syncing alone. */
+    /** Null if read-only. On Windows it would keep a running member from deleting the file. */
+    private final @Nullable RandomAccessFile content;
+
+    /** For syncing, and for reading if read-only. */
     private final AsynchronousFileChannel disk;
 
     private long size;
@@ -45,9 +51,18 @@ final class LogFile implements Closeable {
 
     private LogFile(Path path, boolean writable) throws IOException {
         this.file = DataDirectory.OpenFile.of(path);
-        this.content = new RandomAccessFile(path.toFile(), writable ? "rw" : "r");
+        this.size = Files.size(path);
         this.disk = AsynchronousFileChannel.open(path, writable ? StandardOpenOption.WRITE : StandardOpenOption.READ);
-        this.size = content.length();
+        try {
+            this.content = writable ? new RandomAccessFile(path.toFile(), "rw") : null;
+        } catch (IOException notOpened) {
+            Utils.closeQuietly(disk);
+            throw notOpened;
+        }
+    }
+
+    private RandomAccessFile writable() {
+        return Objects.requireNonNull(content, "open for writing");
     }
 
     static LogFile create(Path path) throws IOException {
@@ -67,10 +82,6 @@ final class LogFile implements Closeable {
         file.checkInPlace();
     }
 
-    long number() {
-        return Long.parseLong(path().getFileName().toString().replace(".log", ""));
-    }
-
     long end() {
         return end;
     }
@@ -81,15 +92,40 @@ final class LogFile implements Closeable {
 
     /** What lies behind was not written whole. */
     void cutAtEnd() throws IOException {
-        content.setLength(end);
+        writable().setLength(end);
         size = end;
     }
 
     synchronized ByteBuffer read(long at, int length) throws IOException {
         ByteBuffer read = ByteBuffer.allocate(length);
+        if (content == null) {
+            return readShared(read, at);
+        }
         content.seek(at);
         content.readFully(read.array());
         return read;
+    }
+
+    private ByteBuffer readShared(ByteBuffer into, long at) throws IOException {
+        try {
+            while (into.hasRemaining()) {
+                if (disk.read(into, at + into.position()).get() < 0) {
+                    throw new EOFException(path() + " was truncated while it was read");
+                }
+            }
+            return into.flip();
+        } catch (ExecutionException failed) {
+            throw new IOException("Could not read " + path() + ": " + failed.getCause(), failed);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new IOException("Interrupted while reading " + path(), interrupted);
+        }
+    }
+
+    /** Writes the last frame again, unchanged. */
+    synchronized void rewrite(byte[] frame) throws IOException {
+        writable().seek(end - frame.length);
+        writable().write(frame);
     }
 
     ByteBuffer readAll() throws IOException {
@@ -99,11 +135,11 @@ final class LogFile implements Closeable {
     /** Writes at the end, and leaves the end where it is. */
     synchronized void write(ByteBuffer bytes) throws IOException {
         long after = end + bytes.limit();
-        content.seek(end);
-        content.write(bytes.array(), 0, bytes.limit());
+        writable().seek(end);
+        writable().write(bytes.array(), 0, bytes.limit());
         if (after > size) {
             int zeros = GROWTH - (int) (after % GROWTH);
-            content.write(ZEROS, 0, zeros);
+            writable().write(ZEROS, 0, zeros);
             size = after + zeros;
         }
     }
@@ -149,18 +185,17 @@ final class LogFile implements Closeable {
      * Deletes and closes it. A file system frees a file's blocks and pages when the last handle on it is closed, about a millisecond for each
      * megabyte. That is left to {@code freeing}. The name goes at once, since files must go in order.
      */
-    void delete(Executor freeing) throws IOException {
-        try {
-            content.close(); // Windows deletes no file that is open in this way.
-            Files.deleteIfExists(path());
-        } finally {
-            freeing.execute(() -> Utils.closeQuietly(disk));
-        }
+    void delete(SpentFiles spent, Executor freeing) {
+        Utils.closeQuietly(content); // Windows deletes no file that is open in this way.
+        spent.add(path());
+        spent.delete();
+        freeing.execute(() -> Utils.closeQuietly(disk));
     }
 
+    /** An error is only logged: everything that was acknowledged has been synced. */
     @Override
-    public void close() throws IOException {
-        content.close();
-        disk.close();
+    public void close() {
+        Utils.closeQuietly(content);
+        Utils.closeQuietly(disk);
     }
 }

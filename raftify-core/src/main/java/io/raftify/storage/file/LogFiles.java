@@ -1,8 +1,11 @@
 package io.raftify.storage.file;
 
 import com.alipay.sofa.jraft.util.NamedThreadFactory;
+import com.alipay.sofa.jraft.util.Utils;
+import io.raftify.node.NodeStartException;
 import io.raftify.storage.DamagedException;
 import io.raftify.storage.DataDirectory;
+import io.raftify.storage.DurableFiles;
 import io.raftify.storage.LogBounds;
 import io.raftify.storage.OwnerOnly;
 import java.io.Closeable;
@@ -13,10 +16,10 @@ import java.nio.channels.AsynchronousFileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
@@ -30,8 +33,9 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The files that a log lies in, {@code 0000000000000001.log} and so on, each of which continues the one before. One write adds one
@@ -41,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Torn or damaged.</b> After a loss of power the last frame may be there in part. It was never acknowledged, and is cut off. Any other
  * that cannot be read is damage. What tells them apart is the file {@code synced}: after each sync it is told the number of the frame. It is
- * not synced itself, so after a loss of power it may say less than there is, and never more.
+ * synced only once a second, so after a loss of power it may say less than there is, and never more. {@link LogTail} classifies the rest.
  *
  * <p>Thread-safe.
  */
@@ -54,6 +58,10 @@ final class LogFiles implements Closeable {
 
     /** There as long as the log is. */
     static final String SYNCED = "synced";
+
+    private static final Logger logger = LoggerFactory.getLogger(LogFiles.class);
+
+    private static final int LOOKS = 10;
 
     private final Path directory;
     private final int fullAt;
@@ -87,7 +95,14 @@ final class LogFiles implements Closeable {
     private boolean writing;
 
     /** The number of the last frame; 0 if there is none. */
-    private long last;
+    private volatile long last;
+
+    /** The frame that the marker named when it was last synced. */
+    private volatile long markerSyncedAt;
+
+    private final SpentFiles spent = new SpentFiles();
+    private LogTail tail = LogTail.EMPTY;
+    private volatile boolean repaired;
 
     private LogFiles(Path directory, int fullAt, @Nullable Sync sync) {
         this.directory = directory;
@@ -97,22 +112,27 @@ final class LogFiles implements Closeable {
 
     /** Reads and checks everything that is there, and changes nothing; a member may write to it meanwhile. */
     static LogFiles look(Path directory) throws IOException, DamagedException {
-        return read(new LogFiles(directory, 0, null));
+        String previous = null;
+        for (int looks = 1; ; looks++) {
+            try {
+                return read(new LogFiles(directory, 0, null));
+            } catch (DamagedException found) {
+                // A frame that is being written can look damaged, but not twice.
+                if (looks == LOOKS || Objects.equals(previous, found.getMessage())) {
+                    throw found;
+                }
+                previous = found.getMessage();
+            }
+        }
     }
 
     /**
-     * Reads and checks everything that is there.
+     * Reads and checks everything that is there. No byte changes before {@link #repair} or the first write.
      *
      * @param fullAt the size in bytes at which a file is followed by the next
      */
     static LogFiles open(Path directory, int fullAt, Sync sync) throws IOException, DamagedException {
-        LogFiles log = read(new LogFiles(directory, fullAt, sync));
-        Path synced = directory.resolve(SYNCED);
-        if (!Files.exists(synced)) {
-            Files.createFile(synced, OwnerOnly.file(synced));
-        }
-        log.synced = new RandomAccessFile(synced.toFile(), "rw");
-        return log;
+        return read(new LogFiles(directory, fullAt, sync));
     }
 
     private static LogFiles read(LogFiles log) throws IOException, DamagedException {
@@ -130,49 +150,150 @@ final class LogFiles implements Closeable {
 
     private void read() throws IOException, DamagedException {
         long lastSynced = lastSynced(); // first: a member may go on writing
-        List<Path> found;
-        try (Stream<Path> paths = Files.list(directory)) {
-            found = paths.filter(path -> path.toString().endsWith(".log"))
-                    .sorted()
-                    .toList();
-        }
         String readUpTo = "";
-        for (Path path : found) {
+        String gap = null;
+        byte[] unsynced = new byte[0];
+        for (Path path : LogFileNames.in(directory)) {
             LogFile file = LogFile.open(path, sync != null);
             files.add(file);
             ByteBuffer content = file.readAll();
             int at = 0;
+            int lastAt = 0;
             for (long number; (number = Frame.number(content, at)) > 0; at = Frame.end(content, at)) {
                 if (last > 0 && number != last + 1) {
-                    throw new DamagedException("it cannot be read " + readUpTo + ", and goes on in " + path);
+                    gap = "it cannot be read " + readUpTo + ", and goes on in " + path;
+                    if (at > 0 || number <= last) {
+                        throw new DamagedException(gap);
+                    }
+                    skipFilesBefore(file);
                 }
                 apply(content, at, file);
                 last = number;
+                lastAt = at;
             }
-            readUpTo = "after byte " + at + " of " + path;
+            if (at == 0 && tail != LogTail.EMPTY) {
+                tail = LogTail.DAMAGED; // The previous file was synced before this one was created.
+            } else {
+                tail = LogTail.of(content, at, last + 1);
+                readUpTo = "after byte " + at + " of " + path;
+            }
+            if (last > lastSynced) {
+                unsynced = Arrays.copyOfRange(content.array(), lastAt, at);
+            }
         }
-        if (last < lastSynced) {
+        requireWhole(lastSynced, readUpTo, gap);
+        if (sync != null && unsynced.length > 0) {
+            // Its sync may have failed, which leaves the frame in the page cache, marked as clean.
+            files.getLast().rewrite(unsynced);
+            files.getLast().sync(sync);
+        }
+    }
+
+    /** A power failure can bring back any deleted file. If a skipped file is still needed, its entries are found missing. */
+    private void skipFilesBefore(LogFile file) {
+        while (files.getFirst() != file) {
+            LogFile old = files.removeFirst();
+            old.close();
+            spent.add(old.path());
+        }
+        configurations.clear();
+    }
+
+    private void requireWhole(long lastSynced, String readUpTo, @Nullable String gap)
+            throws IOException, DamagedException {
+        Path misnamed = LogFileNames.misnamed(directory, last);
+        if (misnamed != null) {
+            throw new NodeStartException(
+                    NodeStartException.Reason.UNKNOWN_FORMAT,
+                    "The log continues in " + misnamed + ", which is not named like a log file. Rename it to "
+                            + nextFile() + " and start again.");
+        }
+        if (last < lastSynced || tail == LogTail.DAMAGED) {
             throw new DamagedException(last == 0 ? "it is gone or empty" : "it cannot be read " + readUpTo);
         }
         for (long index = bounds.first(); index <= bounds.last(); ) {
             LogFile file = fileOf(index);
             if (file == null) {
-                throw new DamagedException("entry " + index + " is missing");
+                throw new DamagedException(gap != null ? gap : "entry " + index + " is missing");
             }
             index = file.nextIndex();
         }
-        if (sync != null && !files.isEmpty()) {
-            // A process that was killed between writing and syncing left what the next loss of power could take back.
-            files.getLast().cutAtEnd();
-            files.getLast().sync(sync);
-            removeSpent(Runnable::run); // The first write may need the room.
+        Path marker = directory.resolve(SYNCED);
+        // The marker's name is durable once the first frame was acknowledged.
+        if (last > 1 && !DurableFiles.exists(marker)) {
+            throw new DamagedException(marker + ", which records where the log ends, is missing (if no other file was"
+                    + " lost, create it as an empty file)");
+        }
+        if (last > 1 && lastSynced == 0) {
+            logger.warn(
+                    "{} is empty or damaged, so a missing end of the log would go unnoticed. Check the disk.", marker);
+        }
+    }
+
+    private Path nextFile() {
+        return directory.resolve(
+                LogFileNames.after(files.isEmpty() ? null : files.getLast().path()));
+    }
+
+    /** Removes a torn write and the files that are no longer needed. Idempotent. */
+    synchronized void repair() throws IOException {
+        if (repaired || closed) {
+            return;
+        }
+        Path marker = directory.resolve(SYNCED);
+        if (!DurableFiles.exists(marker)) {
+            Files.createFile(marker, OwnerOnly.file(marker));
+        }
+        synced = new RandomAccessFile(marker.toFile(), "rw");
+        LogFile newest = files.peekLast();
+        if (newest != null) {
+            if (tail == LogTail.TORN) {
+                logger.warn(
+                        "Discarding an incomplete write after byte {} of {}; the log ends at entry {}. This is expected"
+                                + " after a crash or a failed write. Otherwise, check the disk.",
+                        newest.end(),
+                        newest.path(),
+                        bounds.last());
+            }
+            newest.cutAtEnd();
+            newest.sync(Objects.requireNonNull(sync, "open for writing"));
+            DataDirectory.sync(directory);
+            setLastSynced(last);
+            synced.setLength(Long.BYTES + Integer.BYTES);
+            spent.delete();
+            places.writeLock().lock();
+            try {
+                removeSpent(Runnable::run); // The first write may need the room.
+            } finally {
+                places.writeLock().unlock();
+            }
+        }
+        repaired = true;
+    }
+
+    /** Retries blocked deletions and syncs the marker, without holding up writes. */
+    void maintain() throws IOException {
+        if (repaired && !closed) {
+            spent.delete();
+            syncMarker();
+        }
+    }
+
+    private void syncMarker() throws IOException {
+        long named = last;
+        if (named != markerSyncedAt) {
+            try (AsynchronousFileChannel marker =
+                    AsynchronousFileChannel.open(directory.resolve(SYNCED), StandardOpenOption.WRITE)) {
+                Objects.requireNonNull(sync, "open for writing").of(marker);
+            }
+            markerSyncedAt = named;
         }
     }
 
     /** 0 if that is not known. */
     private long lastSynced() throws IOException {
         Path file = directory.resolve(SYNCED);
-        ByteBuffer content = ByteBuffer.wrap(Files.exists(file) ? Files.readAllBytes(file) : new byte[0]);
+        ByteBuffer content = ByteBuffer.wrap(DurableFiles.exists(file) ? Files.readAllBytes(file) : new byte[0]);
         return content.limit() == Long.BYTES + Integer.BYTES
                         && content.getInt(Long.BYTES) == Frame.checksum(content.array(), 0, Long.BYTES)
                 ? content.getLong(0)
@@ -241,10 +362,10 @@ final class LogFiles implements Closeable {
             throw new IOException(closed ? "It is closed" : "A write before this one failed");
         }
         writing = true;
+        repair();
         LogFile file = files.peekLast();
         if (file == null || file.end() >= fullAt) {
-            long next = file == null ? 1 : file.number() + 1;
-            file = LogFile.create(directory.resolve(String.format("%016d.log", next)));
+            file = LogFile.create(nextFile());
             files.add(file);
         }
         boolean isNew = file.end() == 0;
@@ -259,8 +380,8 @@ final class LogFiles implements Closeable {
         if (isNew) {
             DataDirectory.sync(directory);
         }
-        last++;
-        setLastSynced(last);
+        setLastSynced(last + 1);
+        last = last + 1;
         Lock alone = places.writeLock();
         alone.lock();
         try {
@@ -272,9 +393,12 @@ final class LogFiles implements Closeable {
         writing = false;
     }
 
-    private void removeSpent(Executor freeing) throws IOException {
-        while (files.getFirst() != files.getLast() && !files.getFirst().hasAnyOf(bounds)) {
-            files.removeFirst().delete(freeing);
+    private void removeSpent(Executor freeing) {
+        // Until the newest file has its first frame, the records are only in the one before it.
+        while (files.getFirst() != files.getLast()
+                && !files.getFirst().hasAnyOf(bounds)
+                && (files.getLast().end() > 0 || files.size() > 2)) {
+            files.removeFirst().delete(spent, freeing);
         }
     }
 
@@ -349,10 +473,15 @@ final class LogFiles implements Closeable {
         Lock alone = places.writeLock();
         alone.lock();
         try {
-            closed = true;
-            if (synced != null) {
-                synced.close();
+            if (repaired && !closed && !writing) {
+                try {
+                    syncMarker();
+                } catch (IOException failed) {
+                    logger.warn("Could not sync {} on shutdown: {}", directory.resolve(SYNCED), failed.toString());
+                }
             }
+            closed = true;
+            Utils.closeQuietly(synced);
             for (LogFile file : files) {
                 file.close();
             }

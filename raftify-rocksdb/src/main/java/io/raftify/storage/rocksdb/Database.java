@@ -1,6 +1,7 @@
 package io.raftify.storage.rocksdb;
 
 import io.raftify.storage.DamagedException;
+import io.raftify.storage.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -37,7 +38,9 @@ final class Database implements AutoCloseable {
     /** Kept where a test can look, since nothing but a loss of power would show one that does not sync. */
     final WriteOptions synced;
 
-    private final RocksDB rocks;
+    private final Path directory;
+    private RocksDB rocks;
+    private volatile boolean writable;
     private boolean closed;
 
     /** Something that is written as a whole. */
@@ -50,16 +53,49 @@ final class Database implements AutoCloseable {
         T of(RocksDB rocks) throws RocksDBException, DamagedException;
     }
 
+    /** Opens an existing database read-only until {@link #makeWritable}, because opening it for writing changes its files. */
     Database(Path directory) throws IOException, DamagedException {
         loadLibrary();
+        this.directory = directory;
+        this.writable = !exists(directory);
         this.options = options();
         this.synced = new WriteOptions().setSync(true);
         try {
-            this.rocks = RocksDB.open(options, directory.toString());
+            this.rocks = writable
+                    ? RocksDB.open(options, directory.toString())
+                    : RocksDB.openReadOnly(options.setCreateIfMissing(false), directory.toString());
         } catch (RocksDBException e) {
             options.close();
             synced.close();
             throw translated(e);
+        }
+    }
+
+    static boolean exists(Path directory) throws IOException {
+        return DurableFiles.exists(directory.resolve("CURRENT"));
+    }
+
+    /** Reopens the database for writing, which also makes the recovered write-ahead log durable. Idempotent. */
+    void makeWritable() throws IOException, DamagedException {
+        if (writable) {
+            return;
+        }
+        closing.writeLock().lock();
+        try {
+            if (!writable && rocks.isOwningHandle()) {
+                long checked = rocks.getLatestSequenceNumber();
+                // First: when a read-only instance closes, it deletes the table files that it does not know.
+                rocks.close();
+                rocks = RocksDB.open(options, directory.toString());
+                writable = true;
+                if (rocks.getLatestSequenceNumber() != checked) {
+                    throw new IOException("RocksDB recovered different data when it was reopened for writing");
+                }
+            }
+        } catch (RocksDBException e) {
+            throw translated(e);
+        } finally {
+            closing.writeLock().unlock();
         }
     }
 
@@ -73,7 +109,8 @@ final class Database implements AutoCloseable {
         } catch (LinkageError | RuntimeException e) {
             throw new IllegalStateException(
                     "RocksDB's native library could not be loaded from " + extracted + ", where it is extracted to ("
-                            + e + "). Let -Djava.io.tmpdir name a directory that is not mounted noexec.",
+                            + e + "). Let -Djava.io.tmpdir name a directory that is not mounted noexec."
+                            + " On Alpine Linux, also install libstdc++ (apk add libstdc++).",
                     e);
         } finally {
             FileUtils.deleteQuietly(extracted.toFile());
@@ -102,7 +139,7 @@ final class Database implements AutoCloseable {
     <T> T use(Use<T> use) throws IOException, DamagedException {
         closing.readLock().lock();
         try {
-            if (closed) {
+            if (closed || !rocks.isOwningHandle()) {
                 throw new IllegalStateException("RocksDB is closed");
             }
             return use.of(rocks);
@@ -128,6 +165,7 @@ final class Database implements AutoCloseable {
 
     /** Returns when all of it is on stable storage. */
     void write(Change change) throws IOException, DamagedException {
+        makeWritable();
         use(rocks -> {
             try (WriteBatch batch = new WriteBatch()) {
                 change.in(batch);

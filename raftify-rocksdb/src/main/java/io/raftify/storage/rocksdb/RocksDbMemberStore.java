@@ -2,8 +2,10 @@ package io.raftify.storage.rocksdb;
 
 import com.alipay.sofa.jraft.storage.LogStorage;
 import io.raftify.node.StorageStatus;
+import io.raftify.storage.DamagedException;
 import io.raftify.storage.DataDirectory;
 import io.raftify.storage.DiskStore;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -15,11 +17,13 @@ final class RocksDbMemberStore extends DiskStore {
     static final byte[] FIRST_INDEX = key("first-index");
     private static final byte[] IDENTITY = key("identity");
 
+    private final DataDirectory directory;
     private final Database database;
     private final RocksDbLog log;
 
     private RocksDbMemberStore(DataDirectory directory, String diskId, Database database, RocksDbLog.Stored stored) {
         super(directory, diskId);
+        this.directory = directory;
         this.database = database;
         this.log = new RocksDbLog(this, failure, stored);
     }
@@ -27,11 +31,13 @@ final class RocksDbMemberStore extends DiskStore {
     /** Opens the store, and checks the whole log; see {@link DataDirectory#open}. */
     static RocksDbMemberStore open(Path dataDir, String clusterName, String nodeId) {
         return DataDirectory.open(dataDir, "rocksdb", clusterName, nodeId, directory -> {
+            // Before any file is created, because it rejects a directory whose log was lost.
+            byte[] drawn = Database.exists(directory.log()) ? null : directory.newIdentity();
             Database database = new Database(directory.log());
             RocksDbMemberStore store = null;
             try {
                 if (database.get(IDENTITY) == null) {
-                    byte[] identity = directory.newIdentity();
+                    byte[] identity = drawn != null ? drawn : directory.newIdentity();
                     database.write(batch -> {
                         batch.put(IDENTITY, identity);
                         batch.put(FIRST_INDEX, RocksDbLog.key(1));
@@ -39,7 +45,6 @@ final class RocksDbMemberStore extends DiskStore {
                 }
                 String diskId = directory.identify(database.require(IDENTITY));
                 store = new RocksDbMemberStore(directory, diskId, database, RocksDbLog.read(database));
-                directory.logIsOpen("LOCK");
                 return store;
             } finally {
                 if (store == null) {
@@ -85,6 +90,12 @@ final class RocksDbMemberStore extends DiskStore {
     @Override
     protected boolean isOfFullDisk(Throwable met) {
         return Database.isFull(met);
+    }
+
+    @Override
+    protected void prepareToWrite() throws IOException, DamagedException {
+        database.makeWritable();
+        directory.logIsOpen("LOCK");
     }
 
     @Override
