@@ -18,6 +18,11 @@ public final class CommandMetrics {
                 .withRegistry(registry);
     }
 
+    /** Registers a series at zero, so that a monitoring system sees its first call as an increase. */
+    public void register(String command, String outcome) {
+        timers.withTags("command", command, "outcome", outcome);
+    }
+
     /**
      * Counts one call.
      *

@@ -13,6 +13,8 @@ public final class DivergenceMetrics {
 
     public DivergenceMetrics(MeterRegistry registry) {
         this.registry = registry;
+        // The meter exists before the first divergence, so that its sum has a zero to increase from.
+        counter("none", "none");
     }
 
     /**
@@ -24,13 +26,16 @@ public final class DivergenceMetrics {
     public void record(Set<String> odd, Set<String> fields) {
         for (String member : odd.isEmpty() ? Set.of("undecided") : odd) {
             for (String field : fields) {
-                Counter.builder(DIVERGENCES)
-                        .description("Times that the state of members was found different at the same index")
-                        .tag("member", member)
-                        .tag("field", field)
-                        .register(registry)
-                        .increment();
+                counter(member, field).increment();
             }
         }
+    }
+
+    private Counter counter(String member, String field) {
+        return Counter.builder(DIVERGENCES)
+                .description("Times that the state of members was found different at the same index")
+                .tag("member", member)
+                .tag("field", field)
+                .register(registry);
     }
 }

@@ -3,10 +3,14 @@ package io.raftify.actuate;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.raftify.node.RaftNode;
 import io.raftify.node.Role;
+import java.time.Duration;
 import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a member counts about itself.
@@ -26,6 +30,11 @@ import java.util.Locale;
  * <tr><td>{@value #SNAPSHOT_FAILURES}</td><td>counter</td><td></td><td>snapshots this member could not write since it
  * started</td></tr>
  * <tr><td>{@value #ELECTIONS}</td><td>counter</td><td></td><td>elections this member began since it started</td></tr>
+ * <tr><td>{@value #CLOCK_SKEW}</td><td>time gauge</td><td></td><td>{@link RaftNode#clockSkew()}; NaN while unknown</td></tr>
+ * <tr><td>{@value #CLOCK_LEAD}</td><td>time gauge</td><td></td><td>{@link RaftNode#clusterTimeLead()}; NaN while unknown</td></tr>
+ * <tr><td>{@value #KEYS}</td><td>gauge</td><td></td><td>idempotency keys that are retained</td></tr>
+ * <tr><td>{@value #OLDEST_KEY_AGE}</td><td>time gauge</td><td></td><td>the age of the oldest of them</td></tr>
+ * <tr><td>{@value #KEY_EVICTIONS}</td><td>counter</td><td></td><td>keys evicted before they were a day old</td></tr>
  * <tr><td>{@value CommandMetrics#PROPOSALS}</td><td>timer</td><td>{@code command}, {@code outcome}: value, exception,
  * rejected, unknown</td><td>commands called on this member; see {@link CommandMetrics}</td></tr>
  * </table>
@@ -40,6 +49,11 @@ public final class RaftMetrics implements MeterBinder {
     public static final String DISK_FULL = "raftify.disk.full";
     public static final String SNAPSHOT_FAILURES = "raftify.snapshot.failures";
     public static final String ELECTIONS = "raftify.elections";
+    public static final String CLOCK_SKEW = "raftify.clock.skew";
+    public static final String CLOCK_LEAD = "raftify.clock.lead";
+    public static final String KEYS = "raftify.idempotency.keys";
+    public static final String OLDEST_KEY_AGE = "raftify.idempotency.oldest.age";
+    public static final String KEY_EVICTIONS = "raftify.idempotency.evictions";
 
     private final RaftNode node;
 
@@ -76,5 +90,28 @@ public final class RaftMetrics implements MeterBinder {
         FunctionCounter.builder(ELECTIONS, node, each -> each.status().elections())
                 .description("Elections this member began since it started")
                 .register(registry);
+        TimeGauge.builder(CLOCK_SKEW, node, TimeUnit.MILLISECONDS, each -> millis(each.clockSkew()))
+                .description("How far this member's clock is ahead of the majority's; negative if it is behind")
+                .register(registry);
+        TimeGauge.builder(CLOCK_LEAD, node, TimeUnit.MILLISECONDS, each -> millis(each.clusterTimeLead()))
+                .description("How far cluster time is ahead of the majority's clocks")
+                .register(registry);
+        Gauge.builder(KEYS, node, each -> each.keyRetention().keys())
+                .description("Idempotency keys that are retained")
+                .register(registry);
+        TimeGauge.builder(
+                        OLDEST_KEY_AGE,
+                        node,
+                        TimeUnit.MILLISECONDS,
+                        each -> millis(each.keyRetention().oldestAge()))
+                .description("The age of the oldest idempotency key that is retained")
+                .register(registry);
+        FunctionCounter.builder(KEY_EVICTIONS, node, each -> each.keyRetention().evictedEarly())
+                .description("Idempotency keys evicted before they were a day old")
+                .register(registry);
+    }
+
+    private static double millis(@Nullable Duration duration) {
+        return duration == null ? Double.NaN : (double) duration.toMillis();
     }
 }

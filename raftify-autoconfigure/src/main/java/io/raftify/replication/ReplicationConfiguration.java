@@ -1,5 +1,6 @@
 package io.raftify.replication;
 
+import io.raftify.node.ClusterClock;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.divergence.DivergenceWatch;
 import io.raftify.replication.encoding.CborFormat;
@@ -14,6 +15,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Fallback;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Role;
 import org.springframework.util.function.SingletonSupplier;
@@ -99,6 +101,13 @@ public final class ReplicationConfiguration {
                 (index, members, fields) -> events.publishEvent(new StateDivergence(index, members, fields)));
         watch.begin();
         return watch;
+    }
+
+    /** A fallback, so that an application's own {@link java.time.InstantSource} is injected in preference to it. */
+    @Bean
+    @Fallback
+    static ClusterClock raftClusterClock(ObjectProvider<RaftNode> node, ReplicatedBeans beans) {
+        return new CommandAwareClock(node, beans.gate());
     }
 
     @Bean

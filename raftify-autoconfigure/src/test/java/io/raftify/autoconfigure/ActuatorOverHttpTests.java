@@ -240,9 +240,11 @@ class ActuatorOverHttpTests {
             // The caller goes on a moment before its call is counted.
             await().atMost(Duration.ofSeconds(30))
                     .until(() -> context.getBean(MeterRegistry.class)
-                                    .find("raftify.proposals")
+                                    .get("raftify.proposals")
+                                    .tags("command", "names.add", "outcome", "value")
                                     .timer()
-                            != null);
+                                    .count()
+                            > 0);
 
             for (String meter : List.of(
                     "raftify.term",

@@ -13,8 +13,8 @@ import java.util.UUID;
 public interface CommandContext {
 
     /**
-     * The time at which the command was proposed, by the proposer's clock, but never before the time of an earlier
-     * command. Clocks may be wrong; this is the same wrong time on every member.
+     * Cluster time when the leader appended the command: the same on every member, and never before the time of an earlier
+     * command. Wrong clocks on a minority of the voters do not affect it. Queries read it from the {@code ClusterClock} bean.
      */
     Instant time();
 

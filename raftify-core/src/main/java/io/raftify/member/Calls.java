@@ -56,6 +56,7 @@ final class Calls {
     private final FailStop failStop;
     private final Supplier<@Nullable String> leaderKnown;
     private final LongSupplier applied;
+    private final LongSupplier time;
     private final Leader own;
     private final MemberTransport transport;
     private final LostMajority lostMajority;
@@ -66,6 +67,7 @@ final class Calls {
     /**
      * @param leaderKnown the leader by node id, null if there is none; must not block
      * @param applied the last index that this member has applied
+     * @param time for new entries, in milliseconds since 1970
      * @param own takes the commands when this member leads
      */
     Calls(
@@ -73,6 +75,7 @@ final class Calls {
             FailStop failStop,
             Supplier<@Nullable String> leaderKnown,
             LongSupplier applied,
+            LongSupplier time,
             Leader own,
             MemberTransport transport,
             LostMajority lostMajority,
@@ -82,6 +85,7 @@ final class Calls {
         this.failStop = failStop;
         this.leaderKnown = leaderKnown;
         this.applied = applied;
+        this.time = time;
         this.own = own;
         this.transport = transport;
         this.lostMajority = lostMajority;
@@ -241,7 +245,7 @@ final class Calls {
         private byte[] named(CallerSession.Begun begun) {
             return entry.setFormatVersion(FormatVersion.WRITTEN)
                     .setProposer(self)
-                    .setProposedAtMillis(System.currentTimeMillis())
+                    .setProposedAtMillis(time.getAsLong())
                     .setSince(begun.id().session().since())
                     .setTag(begun.id().session().tag())
                     .setSequence(begun.id().sequence())

@@ -209,7 +209,26 @@ final class DiskIdentity {
         return keep(KnownDisks.newBuilder().setCluster(UUID.randomUUID().toString()));
     }
 
-    private boolean isAnotherCluster(String theirs) {
+    /** The disk by which a member of this cluster is known; empty if there is none. */
+    String diskOf(String peer) {
+        return !removed && members.get().contains(peer) ? disks.getPeersOrDefault(peer, "") : "";
+    }
+
+    /** See {@link FounderGuard}; empty if this member was never claimed. */
+    String claimedBy() {
+        return disks.getClaimedBy();
+    }
+
+    /**
+     * Records a claim. Blocks on the disk.
+     *
+     * @param empty whether this member has no data yet, and so can still return to the cluster that claims it
+     */
+    void claimed(String peer, boolean empty) {
+        keep(disks.toBuilder().setClaimedBy(peer).setCluster(empty ? "" : cluster()));
+    }
+
+    boolean isAnotherCluster(String theirs) {
         return !theirs.isEmpty() && !cluster().isEmpty() && !theirs.equals(cluster());
     }
 

@@ -26,12 +26,22 @@ import org.jspecify.annotations.Nullable;
 final class ExactlyOnce {
 
     private final StateMachine stateMachine;
-    private LogTime time = new LogTime();
+    private volatile LogTime time = new LogTime();
     private Sessions sessions = new Sessions();
-    private KeyedOutcomes keyed = new KeyedOutcomes();
+    private volatile KeyedOutcomes keyed = new KeyedOutcomes();
 
     ExactlyOnce(StateMachine stateMachine) {
         this.stateMachine = stateMachine;
+    }
+
+    /** The time of the last applied entry; 0 if there is none. Callable from any thread. */
+    long logTime() {
+        return time.latest();
+    }
+
+    /** The idempotency keys; another object after a restore. Callable from any thread. */
+    KeyedOutcomes keys() {
+        return keyed;
     }
 
     /** @throws UnsupportedEntryException if this version of the library, or of the application, cannot apply the entry */

@@ -3,6 +3,7 @@ package io.raftify.member;
 import io.raftify.node.CallKey;
 import io.raftify.node.ClusterChange;
 import io.raftify.node.CommittedCommand;
+import io.raftify.node.KeyRetention;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.NodeStoppedException;
 import io.raftify.node.OutcomeUnknownException;
@@ -19,6 +20,7 @@ import io.raftify.storage.MemberStore;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -79,7 +81,7 @@ final class Member implements RaftNode {
         try {
             failStop.watch(store);
             RunningMember member =
-                    new RunningMember(settings, stateMachine, store, parts, failStop, listeners, announcements);
+                    new RunningMember(settings, stateMachine, store, parts, failStop, listeners, announcements, clock);
             member.start();
             this.running = member;
         } catch (RuntimeException notStarted) {
@@ -162,6 +164,33 @@ final class Member implements RaftNode {
     public long applyingIndex() {
         RunningMember member = running;
         return member != null ? member.applyingIndex() : 0;
+    }
+
+    @Override
+    public Instant clusterTime() {
+        RunningMember member = running;
+        if (member == null) {
+            throw new ReadUnavailableException("Cluster time is not available: this member is not running.");
+        }
+        return Instant.ofEpochMilli(member.time().millis());
+    }
+
+    @Override
+    public @Nullable Duration clockSkew() {
+        RunningMember member = running;
+        return member == null ? null : member.time().skew();
+    }
+
+    @Override
+    public @Nullable Duration clusterTimeLead() {
+        RunningMember member = running;
+        return member == null ? null : member.time().lead();
+    }
+
+    @Override
+    public KeyRetention keyRetention() {
+        RunningMember member = running;
+        return member == null ? KeyRetention.NONE : member.keyRetention();
     }
 
     /** Of what is longer than any clock here can count, as much as it can. */

@@ -33,6 +33,8 @@ final class PeerWatch {
     private final MemberTransport transport;
     private final DiskIdentity diskIdentity;
     private final Announcements announcements;
+    private final ClusterTime time;
+    private final IncompatiblePeers incompatible;
     private final Map<String, Heard> reports = new ConcurrentHashMap<>();
 
     PeerWatch(
@@ -40,12 +42,16 @@ final class PeerWatch {
             Members members,
             MemberTransport transport,
             DiskIdentity diskIdentity,
-            Announcements announcements) {
+            Announcements announcements,
+            ClusterTime time,
+            IncompatiblePeers incompatible) {
         this.self = self;
         this.members = members;
         this.transport = transport;
         this.diskIdentity = diskIdentity;
         this.announcements = announcements;
+        this.time = time;
+        this.incompatible = incompatible;
     }
 
     /**
@@ -55,7 +61,7 @@ final class PeerWatch {
      */
     void ask(boolean all) {
         for (String peer : members.met()) {
-            if (transport.connected(peer) && (all || diskIdentity.eager(peer))) {
+            if (transport.connected(peer) && (all || diskIdentity.eager(peer) || time.awaitsConfirmation())) {
                 ask(peer);
             }
         }
@@ -65,14 +71,15 @@ final class PeerWatch {
         MemberQuery.Builder query = diskIdentity.query().setAddress(String.valueOf(members.address(self)));
         announcements.ask(peer, query);
         ByteString payload = query.build().toByteString();
+        long requestedAt = time.requestTime();
         transport.call(peer, MemberCall.REPORT, payload, PERIOD, (answer, failure) -> {
-            if (answer != null) {
-                heard(peer, answer);
+            if (answer != null && incompatible.refusal(peer) == null) {
+                heard(peer, answer, requestedAt);
             }
         });
     }
 
-    private void heard(String peer, ByteString answer) {
+    private void heard(String peer, ByteString answer, long requestedAt) {
         try {
             MemberReport report = MemberReport.parseFrom(answer);
             if (TermLimit.refusal(report.getTerm()) != null) {
@@ -81,6 +88,10 @@ final class PeerWatch {
             // First, so that whoever sees that the peer was heard of also sees what it announced.
             announcements.answered(peer, report);
             reports.put(peer, new Heard(report, System.nanoTime()));
+            // Before the peer counts as introduced, so that a leader knows the clocks of those who elected it.
+            if (!diskIdentity.isAnotherCluster(report.getCluster())) {
+                time.reported(peer, report, requestedAt);
+            }
             diskIdentity.answered(peer, report);
         } catch (InvalidProtocolBufferException unreadable) {
             log.debug("Member {} described itself in a way that could not be read", peer, unreadable);
@@ -177,6 +188,10 @@ final class PeerWatch {
 
     private PeerStatus describe(String peer, long highestCommit, @Nullable Heard heard) {
         MemberTransport.PeerConnection connection = transport.connection(peer);
+        String refusal = incompatible.refusal(peer);
+        if (refusal != null) {
+            connection = new MemberTransport.PeerConnection(connection.address(), false, refusal);
+        }
         boolean voter = members.now().voters().contains(peer);
         if (heard == null) {
             return new PeerStatus(

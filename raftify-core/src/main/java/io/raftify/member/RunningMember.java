@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.raftify.member.wire.MemberQuery;
 import io.raftify.member.wire.MemberReport;
 import io.raftify.node.CommittedCommand;
+import io.raftify.node.KeyRetention;
 import io.raftify.node.NodeStartException;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.ProposalRejectedException;
@@ -79,6 +80,11 @@ final class RunningMember implements Replica, PeerRules {
     private final LeadershipTransfer transfer;
     private final MembershipChanges changes;
     private final NewCluster newCluster;
+    private final ClusterTime time;
+    private final ClockWarnings clockWarnings;
+    private final KeyRetentionWatch keys;
+    private final IncompatiblePeers incompatible;
+    private final FounderGuard founder;
 
     private int ticks;
     private boolean ended;
@@ -93,7 +99,8 @@ final class RunningMember implements Replica, PeerRules {
             MemberParts parts,
             FailStop failStop,
             Listeners listeners,
-            Announcements announcements) {
+            Announcements announcements,
+            MemberClock memberClock) {
         this.settings = settings;
         this.self = settings.nodeId();
         this.store = store;
@@ -123,7 +130,11 @@ final class RunningMember implements Replica, PeerRules {
         this.snapshots = new Snapshots(consensus, applier, room, disk, clock);
         this.diskIdentity = new DiskIdentity(
                 self, () -> members.now().all(), store, disk, consensus::storedTerm, this::storedIndex);
-        this.peers = new PeerWatch(self, members, transport, diskIdentity, announcements);
+        this.time = new ClusterTime(self, memberClock, () -> members.now().voters(), applier.state()::logTime);
+        this.clockWarnings = new ClockWarnings(self, time);
+        this.keys = new KeyRetentionWatch(self, applier.state()::keys, time::millis);
+        this.incompatible = new IncompatiblePeers(self);
+        this.peers = new PeerWatch(self, members, transport, diskIdentity, announcements, time, incompatible);
         this.lostMajority = new LostMajority(self, settings.noMajorityTimeout());
         this.pending = new Pending(clock);
         this.calls = new Calls(
@@ -131,6 +142,7 @@ final class RunningMember implements Replica, PeerRules {
                 failStop,
                 () -> leaderKnown,
                 applied::known,
+                time::proposalMillis,
                 new ProposalQueue(this::take),
                 transport,
                 lostMajority,
@@ -149,6 +161,7 @@ final class RunningMember implements Replica, PeerRules {
                 pending);
         this.transfer = new LeadershipTransfer(self, consensus, peers, settings.electionTimeout());
         this.newCluster = new NewCluster(settings, diskIdentity, consensus);
+        this.founder = new FounderGuard(settings, store.diskId(), diskIdentity, newCluster, members::now, failStop);
         this.changes = new MembershipChanges(
                 self,
                 members,
@@ -187,13 +200,25 @@ final class RunningMember implements Replica, PeerRules {
             public void joins(String nodeId, String address) {
                 changes.join(nodeId, address);
             }
+
+            @Override
+            public String knownDisk(String peer) {
+                return diskIdentity.diskOf(peer);
+            }
+
+            @Override
+            public void dialledBy(String nodeId, @Nullable String knownDisk) {
+                founder.dialledBy(nodeId, knownDisk);
+            }
         });
+        founder.checkStart(transport, consensus.storedTerm() == 0 && storedIndex() == 0);
         try {
             consensus.start();
         } catch (NodeStartException notStarted) {
             throw moreExact(notStarted);
         }
         members.are(consensus.state().members());
+        time.update();
         String failedMeanwhile = failStop.reason();
         if (failedMeanwhile != null) {
             throw new NodeStartException(NodeStartException.Reason.ENGINE, failedMeanwhile);
@@ -227,9 +252,13 @@ final class RunningMember implements Replica, PeerRules {
         if (parking.parked() != null) {
             transfer.leadNoMore("parked");
         }
+        time.update();
         peers.ask(everySecond);
         if (everySecond) {
             diskIdentity.look();
+            clockWarnings.check();
+            keys.check();
+            founder.checkPeerList();
         }
         if (looking.compareAndSet(false, true)) {
             try {
@@ -256,7 +285,12 @@ final class RunningMember implements Replica, PeerRules {
 
     private void lookAfterDisk(boolean withFiles) {
         try {
+            boolean current = caughtUp;
             members.are(consensus.state().members());
+            if (current) {
+                time.votersAreCurrent();
+            }
+            founder.stopIfClaimed();
             members.tell(peers.addresses());
             if (leaderKnown == null && diskIdentity.isToLeadFirst()) {
                 consensus.stand();
@@ -337,11 +371,19 @@ final class RunningMember implements Replica, PeerRules {
         } else if (!room.fits(entry.length)) {
             ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, "the room on the disk is being measured"));
         } else {
-            consensus.propose(entry, ended);
+            consensus.propose(time.stamp(entry), ended);
         }
     }
 
     private void receive(String peer, int kind, ByteString payload, MemberTransport.Responder responder) {
+        if (kind == MemberCall.REPORT) {
+            incompatible.queried(peer, payload);
+        }
+        String refusal = incompatible.refusal(peer);
+        if (refusal != null) {
+            responder.refuse(refusal);
+            return;
+        }
         switch (kind) {
             case MemberCall.PROPOSE -> calls.receive(payload, responder);
             case MemberCall.READ, MemberCall.READ_BY_LEASE ->
@@ -382,7 +424,16 @@ final class RunningMember implements Replica, PeerRules {
             report.setParked(parked.substring(0, Math.min(parked.length(), LONGEST_REASON)));
         }
         announcements.asked(peer, query, report);
+        time.describe(report);
         return report;
+    }
+
+    ClusterTime time() {
+        return time;
+    }
+
+    KeyRetention keyRetention() {
+        return keys.retention();
     }
 
     Calls calls() {
@@ -517,6 +568,7 @@ final class RunningMember implements Replica, PeerRules {
 
     @Override
     public void leaderChanged(long term, @Nullable String leaderId) {
+        founder.leaderChanged(leaderId);
         leaderKnown = leaderId;
         if (leaderId == null) {
             log.info("Member {}: no leader is known any more, term {}", self, term);
@@ -556,6 +608,7 @@ final class RunningMember implements Replica, PeerRules {
     @Override
     public @Nullable String refusalOfOutgoing(String peer, PeerMessage request) {
         String refusal = newCluster.refusal();
+        refusal = refusal != null ? refusal : incompatible.refusal(peer);
         refusal = refusal != null ? refusal : diskIdentity.refusalOfOutgoing(peer, request);
         refusal = refusal != null ? refusal : parking.refusalOfOutgoing(request);
         return refusal != null ? refusal : room.refusalOfOutgoing(request);

@@ -5,7 +5,7 @@ package io.raftify.node;
  *
  * @param index of its entry, greater than that of every command before
  * @param term of its entry
- * @param time when it was proposed, in milliseconds since 1970, by the clocks of the proposers; never goes back from one command
+ * @param time cluster time when the leader appended it, in milliseconds since 1970; never goes back from one command
  *     to the next
  * @param id names the command, on every member and for ever
  * @param proposer the node id of the member on which it was proposed

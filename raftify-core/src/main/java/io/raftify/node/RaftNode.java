@@ -3,6 +3,7 @@ package io.raftify.node;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
@@ -34,7 +35,8 @@ public interface RaftNode extends AutoCloseable {
      * committed, binds the port and begins to take part. Returns without waiting for a leader.
      *
      * @throws NodeStartException if the member cannot take part; nothing is left open then
-     * @throws InvalidSettingException if there is no {@link RaftNodeSettings#storageType()} of that name
+     * @throws InvalidSettingException if there is no {@link RaftNodeSettings#storageType()} of that name, or if this member lost its
+     *     disk and its {@link RaftNodeSettings#peers()} would make it a second cluster
      * @throws IllegalStateException if it was started before; a closed member is not started again
      */
     void start();
@@ -156,6 +158,43 @@ public interface RaftNode extends AutoCloseable {
 
     /** This member as it sees itself and the others now. No I/O; callable in every state, also before start. */
     NodeStatus status();
+
+    /**
+     * This member's estimate of the time that a command would get now. It advances while the log is idle, is never before the last
+     * command applied here, and ignores wrong clocks on a minority of the voters. Estimates differ slightly between members and may be
+     * corrected backwards, so a state machine must use the time of its {@link CommittedCommand} instead. Never blocks.
+     *
+     * <p>The default implementation returns the system time.
+     *
+     * @throws ReadUnavailableException if this member is not running
+     */
+    default Instant clusterTime() {
+        return Instant.now();
+    }
+
+    /**
+     * How far this member's wall clock is ahead of the time that a majority of the voters agrees on; negative if it is behind.
+     *
+     * @return null until a majority has reported its clocks
+     */
+    default @Nullable Duration clockSkew() {
+        return null;
+    }
+
+    /**
+     * How far {@link #clusterTime()} is ahead of the time that a majority of the voters agrees on, because the log has entries with a
+     * later time; normally zero.
+     *
+     * @return null until a majority has reported its clocks
+     */
+    default @Nullable Duration clusterTimeLead() {
+        return null;
+    }
+
+    /** The idempotency keys that this member retains. No I/O; callable in every state. */
+    default KeyRetention keyRetention() {
+        return KeyRetention.NONE;
+    }
 
     /** Registers a listener; its methods run on a thread of the member and must not block. */
     void addListener(RaftNodeListener listener);

@@ -5,6 +5,7 @@ import io.raftify.node.PeerAddress;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,14 @@ public interface MemberTransport extends AutoCloseable {
      * @param address of this member; null to ask no more
      */
     default void joinFrom(@Nullable PeerAddress address) {}
+
+    /**
+     * Waits, after {@link #start} and for a few seconds at most, until members that keep dialling this one have had time to reach {@link
+     * InboundHandler#dialledBy}.
+     *
+     * @param enough ends the wait when it completes
+     */
+    default void awaitCallers(CompletableFuture<?> enough) {}
 
     /**
      * Sends a call and returns at once. The callback gets the answer or a {@link CallFailure}, exactly once, on a
@@ -87,6 +96,23 @@ public interface MemberTransport extends AutoCloseable {
          * @param address as it says it is
          */
         default void joins(String nodeId, String address) {}
+
+        /**
+         * What to tell a peer in the handshake, for its {@link #dialledBy}. Must not block.
+         *
+         * @return the disk by which this member knows the peer; empty if it knows none, null to leave it unsaid
+         */
+        default @Nullable String knownDisk(String peer) {
+            return null;
+        }
+
+        /**
+         * A member that does not ask to join has dialled this one. Its cluster name and certificate were checked, but it need not be
+         * among the peers. Must not block.
+         *
+         * @param knownDisk the caller's {@link #knownDisk} of this member
+         */
+        default void dialledBy(String nodeId, @Nullable String knownDisk) {}
     }
 
     /** Takes the answer to one call. */

@@ -88,6 +88,7 @@ class CallsTest {
                 failStop,
                 () -> leader,
                 () -> 7,
+                System::currentTimeMillis,
                 (entry, ended) -> ended.accept(Outcome.result(entry)),
                 new ScriptedTransport(),
                 lostMajority,

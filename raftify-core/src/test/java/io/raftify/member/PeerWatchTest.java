@@ -50,7 +50,9 @@ class PeerWatchTest {
             new Members(settings, new InMemoryMemberStore(), transport, (before, now) -> {}),
             transport,
             introductions,
-            new Announcements(peer -> {}));
+            new Announcements(peer -> {}),
+            new ClusterTime("n1", MemberClock.SYSTEM, settings.peers()::keySet, () -> 0),
+            new IncompatiblePeers("n1"));
 
     private static MemberReport inTerm(long term) {
         return MemberReport.newBuilder()

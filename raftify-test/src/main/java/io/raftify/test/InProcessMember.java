@@ -1,6 +1,7 @@
 package io.raftify.test;
 
 import io.raftify.engine.JRaftNodeProvider;
+import io.raftify.member.MemberClock;
 import io.raftify.member.MemberParts;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeSettings;
@@ -22,11 +23,28 @@ final class InProcessMember {
 
     /** @param settings whose addresses are those of the network; security and bind address mean nothing on it */
     InProcessMember(RaftNodeSettings settings, StateMachine stateMachine, InProcessNetwork network) {
+        this(settings, stateMachine, network, new TestTime());
+    }
+
+    InProcessMember(RaftNodeSettings settings, StateMachine stateMachine, InProcessNetwork network, TestTime time) {
         this.node = new MemberParts(
                         this::open,
                         given -> connect(network.transport(given)),
                         JRaftNodeProvider.parts().engines())
-                .create(settings, stateMachine);
+                .create(settings, stateMachine, new ShiftedClock(time, settings.nodeId()));
+    }
+
+    private record ShiftedClock(TestTime time, String nodeId) implements MemberClock {
+
+        @Override
+        public long wallMillis() {
+            return SYSTEM.wallMillis() + time.wallOffsetMillis(nodeId);
+        }
+
+        @Override
+        public long monotonicMicros() {
+            return SYSTEM.monotonicMicros() + time.monotonicOffsetMicros();
+        }
     }
 
     private MemberStore open(RaftNodeSettings settings) {

@@ -30,6 +30,7 @@ record MemberInitializer(
         Map<String, PeerAddress> peers,
         @Nullable Path dataDir,
         InProcessNetwork network,
+        TestTime time,
         Consumer<InProcessMember> created)
         implements ApplicationContextInitializer<GenericApplicationContext> {
 
@@ -45,6 +46,7 @@ record MemberInitializer(
         TestPropertySourceUtils.addInlinedPropertiesToEnvironment(
                 context, properties().toArray(String[]::new));
         context.getBeanFactory().addBeanPostProcessor(new TheseMembersOnly());
+        context.registerBean("raftTestTime", TestTime.class, () -> time);
         context.registerBean(
                 NODE_BEAN,
                 RaftNode.class,
@@ -75,7 +77,7 @@ record MemberInitializer(
     }
 
     private RaftNode node(RaftNodeSettings settings, StateMachine stateMachine) {
-        InProcessMember member = new InProcessMember(settings, stateMachine, network);
+        InProcessMember member = new InProcessMember(settings, stateMachine, network, time);
         created.accept(member);
         return member.node();
     }

@@ -32,6 +32,7 @@ public final class RaftCluster {
     private final @Nullable Path directory;
     private final Duration timeout;
     private final InProcessNetwork network = new InProcessNetwork();
+    private final TestTime time = new TestTime();
     private final Map<String, PeerAddress> addresses = new LinkedHashMap<>();
     private final List<RaftClusterNode> nodes;
 
@@ -162,6 +163,19 @@ public final class RaftCluster {
         }
     }
 
+    /**
+     * Sets the wall clock of a node's member ahead, or behind if the skew is negative; zero corrects it. The node may be stopped. The
+     * skew lasts across restarts, until the next test method. Cluster time follows only the clocks of a majority.
+     */
+    public void skew(RaftClusterNode node, Duration skew) {
+        time.skew(own(node).id(), skew);
+    }
+
+    /** Lets time pass at once on all nodes; see {@link TestTime#advance}. */
+    public void advance(Duration duration) {
+        time.advance(duration);
+    }
+
     /** Closes the contexts of nodes, all at once, as a deployment does: a leader hands leadership over first. */
     public void stop(RaftClusterNode... leaving) {
         InParallel.forEach(List.of(leaving), node -> own(node).stop());
@@ -223,13 +237,14 @@ public final class RaftCluster {
 
     private void start(RaftClusterNode node, Runnable prepared) {
         Path dataDir = directory == null ? null : directory.resolve(node.id());
-        MemberInitializer member = new MemberInitializer(node.id(), addresses, dataDir, network, node::created);
+        MemberInitializer member = new MemberInitializer(node.id(), addresses, dataDir, network, time, node::created);
         ConfigurableApplicationContext started = InParallel.named(node.id(), () -> application.start(member, prepared));
         node.started(started);
     }
 
     /** What every test method finds: all nodes there, reaching each other, ready. */
     void restore() {
+        time.clearSkews();
         network.heal();
         nodes.forEach(node -> network.resume(node.id()));
         List<RaftClusterNode> missing = nodes.stream()

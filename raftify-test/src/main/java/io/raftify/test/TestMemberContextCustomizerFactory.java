@@ -39,6 +39,7 @@ final class TestMemberContextCustomizerFactory implements ContextCustomizerFacto
                             Map.of(NODE_ID, MemberInitializer.address(1)),
                             null,
                             new InProcessNetwork(),
+                            new TestTime(),
                             member -> {})
                     .initialize(generic);
         }

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -98,6 +99,7 @@ public final class GrpcMemberTransport implements MemberTransport {
         if (closed || server != null) {
             throw new IllegalStateException(closed ? "closed" : "started already");
         }
+        self.handshake().knownDisks(handler::knownDisk);
         InetSocketAddress address;
         try {
             address = self.addresses().toListenOn();
@@ -114,6 +116,17 @@ public final class GrpcMemberTransport implements MemberTransport {
                     address.getPort());
         }
         links.values().forEach(PeerLink::start);
+    }
+
+    @Override
+    public void awaitCallers(CompletableFuture<?> enough) {
+        PeerServer listening;
+        synchronized (this) {
+            listening = server;
+        }
+        if (listening != null) {
+            listening.awaitCallers(enough);
+        }
     }
 
     @Override

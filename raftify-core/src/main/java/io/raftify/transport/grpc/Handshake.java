@@ -6,6 +6,7 @@ import io.raftify.transport.grpc.wire.Frame;
 import io.raftify.transport.grpc.wire.Hello;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,7 @@ final class Handshake {
     private final boolean secured;
     private final long incarnation = ThreadLocalRandom.current().nextLong();
     private volatile String joinsFrom = "";
+    private volatile Function<String, @Nullable String> knownDisks = peer -> null;
 
     /**
      * @param members the node ids of all other members, as they are now
@@ -40,17 +42,24 @@ final class Handshake {
         joinsFrom = address;
     }
 
+    void knownDisks(Function<String, @Nullable String> byPeer) {
+        knownDisks = byPeer;
+    }
+
     Frame to(String peer) {
-        return Frame.newBuilder()
-                .setHello(Hello.newBuilder()
-                        .setProtocolVersion(FormatVersion.WRITTEN)
-                        .setClusterName(clusterName)
-                        .setNodeId(nodeId)
-                        .setPeerId(peer)
-                        .setIncarnation(incarnation)
-                        .setMaxPayloadBytes(maxPayloadBytes)
-                        .setJoinsFrom(joinsFrom))
-                .build();
+        Hello.Builder hello = Hello.newBuilder()
+                .setProtocolVersion(FormatVersion.WRITTEN)
+                .setClusterName(clusterName)
+                .setNodeId(nodeId)
+                .setPeerId(peer)
+                .setIncarnation(incarnation)
+                .setMaxPayloadBytes(maxPayloadBytes)
+                .setJoinsFrom(joinsFrom);
+        String disk = knownDisks.apply(peer);
+        if (disk != null) {
+            hello.setKnownDisk(disk);
+        }
+        return Frame.newBuilder().setHello(hello).build();
     }
 
     /** Why a member that called must be refused, or null if it is welcome. */
@@ -79,10 +88,12 @@ final class Handshake {
 
     /** Whether a caller asks to become a member. Its name may be known, from a list or from one that was removed. */
     boolean joins(Hello hello, @Nullable SSLSession session) {
-        return !hello.getJoinsFrom().isEmpty()
-                && hello.getPeerId().equals(nodeId)
-                && !hello.getNodeId().equals(nodeId)
-                && refusal(hello, session) == null;
+        return !hello.getJoinsFrom().isEmpty() && isForThisMember(hello, session);
+    }
+
+    /** Whether a caller passes every check except that of being among the peers. */
+    boolean isForThisMember(Hello hello, @Nullable SSLSession session) {
+        return hello.getPeerId().equals(nodeId) && !hello.getNodeId().equals(nodeId) && refusal(hello, session) == null;
     }
 
     /** Why a member that was dialled as {@code peer} must not be used, or null if it is the right one. */

@@ -19,6 +19,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -123,6 +124,9 @@ final class PeerServer implements ServerCallHandler<Frame, Frame> {
         Status refusal = member.handshake().refusalOfCaller(hello, session);
         if (member.handshake().joins(hello, session)) {
             handler.joins(hello.getNodeId(), hello.getJoinsFrom());
+        } else if (member.handshake().isForThisMember(hello, session)) {
+            handler.dialledBy(
+                    ForeignText.printable(hello.getNodeId()), hello.hasKnownDisk() ? hello.getKnownDisk() : null);
         }
         PeerLink link = links.get(hello.getNodeId());
         if (refusal != null || link == null) {
@@ -143,6 +147,20 @@ final class PeerServer implements ServerCallHandler<Frame, Frame> {
         if (former != null) {
             former.replaced();
         }
+    }
+
+    /** Waits for two attempts of a member that keeps dialling and, only if somebody has connected, for a slow handshake. */
+    void awaitCallers(CompletableFuture<?> enough) {
+        await(enough, 2 * TransportLimits.LONGEST_PAUSE_MILLIS + TransportLimits.SHORTEST_PAUSE_MILLIS);
+        if (pending.hasAcceptedAny()) {
+            await(enough, TransportLimits.HANDSHAKE_MILLIS);
+        }
+    }
+
+    private static void await(CompletableFuture<?> enough, long millis) {
+        enough.handle((result, failure) -> true)
+                .completeOnTimeout(false, millis, TimeUnit.MILLISECONDS)
+                .join();
     }
 
     /** From now on, no others. */

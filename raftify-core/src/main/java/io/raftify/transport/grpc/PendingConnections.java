@@ -57,11 +57,17 @@ final class PendingConnections {
     /** By the address and port that they come from, the oldest first. */
     private final Map<SocketAddress, Pending> present = new LinkedHashMap<>();
 
+    private volatile boolean acceptedAny;
+
     PendingConnections(String self, @Nullable MutualTls tls, RefusalLog refusals, LongSupplier nanoClock) {
         this.self = self;
         this.tls = tls;
         this.refusals = refusals;
         this.nanoClock = nanoClock;
+    }
+
+    boolean hasAcceptedAny() {
+        return acceptedAny;
     }
 
     /** Ends connections for which there is no room before any thread that serves peers has to do with them. */
@@ -73,6 +79,7 @@ final class PendingConnections {
                 if (socket == null) {
                     return 0;
                 }
+                acceptedAny = true;
                 NioSocketChannel connection = new QuietChannel(this, socket);
                 if (accepted(connection)) {
                     accepted.add(connection);

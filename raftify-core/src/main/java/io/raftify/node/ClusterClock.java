@@ -1,0 +1,20 @@
+package io.raftify.node;
+
+import java.time.Instant;
+import java.time.InstantSource;
+
+/**
+ * Cluster time for queries and other code outside of commands. Compare deadlines that a command computed from {@link
+ * io.raftify.annotation.CommandContext#time()} with this clock, not with the system's. Available as a bean.
+ */
+public interface ClusterClock extends InstantSource {
+
+    /**
+     * This member's estimate, as described at {@link RaftNode#clusterTime()}. Inside a command it is that command's time, which is
+     * the same on every member.
+     *
+     * @throws ReadUnavailableException if the member is not running
+     */
+    @Override
+    Instant instant();
+}
