@@ -20,6 +20,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Looks into a data directory. */
 @Command(
@@ -77,9 +78,12 @@ final class Describe {
 
     @Command(description = "Shows whose directory it is, term and vote, members, and how far log and snapshot go.")
     void metadata(@Parameters(paramLabel = "DIR") Path directory) {
-        JsonNode data = look(directory, MemberFiles::metadata);
+        JsonNode data = look(
+                directory,
+                files -> JSON.<ObjectNode>valueToTree(files.metadata()).put("storageType", files.storageType()));
         raftify().print(data, () -> {
             Table table = new Table("member", text(data, "nodeId") + " of cluster " + text(data, "cluster"));
+            table.row("storage", text(data, "storageType"));
             table.row("since", text(data, "created"));
             table.row("term", text(data, "term") + ", voted for " + text(data, "votedFor"));
             table.row("log", "entries " + text(data, "firstIndex") + " to " + text(data, "lastIndex"));

@@ -15,10 +15,14 @@ import io.raftify.member.Membership;
 import io.raftify.member.SnapshotFile;
 import io.raftify.node.CommittedCommand;
 import io.raftify.node.NodeStartException;
+import io.raftify.node.StorageType;
+import io.raftify.storage.DataDirectory;
 import io.raftify.storage.EntryLog;
 import io.raftify.storage.LogBounds;
+import io.raftify.storage.MemberStoreProvider;
+import io.raftify.storage.StoreReader;
+import io.raftify.storage.StoredType;
 import io.raftify.storage.TermAndVote;
-import io.raftify.storage.file.LogOnDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -26,6 +30,8 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.ServiceLoader;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -91,7 +97,7 @@ public record MemberFiles(Path dataDir) {
     public List<Entry> log(@Nullable Long from, int most, Function<CommittedCommand, @Nullable String> name)
             throws IOException {
         List<Entry> entries = new ArrayList<>();
-        try (LogOnDisk log = new LogOnDisk(dataDir)) {
+        try (StoreReader log = store()) {
             LogBounds bounds = log.bounds();
             long first = Math.max(bounds.first(), from != null ? from : bounds.last() - most + 1);
             for (long index = first; index <= bounds.last() && entries.size() < most; index++) {
@@ -99,6 +105,34 @@ public record MemberFiles(Path dataDir) {
             }
         }
         return entries;
+    }
+
+    /** The store type; {@code file} if the directory does not show one. */
+    public String storageType() {
+        return Objects.requireNonNullElse(StoredType.of(dataDir), StorageType.FILE);
+    }
+
+    /** Opens the directory's store read-only, whatever its type. */
+    public StoreReader store() throws IOException {
+        String type = storageType();
+        for (MemberStoreProvider provider : ServiceLoader.load(MemberStoreProvider.class)) {
+            if (provider.name().equals(type)) {
+                StoreReader store = provider.read(dataDir);
+                try {
+                    identity(store, "disk-id");
+                    return store;
+                } catch (IOException | RuntimeException rejected) {
+                    store.close();
+                    throw rejected;
+                }
+            }
+        }
+        throw new IOException("It holds a '" + type + "' store. Add that store's provider to the class path.");
+    }
+
+    private String identity(StoreReader store, String field) throws IOException {
+        return DataDirectory.look(
+                dataDir, log -> DataDirectory.identity(dataDir, store.records().get(StoreReader.IDENTITY), field));
     }
 
     private static Entry described(LogEntry entry, Function<CommittedCommand, @Nullable String> name) {
@@ -120,14 +154,14 @@ public record MemberFiles(Path dataDir) {
     }
 
     public Metadata metadata() throws IOException {
-        try (LogOnDisk log = new LogOnDisk(dataDir)) {
-            StablePBMeta vote = TermAndVote.parse(log.record(TermAndVote.RECORD));
+        try (StoreReader log = store()) {
+            StablePBMeta vote = TermAndVote.parse(log.records().get(TermAndVote.RECORD));
             Snapshot snapshot = snapshot();
             LogEntry members = log.lastConfiguration();
             return new Metadata(
-                    log.identity("node-id"),
-                    log.identity("cluster"),
-                    log.identity("created"),
+                    identity(log, "node-id"),
+                    identity(log, "cluster"),
+                    identity(log, "created"),
                     vote.getTerm(),
                     EngineNames.nodeId(PeerId.parsePeer(vote.getVotedfor())),
                     log.bounds().first(),
@@ -140,6 +174,11 @@ public record MemberFiles(Path dataDir) {
     /** Null if there is none. */
     public @Nullable Snapshot snapshot() throws IOException {
         return snapshot(false);
+    }
+
+    /** Like {@link #snapshot()}, but also verifies the checksum of the state. */
+    public @Nullable Snapshot verifiedSnapshot() throws IOException {
+        return snapshot(true);
     }
 
     private @Nullable Snapshot snapshot(boolean withState) throws IOException {
@@ -184,7 +223,7 @@ public record MemberFiles(Path dataDir) {
     public List<String> damage() throws IOException {
         List<String> damage = new ArrayList<>();
         long first = 1;
-        try (LogOnDisk log = new LogOnDisk(dataDir)) {
+        try (StoreReader log = store()) {
             first = log.bounds().first();
         } catch (NodeStartException found) {
             damage.add(String.valueOf(found.getMessage()));

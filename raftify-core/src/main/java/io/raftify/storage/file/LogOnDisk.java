@@ -5,15 +5,16 @@ import io.raftify.storage.DamagedException;
 import io.raftify.storage.DataDirectory;
 import io.raftify.storage.EntryLog;
 import io.raftify.storage.LogBounds;
-import java.io.Closeable;
+import io.raftify.storage.StoreReader;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The log in a data directory, read and checked as a member does it when it starts; a member may go on writing to it. Changes nothing. */
-public final class LogOnDisk implements Closeable {
+public final class LogOnDisk implements StoreReader {
 
     /** A member that writes deletes files now and then. */
     private static final int TRIES = 10;
@@ -54,11 +55,18 @@ public final class LogOnDisk implements Closeable {
         return files.record(name);
     }
 
+    @Override
+    public Map<String, byte[]> records() {
+        return files.records();
+    }
+
+    @Override
     public LogBounds bounds() {
         return files.bounds();
     }
 
     /** An entry within the bounds. */
+    @Override
     public LogEntry entry(long index) throws IOException {
         return DataDirectory.look(dataDir, log -> {
             byte[] entry = files.entry(index);
@@ -71,6 +79,7 @@ public final class LogOnDisk implements Closeable {
     }
 
     /** The last entry that says who belongs to the cluster; null if none does. */
+    @Override
     public @Nullable LogEntry lastConfiguration() throws IOException {
         return files.configurations().isEmpty()
                 ? null
