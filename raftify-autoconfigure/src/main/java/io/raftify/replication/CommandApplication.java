@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.raftify.node.UnsupportedEntryException;
 import io.raftify.replication.encoding.WrittenForms;
+import io.raftify.replication.state.MigratedRollback;
 import io.raftify.replication.state.StateImage;
 import io.raftify.replication.state.UnwritableStateException;
 import io.raftify.replication.wire.CommandEnvelope;
@@ -47,6 +48,7 @@ final class CommandApplication {
             CommandCodec codec,
             ByteString seed,
             boolean atomic,
+            boolean migrated,
             @Nullable Object[] arguments) {
 
         ReplicatedMethod method() {
@@ -77,6 +79,7 @@ final class CommandApplication {
                     codec,
                     envelope.getSeed(),
                     envelope.getAtomic(),
+                    envelope.getMigrated(),
                     beans.build().upcasters().arguments(index, proposer, envelope, method, codec));
         } finally {
             watch.ended();
@@ -130,7 +133,7 @@ final class CommandApplication {
     private byte[] allOrNothing(Prepared command, AppliedContext context) throws ThrownException {
         StateImage.Replacement before;
         try {
-            before = state.copy();
+            before = command.migrated() ? new MigratedRollback(beans.state()) : state.copy();
         } catch (UnwritableStateException cannotBePutBack) {
             // The state alone decides that, so it is so on every member.
             throw new ThrownException(cannotBePutBack);

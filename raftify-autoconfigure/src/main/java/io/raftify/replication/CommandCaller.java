@@ -165,6 +165,11 @@ final class CommandCaller {
                     .setSeed(seed)
                     .setAtomic(method.atomic())
                     .setPayload(UnsafeByteOperations.unsafeWrap(payload));
+            Object declaredKey = method.keyArgument() < 0 ? null : written[method.keyArgument()];
+            if (declaredKey != null) {
+                command.setKeyDigest(UnsafeByteOperations.unsafeWrap(
+                        keyed.digest(method.keyType().getType(), declaredKey)));
+            }
             if (!state.isBegun()) {
                 command.setBeginning(UnsafeByteOperations.unsafeWrap(state.beginning()));
             }

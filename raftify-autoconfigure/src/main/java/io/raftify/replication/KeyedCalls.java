@@ -51,6 +51,13 @@ final class KeyedCalls {
         return out.wholeHash();
     }
 
+    /** The hash of a key that {@link #name} accepted, without the command; see {@link io.raftify.node.MigratedKeys}. */
+    byte[] digest(Type type, Object key) {
+        HashedOutput out = new HashedOutput();
+        write(type, key, out);
+        return out.wholeHash();
+    }
+
     /** Of all arguments: 32 bytes. */
     byte[] arguments(List<Type> types, @Nullable Object[] arguments, byte[] encoded) {
         HashedOutput out = new HashedOutput();

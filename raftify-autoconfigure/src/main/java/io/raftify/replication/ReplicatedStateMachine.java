@@ -3,6 +3,7 @@ package io.raftify.replication;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftify.node.CommittedCommand;
+import io.raftify.node.MigratedKeys;
 import io.raftify.node.StateMachine;
 import io.raftify.node.StateSnapshot;
 import io.raftify.node.StoredSnapshot;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Driven by one thread. The monitor is for whoever looks at the state of a member that has diverged.
  */
-public final class ReplicatedStateMachine implements StateMachine {
+public final class ReplicatedStateMachine implements StateMachine, MigratedKeys {
 
     /** For the digests of all members in this JVM. Its thread ends when there is nothing to do. */
     private static final Executor HASHING =
@@ -90,6 +91,11 @@ public final class ReplicatedStateMachine implements StateMachine {
         }
     }
 
+    @Override
+    public byte @Nullable [] migratedKeyName(byte[] command) {
+        return MigratedCommands.keyName(command);
+    }
+
     /** The name by which a command was declared that the log holds. */
     public static String commandName(CommittedCommand committed) {
         return read(committed).getCommand();
@@ -109,6 +115,9 @@ public final class ReplicatedStateMachine implements StateMachine {
         CommandEnvelope envelope = read(committed);
         if (!beans.state().isBegun()) {
             begin(committed.index(), envelope.getBeginning());
+        }
+        if (envelope.getGivenUp()) {
+            return MigratedCommands.givenUp(committed.index(), envelope);
         }
         CommandApplication.Prepared command = application.prepare(committed.index(), committed.proposer(), envelope);
         ReplicatedMethod method = command.method();

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  */
 record CommandId(Session session, long sequence) {
 
-    private static final Pattern TEXT = Pattern.compile("(\\d{1,18})-([0-9a-f]{1,16})-([1-9]\\d{0,17})");
+    private static final Pattern TEXT = Pattern.compile("(\\d{1,18})(?:-([0-9a-f]{1,16}))?-([1-9]\\d{0,17})");
 
     /**
      * Names a session.
@@ -32,14 +32,18 @@ record CommandId(Session session, long sequence) {
         if (!parts.matches()) {
             throw new IllegalArgumentException("'" + text + "' is not the id of a command, such as 812-9f86d081-17");
         }
-        return new CommandId(
-                new Session(Long.parseLong(parts.group(1)), Long.parseUnsignedLong(parts.group(2), 16)),
-                Long.parseLong(parts.group(3)));
+        long tag = parts.group(2) == null ? MigratedEntries.TAG : Long.parseUnsignedLong(parts.group(2), 16);
+        return new CommandId(new Session(Long.parseLong(parts.group(1)), tag), Long.parseLong(parts.group(3)));
+    }
+
+    /** Whether release bc57241 issued this id. It keeps its text, such as {@code 812-17}, which commands may have stored. */
+    boolean isMigrated() {
+        return session.tag == MigratedEntries.TAG;
     }
 
     /** As users and operators see it, for example {@code 812-9f86d081-17}. */
     @Override
     public String toString() {
-        return session.since + "-" + Long.toHexString(session.tag) + "-" + sequence;
+        return session.since + (isMigrated() ? "" : "-" + Long.toHexString(session.tag)) + "-" + sequence;
     }
 }

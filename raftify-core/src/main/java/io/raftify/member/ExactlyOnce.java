@@ -51,13 +51,17 @@ final class ExactlyOnce {
         sessions.expire(time.agreed());
         keyed.expire(time.agreed());
         CommandId id = CommandId.of(entry);
+        if (MigratedEntries.isMigrated(entry)) {
+            return MigratedEntries.apply(index, now, entry, sessions, keyed, () -> run(index, term, now, id, entry));
+        }
         return switch (sessions.standing(id, index, now)) {
             case OVER -> sessions.outcome(id);
             case FORGOTTEN -> Outcome.of(Outcome.Kind.FORGOTTEN);
             case NEW -> {
+                // The id of a migrated session does not show whether the session has expired.
                 Outcome outcome = entry.hasCommand()
                         ? applyUnlessKeyIsKnown(index, term, now, id, entry)
-                        : Outcome.of(Outcome.Kind.RESOLVED);
+                        : Outcome.of(id.isMigrated() ? Outcome.Kind.FORGOTTEN : Outcome.Kind.RESOLVED);
                 sessions.keep(id, outcome, entry.getAnsweredBelow());
                 yield outcome;
             }
@@ -93,7 +97,7 @@ final class ExactlyOnce {
             throw new UnsupportedEntryException("Entry " + index + " cannot be read: " + broken.getMessage(), broken);
         }
         String refusal = FormatVersion.refusal(entry.getFormatVersion());
-        if (refusal != null) {
+        if (refusal != null && !MigratedEntries.isMigrated(entry)) {
             throw new UnsupportedEntryException(
                     "Entry " + index + ", proposed by '" + entry.getProposer() + "', cannot be read: " + refusal + ".");
         }
@@ -102,14 +106,21 @@ final class ExactlyOnce {
 
     private Outcome applyUnlessKeyIsKnown(long index, long term, long now, CommandId id, Entry entry) {
         Outcome before = entry.hasKey() ? keyed.find(entry.getKey()) : null;
+        if (before == null && entry.hasKey()) {
+            before = MigratedEntries.findKey(entry, keyed, stateMachine);
+        }
         if (before != null) {
             return before;
         }
-        Outcome outcome = Outcome.result(stateMachine.apply(command(index, term, now, id, entry)));
+        Outcome outcome = run(index, term, now, id, entry);
         if (entry.hasKey()) {
             keyed.keep(entry.getKey(), outcome, now);
         }
         return outcome;
+    }
+
+    private Outcome run(long index, long term, long now, CommandId id, Entry entry) {
+        return Outcome.result(stateMachine.apply(command(index, term, now, id, entry)));
     }
 
     /** Fixes the state between two entries: the state machine's own, and what is known of its commands. */

@@ -93,6 +93,36 @@ final class Sessions {
         return session.outcomes.containsKey(id.sequence()) ? Standing.OVER : Standing.NEW;
     }
 
+    /** Opens a session of {@link MigratedEntries}. It has no last index, because converted snapshots do not record one. */
+    void openMigrated(CommandId.Session name, long now) {
+        Session session = new Session();
+        session.lastUsed = now;
+        sessions.put(name, session);
+        while (sessions.size() > MOST_SESSIONS) {
+            forgetEldest();
+        }
+    }
+
+    /** Like {@link #standing}, but an unknown session has always expired. */
+    Standing standingOfMigrated(CommandId id, long now) {
+        Session session = sessions.get(id.session());
+        if (session == null || id.sequence() < session.floor) {
+            return Standing.FORGOTTEN;
+        }
+        session.lastUsed = now;
+        return session.outcomes.containsKey(id.sequence()) ? Standing.OVER : Standing.NEW;
+    }
+
+    /** Like {@link #keep}, but enforces the limits before it discards answered outcomes. */
+    void keepMigrated(CommandId id, Outcome outcome, long answeredBelow) {
+        keep(id, outcome, 0);
+        Session session = session(id);
+        while (!session.outcomes.isEmpty() && session.outcomes.firstKey() < answeredBelow) {
+            forgetFirst(session);
+        }
+        session.floor = Math.max(session.floor, answeredBelow);
+    }
+
     /** Of a command that is over. */
     Outcome outcome(CommandId id) {
         Outcome outcome = session(id).outcomes.get(id.sequence());

@@ -26,6 +26,17 @@ public final class ApplicationState {
         this.shapes = new Shapes(format);
     }
 
+    private ApplicationState(ApplicationState whole, BeanState part) {
+        this.format = whole.format;
+        this.shapes = whole.shapes;
+        this.beans = List.of(part);
+    }
+
+    /** A view of one field, to capture and restore it alone. */
+    ApplicationState only(BeanState bean, StateField field) {
+        return new ApplicationState(this, new BeanState(bean.name(), bean.type(), List.of(field), null));
+    }
+
     /**
      * Looks at the state of one bean.
      *

@@ -133,6 +133,12 @@ final class StateField {
         return known;
     }
 
+    /** Whether {@link MigratedRollback} includes this field. */
+    @SuppressWarnings("deprecation")
+    boolean declaresRollback() {
+        return field.getAnnotation(ReplicatedState.class).rollback();
+    }
+
     /** Names it had before. */
     List<String> formerly() {
         return List.of(field.getAnnotation(ReplicatedState.class).formerly());
