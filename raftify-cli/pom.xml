@@ -10,6 +10,11 @@
   <name>raftify: the command line</name>
   <description>Shows and changes a cluster through the actuator of any member</description>
 
+  <properties>
+    <!-- describe, verify and migrate support every store -->
+    <allowed.here>org.rocksdb:rocksdbjni</allowed.here>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.raftify</groupId>
@@ -27,6 +32,17 @@
     <dependency>
       <groupId>io.raftify</groupId>
       <artifactId>raftify-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.raftify</groupId>
+      <artifactId>raftify-lmdb</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.raftify</groupId>
+      <artifactId>raftify-rocksdb</artifactId>
+      <version>${project.version}</version>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <!-- for the envelope in which the log holds a command -->
@@ -83,6 +99,20 @@
 
   <build>
     <plugins>
+      <plugin>
+        <groupId>io.github.ascopes</groupId>
+        <artifactId>protobuf-maven-plugin</artifactId>
+        <configuration>
+          <ignoreProjectDependencies>true</ignoreProjectDependencies>
+        </configuration>
+        <executions>
+          <execution>
+            <goals>
+              <goal>generate</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-maven-plugin</artifactId>

@@ -44,10 +44,10 @@ import tools.jackson.databind.JsonNode;
         name = "raftify",
         mixinStandardHelpOptions = true,
         version = "raftify 0.1.0",
-        subcommands = {Describe.class, CommandLine.HelpCommand.class, GenerateCompletion.class},
+        subcommands = {Describe.class, Migrate.class, CommandLine.HelpCommand.class, GenerateCompletion.class},
         description = {
             "Shows and changes a cluster through the actuator of any member.",
-            "'describe' and 'verify' read a data directory, and need no member."
+            "'describe', 'verify' and 'migrate' read a data directory, and need no member."
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
@@ -150,7 +150,7 @@ public final class Raftify {
         return line().getOut();
     }
 
-    private PrintWriter err() {
+    PrintWriter err() {
         return line().getErr();
     }
 

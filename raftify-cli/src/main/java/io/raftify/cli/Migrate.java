@@ -1,0 +1,99 @@
+package io.raftify.cli;
+
+import io.raftify.cli.legacy.LegacyDirectory;
+import io.raftify.cli.migration.Migration;
+import io.raftify.cli.migration.MigrationException;
+import io.raftify.cli.migration.Progress;
+import io.raftify.cli.migration.Source;
+import io.raftify.node.RaftException;
+import io.raftify.storage.MemberStoreProvider;
+import io.raftify.storage.StoredType;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+import tools.jackson.databind.json.JsonMapper;
+
+/** The {@code migrate} subcommand. */
+@Command(
+        name = "migrate",
+        description = {
+            "Converts a stopped member's data directory from release bc57241, or to another store type.",
+            "OLD is never modified. An interrupted run can be repeated."
+        })
+final class Migrate implements Runnable {
+
+    private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(2);
+
+    @ParentCommand
+    private @Nullable Raftify parent;
+
+    @Parameters(index = "0", paramLabel = "OLD", description = "The member's data directory.")
+    private Path oldDirectory = Path.of("");
+
+    @Parameters(index = "1", paramLabel = "NEW", description = "A new or empty directory.")
+    private Path newDirectory = Path.of("");
+
+    @Option(
+            names = "--to",
+            paramLabel = "TYPE",
+            description = "The store type of NEW: file, lmdb or rocksdb. Default: ${DEFAULT-VALUE}")
+    private String type = "file";
+
+    @Option(
+            names = "--custom-state-machine",
+            description =
+                    "For release bc57241: the application implements StateMachine instead of using replicated beans.")
+    private boolean customStateMachine;
+
+    @Override
+    public void run() {
+        Raftify raftify = Objects.requireNonNull(parent, "set by picocli");
+        Map<String, MemberStoreProvider> providers = Migration.providers();
+        MemberStoreProvider provider = providers.get(type);
+        if (provider == null) {
+            throw new Failure(
+                    CommandLine.ExitCode.USAGE,
+                    "Cannot migrate to '" + type + "'. Set --to to one of " + providers.keySet() + ".");
+        }
+        Migration.Result result;
+        try {
+            result = new Migration(provider, new Progress(raftify.err()::println, PROGRESS_INTERVAL))
+                    .run(oldDirectory, this::open, newDirectory);
+        } catch (MigrationException | RaftException rejected) {
+            throw new Failure(Failure.REFUSED, "Not migrated. " + rejected.getMessage());
+        } catch (IOException | UncheckedIOException failed) {
+            throw new Failure(
+                    Failure.NO_ANSWER,
+                    "Migration failed: " + failed + "\n" + oldDirectory
+                            + " is unchanged. Check permissions and disk space, then run the same command again.");
+        }
+        raftify.print(new JsonMapper().valueToTree(result), () -> {
+            raftify.out()
+                    .println("Migrated member " + result.nodeId() + " of cluster " + result.cluster() + " from "
+                            + result.from() + " to " + result.to() + ": "
+                            + (result.snapshotIndex() == 0
+                                    ? "no snapshot"
+                                    : "a snapshot at index " + result.snapshotIndex())
+                            + " and " + result.entries() + " log entries.");
+            raftify.out()
+                    .println("Set raftify.data-dir to " + newDirectory
+                            + ", and remove raftify.storage.type or set it to " + result.to() + ".");
+            raftify.out().println("Once the member has run there, never start it on " + oldDirectory + " again.");
+        });
+    }
+
+    private Source open(Path dataDir) throws IOException {
+        return StoredType.isLegacy(dataDir)
+                ? LegacyDirectory.open(dataDir, customStateMachine)
+                : Source.current(dataDir);
+    }
+}

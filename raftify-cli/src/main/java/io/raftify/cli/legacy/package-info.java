@@ -1,0 +1,5 @@
+/** Reads data directories of release bc57241 and converts them to format 1. No member runs this code. */
+@NullMarked
+package io.raftify.cli.legacy;
+
+import org.jspecify.annotations.NullMarked;

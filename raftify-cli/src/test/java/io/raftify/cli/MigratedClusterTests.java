@@ -1,0 +1,110 @@
+package io.raftify.cli;
+
+import static io.raftify.cli.DataDirectories.migrateCluster;
+import static io.raftify.cli.DataDirectories.unpack;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftify.member.FreePorts;
+import io.raftify.node.IdempotencyKeyReusedException;
+import io.raftify.node.OutcomeUnknownException;
+import io.raftify.node.ProposalRejectedException;
+import io.raftify.node.RaftNode;
+import io.raftify.replication.CommandOutcomes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.util.FileSystemUtils;
+
+/** Three members of release bc57241: n1 has no snapshot, n2 an early one, n3 one that covers its whole log. */
+class MigratedClusterTests {
+
+    @TempDir
+    Path directory;
+
+    private Path data;
+    private String recordedState;
+
+    @BeforeEach
+    void migrate() throws IOException {
+        Path old = unpack("ledger", directory.resolve("old"));
+        recordedState = Files.readString(old.resolve("state.txt"));
+        data = migrateCluster(old, directory.resolve("new"));
+    }
+
+    private LocalCluster start() {
+        return new LocalCluster(
+                LocalCluster.LedgerApplication.class,
+                data,
+                FreePorts.find(3),
+                "--spring.main.web-application-type=none");
+    }
+
+    @Test
+    void membersReachTheRecordedStateAndRecognizeOldCalls() throws Exception {
+        try (LocalCluster cluster = start()) {
+            assertState(cluster, recordedState);
+            assertRetriesChangeNothing(cluster);
+
+            CommandOutcomes outcomes = cluster.member("n1").getBean(CommandOutcomes.class);
+            assertThat(outcomes.resolve("8-2")).asString().startsWith("8-2 14 ").isSubstringOf(recordedState);
+            assertThatThrownBy(() -> outcomes.resolve("8-3")).isInstanceOf(ProposalRejectedException.class);
+            assertThatThrownBy(() -> outcomes.resolve("9-1")).isInstanceOf(OutcomeUnknownException.class);
+
+            Ledger ledger = cluster.member("n2").getBean(Ledger.class);
+            assertThat(ledger.pay("expired", 1, Set.of())).isEqualTo(1116);
+            assertThat(ledger.pay("expired", 1, Set.of())).isEqualTo(1116);
+            assertState(cluster, ledger.state());
+        }
+    }
+
+    @Tag("slow")
+    @Test
+    void oldKeysSurviveNewSnapshotsAndReachAnEmptyMember() throws Exception {
+        try (LocalCluster cluster = start()) {
+            assertRetriesChangeNothing(cluster);
+            LocalCluster.IDS.forEach(
+                    id -> cluster.member(id).getBean(RaftNode.class).snapshot().join());
+        }
+        FileSystemUtils.deleteRecursively(data.resolve("n2"));
+        try (LocalCluster cluster = start()) {
+            assertRetriesChangeNothing(cluster);
+        }
+    }
+
+    @Tag("slow")
+    @Test
+    void memberThatCannotBeMigratedRejoinsEmpty() throws Exception {
+        FileSystemUtils.deleteRecursively(data.resolve("n1"));
+        try (LocalCluster cluster = start()) {
+            assertRetriesChangeNothing(cluster);
+        }
+    }
+
+    private void assertRetriesChangeNothing(LocalCluster cluster) {
+        Ledger ledger = cluster.member("n3").getBean(Ledger.class);
+        assertThat(ledger.pay("early", 10, Set.of("a", "b"))).isEqualTo(13);
+        assertThat(ledger.pay("used-again", 2, Set.of())).isEqualTo(15);
+        assertThat(ledger.pay("late", 100, Set.of("c"))).isEqualTo(115);
+        for (String key : List.of("early", "late")) {
+            assertThatThrownBy(() -> ledger.pay(key, 7, Set.of())).isInstanceOf(IdempotencyKeyReusedException.class);
+            assertThatThrownBy(() -> ledger.pay(key + "-failure", -500, Set.of()))
+                    .isInstanceOf(IllegalStateException.class)
+                    .hasMessage("overdrawn by " + key + "-failure");
+        }
+        assertThatThrownBy(() -> ledger.hang("hung")).hasMessageContaining("gave it up");
+        assertState(cluster, recordedState);
+    }
+
+    private static void assertState(LocalCluster cluster, String expected) {
+        for (String id : LocalCluster.IDS) {
+            assertThat(cluster.member(id).getBean(Ledger.class).state()).as(id).isEqualTo(expected);
+        }
+    }
+}
