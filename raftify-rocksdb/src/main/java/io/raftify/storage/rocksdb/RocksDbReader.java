@@ -22,35 +22,40 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
-/** A RocksDB store opened read-only, which takes no lock and replays the write-ahead log into memory. Not thread-safe. */
+/** Reads a {@link PrivateCopy} of a RocksDB store. Not thread-safe. */
 final class RocksDbReader implements StoreReader {
 
     private static final int ATTEMPTS = 10;
 
     private final Path dataDir;
+    private final PrivateCopy copy;
     private final Options options;
     private final RocksDB rocks;
     private final Map<String, byte[]> records = new TreeMap<>();
     private final LogBounds bounds;
 
-    private RocksDbReader(Path dataDir, Path log) throws IOException, DamagedException {
+    private RocksDbReader(Path dataDir, PrivateCopy copy) throws IOException, DamagedException {
         this.dataDir = dataDir;
+        this.copy = copy;
         this.options = Database.options().setCreateIfMissing(false);
         RocksDB opened = null;
         boolean complete = false;
         try {
-            opened = RocksDB.openReadOnly(options, log.toString());
+            opened = RocksDB.openReadOnly(options, copy.path().toString());
             this.rocks = opened;
             this.bounds = scan(opened, records);
             complete = true;
         } catch (RocksDBException e) {
-            throw Database.translated(e);
+            String message = String.valueOf(e.getMessage())
+                    .replace(copy.path().toString(), dataDir.resolve("log").toString());
+            throw Database.translated(new RocksDBException(message, e.getStatus()));
         } finally {
             if (!complete) {
                 if (opened != null) {
                     opened.close();
                 }
                 options.close();
+                copy.close();
             }
         }
     }
@@ -65,7 +70,7 @@ final class RocksDbReader implements StoreReader {
                     throw new DamagedException("its file 'CURRENT' is missing");
                 }
                 try {
-                    RocksDbReader reader = new RocksDbReader(dataDir, log);
+                    RocksDbReader reader = new RocksDbReader(dataDir, PrivateCopy.of(before));
                     if (before.stream().allMatch(Files::exists)) {
                         return reader;
                     }
@@ -144,5 +149,6 @@ final class RocksDbReader implements StoreReader {
     public void close() {
         rocks.close();
         options.close();
+        copy.close();
     }
 }
