@@ -84,6 +84,9 @@ class WallsTests {
     static final ArchRule divergence_does_not_see_upgrade = roomSees("divergence", "encoding", "state", "wire");
 
     @ArchTest
+    static final ArchRule replay_builds_on_digests = roomSees("replay", "divergence", "state", "wire");
+
+    @ArchTest
     static final ArchRule values_and_state_know_no_application_context = noClasses()
             .that()
             .resideInAnyPackage("io.raftify.replication.encoding..", "io.raftify.replication.state..")

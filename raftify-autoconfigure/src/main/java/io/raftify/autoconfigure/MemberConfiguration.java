@@ -3,8 +3,11 @@ package io.raftify.autoconfigure;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.StateMachine;
+import io.raftify.replication.HistoryGuard;
+import io.raftify.replication.HistorySettings;
 import io.raftify.replication.ReplicatedBeans;
 import io.raftify.replication.ReplicatedStateMachine;
+import java.nio.file.Path;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -39,9 +42,20 @@ class MemberConfiguration {
     }
 
     @Bean
+    @ConditionalOnMissingBean
+    HistorySettings raftHistorySettings(RaftifyProperties properties, RaftNodeSettings settings) {
+        Path dataDir = settings.dataDir();
+        return new HistorySettings(
+                dataDir == null ? null : dataDir.resolve(HistorySettings.DIRECTORY_NAME),
+                properties.replay().acceptThrough(),
+                properties.state().discard(),
+                properties.snapshot().shutdownTimeout());
+    }
+
+    @Bean
     @DependsOn(ReplicatedBeans.BEAN_NAME)
     MemberLifecycle raftMemberLifecycle(
-            RaftNode node, RaftNodeSettings settings, ConfigurableApplicationContext context) {
-        return new MemberLifecycle(node, settings, context);
+            RaftNode node, RaftNodeSettings settings, HistoryGuard history, ConfigurableApplicationContext context) {
+        return new MemberLifecycle(node, settings, history, context);
     }
 }

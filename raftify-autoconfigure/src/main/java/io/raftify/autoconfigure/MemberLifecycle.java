@@ -8,6 +8,7 @@ import io.raftify.node.PeerStatus;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeListener;
 import io.raftify.node.RaftNodeSettings;
+import io.raftify.replication.HistoryGuard;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,11 +52,14 @@ final class MemberLifecycle
 
     private final RaftNode node;
     private final RaftNodeSettings settings;
+    private final HistoryGuard history;
     private final ConfigurableApplicationContext context;
     private String name = "";
     private volatile boolean running;
 
-    MemberLifecycle(RaftNode node, RaftNodeSettings settings, ConfigurableApplicationContext context) {
+    MemberLifecycle(
+            RaftNode node, RaftNodeSettings settings, HistoryGuard history, ConfigurableApplicationContext context) {
+        this.history = history;
         this.node = node;
         this.settings = settings;
         this.context = context;
@@ -71,6 +75,7 @@ final class MemberLifecycle
         closeAfterAllOthers();
         log.info("{}", introduction());
         node.addListener(new Events());
+        history.start();
         node.start();
         running = true;
         awaitReady();
@@ -197,7 +202,11 @@ final class MemberLifecycle
 
     @Override
     public void destroy() {
-        node.close();
+        try {
+            history.snapshotForShutdown();
+        } finally {
+            node.close();
+        }
     }
 
     @Override

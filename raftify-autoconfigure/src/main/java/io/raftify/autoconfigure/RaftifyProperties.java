@@ -3,6 +3,7 @@ package io.raftify.autoconfigure;
 import io.raftify.replication.DeterminismCheck;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -25,6 +26,8 @@ record RaftifyProperties(
         @DefaultValue Proposal proposal,
         @DefaultValue Read read,
         @DefaultValue Determinism determinism,
+        @DefaultValue Replay replay,
+        @DefaultValue State state,
         @DefaultValue Snapshot snapshot,
         @DefaultValue Storage storage,
         @DefaultValue Transport transport) {
@@ -73,6 +76,18 @@ record RaftifyProperties(
     record Determinism(@DefaultValue("warn") DeterminismCheck check) {}
 
     /**
+     * @param acceptThrough Last log index up to which a replay may produce other results than were acknowledged. Set it only to
+     *     the index that a parked member reports, and remove it afterwards.
+     */
+    record Replay(@DefaultValue("0") long acceptThrough) {}
+
+    /**
+     * @param discard Removed fields whose stored data is to be deleted: 'bean.field', 'Class.field' for a field of a value, or
+     *     'bean' for streamed state.
+     */
+    record State(@DefaultValue Set<String> discard) {}
+
+    /**
      * A snapshot is written when one of the two is reached and the log since the last snapshot is as large as that one; earlier
      * if the disk gets short of room.
      *
@@ -80,11 +95,13 @@ record RaftifyProperties(
      * @param bytes Least size of the applied commands since the last snapshot; 0 if it does not matter.
      * @param interval Time after which a snapshot is also written if anything was applied since the last one; 0 if it does
      *     not matter.
+     * @param shutdownTimeout How long a graceful shutdown waits for its snapshot; 0 to write none.
      */
     record Snapshot(
             @DefaultValue("100000") int entries,
             @DefaultValue("64MB") DataSize bytes,
-            @DefaultValue("0") Duration interval) {}
+            @DefaultValue("0") Duration interval,
+            @DefaultValue("20s") Duration shutdownTimeout) {}
 
     /**
      * @param type What the log is kept in: 'file'; 'lmdb'; 'memory', which loses everything when the process ends; 'rocksdb', with the

@@ -28,11 +28,13 @@ final class CommandApplication {
     private final ReplicatedBeans beans;
     private final CommandWatch watch;
     private final StateImage state;
+    private final DataLossCheck dataLoss;
     private final WrittenForms forms = new WrittenForms();
 
     CommandApplication(ReplicatedBeans beans, CommandWatch watch) {
         this.beans = beans;
         this.watch = watch;
+        this.dataLoss = new DataLossCheck(beans);
         this.state = new StateImage(beans.state(), List.of());
     }
 
@@ -80,7 +82,9 @@ final class CommandApplication {
                     envelope.getSeed(),
                     envelope.getAtomic(),
                     envelope.getMigrated(),
-                    beans.build().upcasters().arguments(index, proposer, envelope, method, codec));
+                    dataLoss.arguments(
+                            index,
+                            () -> beans.build().upcasters().arguments(index, proposer, envelope, method, codec)));
         } finally {
             watch.ended();
         }

@@ -162,6 +162,10 @@ public final class ReplicatedBeans implements SmartInitializingSingleton {
         }
     }
 
+    HistorySettings historySettings() {
+        return beanFactory.getBeanProvider(HistorySettings.class).getIfAvailable(() -> HistorySettings.NONE);
+    }
+
     Codecs codecs() {
         return codecs;
     }

@@ -22,6 +22,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,13 +50,55 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
     private final ReplicatedBeans beans;
     private final CommandApplication application;
     private final StateImage image;
+    private final DataLossCheck dataLoss;
     private final Checkpoints checkpoints;
+    private final StateDigests digests;
+    private final StateOrigin origin;
+
+    /** Null until a {@link HistoryGuard} starts. */
+    private volatile @Nullable History history;
 
     public ReplicatedStateMachine(ReplicatedBeans beans) {
         this.beans = beans;
+        this.dataLoss = new DataLossCheck(beans);
         this.application = new CommandApplication(beans, beans.watch());
-        this.checkpoints = new Checkpoints(new StateDigests(beans.state()), beans.divergence(), HASHING);
-        this.image = new StateImage(beans.state(), List.of(beans.appliedCommands(), checkpoints));
+        this.digests = new StateDigests(beans.state());
+        this.checkpoints = new Checkpoints(digests, beans.divergence(), HASHING);
+        this.origin = new StateOrigin(checkpoints);
+        this.image = new StateImage(beans.state(), List.of(beans.appliedCommands(), origin));
+    }
+
+    synchronized History guardHistory() {
+        History guarded = new History(beans, digests, checkpoints);
+        origin.runs(guarded.version().fingerprint());
+        history = guarded;
+        return guarded;
+    }
+
+    long lastCommand() {
+        return origin.lastCommand();
+    }
+
+    /** Passes the index of the last command to the action between two commands, unless one is running or the state is wrong. */
+    void ifIdle(LongConsumer action) {
+        if (inProgress() == null) {
+            synchronized (this) {
+                if (refusal() == null) {
+                    action.accept(lastCommand());
+                }
+            }
+        }
+    }
+
+    @Override
+    public boolean canSnapshot() {
+        History guarded = history;
+        return guarded == null || !guarded.isUnverified();
+    }
+
+    @Override
+    public boolean isSnapshotOfOtherCode() {
+        return origin.isSnapshotOfOtherCode();
     }
 
     /** Why this member's state must not be served, as a clause; null if it may. Any thread may ask. */
@@ -75,15 +118,24 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         if (diverged != null) {
             // Every further outcome could be wrong. It goes on keeping the log, and votes, but does not lead.
             throw new UnsupportedEntryException(
-                    diverged + "; mend the command that is not deterministic, then start this"
-                            + " member with an empty data directory");
+                    diverged + "; fix the command, then start this" + " member with an empty data directory");
         }
         try {
-            byte[] outcome = applyNow(command).toByteArray();
-            checkpoints.applied(command.index());
-            return outcome;
+            History guarded = history;
+            if (guarded != null) {
+                guarded.applying(command);
+            }
+            CommandOutcome outcome = applyNow(command);
+            origin.applied(command.index());
+            if (guarded != null) {
+                guarded.applied(command, outcome);
+            } else {
+                checkpoints.applied(command.index());
+            }
+            return outcome.toByteArray();
         } catch (UnsupportedEntryException unsupported) {
-            // No bean was touched: what is here is whole, only behind, and LOCAL queries may go on reading it.
+            // Unless a replay was rejected, what is here is whole, only behind, and LOCAL queries may go on reading it.
+            beans.gate().releaseStaleQueries();
             throw unsupported;
         } catch (RuntimeException | Error failure) {
             beans.gate().condemn("applying entry " + command.index() + " failed: " + failure.getMessage());
@@ -140,6 +192,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         }
         try {
             StateImage.Replacement state = new StateImage(beans.state(), List.of()).read(beginning::newInput);
+            dataLoss.initialState(index, state);
             beans.gate().alone(() -> replace(state));
             beans.state().begun(state.added());
         } catch (IOException unreadable) {
@@ -152,6 +205,10 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
 
     @Override
     public synchronized StateSnapshot snapshot() {
+        if (!canSnapshot()) {
+            throw new IllegalStateException(
+                    "The log is still being replayed and verified. Retry when the member is ready.");
+        }
         return beans.gate().shared(image::capture);
     }
 
@@ -166,6 +223,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         StateImage.Replacement state;
         try {
             state = image.read(snapshot);
+            dataLoss.snapshot(state);
         } catch (UnsupportedEntryException unsupported) {
             if (!beans.state().isBegun()) {
                 // The state is not one that was behind, but none at all.
@@ -176,6 +234,9 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         boolean another = beans.state().isBegun();
         beans.gate().alone(() -> replace(state));
         restored = true;
+        if (history != null) {
+            history.restored();
+        }
         if (!beans.appliedCommands().isEmpty()) {
             beans.state().begun(state.added());
         }

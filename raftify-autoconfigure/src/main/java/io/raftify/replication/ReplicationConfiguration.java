@@ -111,6 +111,11 @@ public final class ReplicationConfiguration {
     }
 
     @Bean
+    static HistoryGuard raftHistoryGuard(ConfigurableListableBeanFactory beanFactory, ReplicatedBeans beans) {
+        return new HistoryGuard(beanFactory, beans);
+    }
+
+    @Bean
     static CommandWatch commandWatch(ReplicatedBeans beans, ObjectProvider<ReplicationSettings> settings) {
         beans.watch().begin(settings.getObject().proposalTimeout());
         return beans.watch();

@@ -1,8 +1,10 @@
 package io.raftify.replication;
 
 import io.raftify.annotation.CommandContext;
+import io.raftify.annotation.ReadConsistency;
 import io.raftify.node.ReadUnavailableException;
 import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Supplier;
@@ -31,6 +33,9 @@ final class StateGate {
     private @Nullable CommandContext context;
 
     private volatile @Nullable String broken;
+
+    /** Closed while a replay is being verified. */
+    private volatile CountDownLatch verified = new CountDownLatch(0);
 
     Inside inside() {
         return inside.get();
@@ -86,7 +91,7 @@ final class StateGate {
      * @throws ReadUnavailableException if the command in progress takes longer, or the state must not be read
      */
     <E extends Throwable> @Nullable Object query(Freshness fresh, Duration timeout, Reading<E> work) throws E {
-        if (!enter(timeout)) {
+        if (!enter(fresh, timeout)) {
             throw new ReadUnavailableException(
                     "The command that is being applied did not finish within " + timeout.toMillis() + "ms.");
         }
@@ -105,9 +110,30 @@ final class StateGate {
         }
     }
 
-    private boolean enter(Duration timeout) {
+    /** Makes queries that tolerate stale state wait. The others wait for the end of the replay anyway. */
+    void holdStaleQueries() {
+        verified = new CountDownLatch(1);
+    }
+
+    void releaseStaleQueries() {
+        verified.countDown();
+    }
+
+    private boolean enter(Freshness fresh, Duration timeout) {
+        boolean stale = fresh.consistency() == ReadConsistency.LOCAL || fresh.consistency() == ReadConsistency.BOUNDED;
+        long deadline = System.nanoTime() + timeout.toNanos();
         try {
-            return lock.readLock().tryLock(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            while (lock.readLock().tryLock(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+                if (!stale || verified.getCount() == 0) {
+                    return true;
+                }
+                lock.readLock().unlock();
+                if (!verified.await(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+                    throw new ReadUnavailableException(
+                            "This member is still replaying and verifying its log. Retry when it is ready.");
+                }
+            }
+            return false;
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new ReadUnavailableException("The caller was interrupted before the state could be read.");
@@ -127,6 +153,7 @@ final class StateGate {
     /** From now on no query answers, since the state may be half changed. Only a restart, or another state, mends this. */
     void condemn(String reason) {
         broken = reason;
+        releaseStaleQueries();
     }
 
     @FunctionalInterface

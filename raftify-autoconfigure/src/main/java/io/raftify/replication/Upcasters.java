@@ -4,6 +4,8 @@ import io.raftify.node.UnsupportedEntryException;
 import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.encoding.JavaNames;
 import io.raftify.replication.encoding.Redacted;
+import io.raftify.replication.encoding.SameValue;
+import io.raftify.replication.encoding.UnknownFields;
 import io.raftify.replication.wire.CommandEnvelope;
 import java.util.HashMap;
 import java.util.Map;
@@ -114,7 +116,7 @@ final class Upcasters {
         try {
             if (version < method.version()) {
                 how = ", brought up from version " + version;
-                payload = upcast(where, payload, version, method, codec);
+                return decodeUpcast(upcast(where, payload, version, method, codec), method, codec);
             }
             return codec.decodeCall(method, payload);
         } catch (UnsupportedEntryException alreadySaid) {
@@ -128,6 +130,20 @@ final class Upcasters {
                                     : " Deploy here a version whose " + method + " takes these arguments."),
                     unreadable);
         }
+    }
+
+    /** A new version may drop a field of an argument. If it also gains one, that may be a rename, and is reported. */
+    private @Nullable Object[] decodeUpcast(byte[] payload, ReplicatedMethod method, CommandCodec codec) {
+        try (UnknownFields unknown = UnknownFields.collect()) {
+            @Nullable Object[] arguments = codec.decodeCall(method, payload);
+            if (unknown.isEmpty()
+                    || SameValue.holds(
+                            format.readTree(payload), format.readTree(codec.encodeCall(method, arguments)))) {
+                return arguments;
+            }
+        }
+        // Again, so that the caller's collector sees the fields.
+        return codec.decodeCall(method, payload);
     }
 
     private byte[] upcast(String where, byte[] payload, int from, ReplicatedMethod method, CommandCodec codec) {

@@ -66,9 +66,7 @@ class DivergedMemberTests {
                             .isEmpty());
 
             leaders.favour(odd);
-            for (int i = 0; i < 1_000; i++) {
-                members.bean(other, Purse.class).put(1);
-            }
+            members.bean(other, Purse.class).put(1_000);
 
             for (String id : members.ids()) {
                 await().atMost(PATIENCE)
@@ -123,11 +121,8 @@ class DivergedMemberTests {
     @Test
     void tenKindsOfWhatIsNotDeterministicAreFoundAndIfNobodyAgreesNobodyServesUntilOneIsChosen() throws IOException {
         try (Members members = new Members(3, directory, KindsApp.class).start()) {
-            int steps = 0;
-            // No further: members may stop as soon as they have compared what comes after this entry.
-            while (members.ids().stream().allMatch(id -> members.status(id).lastIndex() < 1_000)) {
-                steps = members.bean(members.ids().get(steps % 3), Kinds.class).step(null);
-            }
+            // Only one: members stop as soon as they have compared its effect.
+            int steps = members.bean(members.leader(), Kinds.class).step(null);
 
             for (String id : members.ids()) {
                 await().atMost(PATIENCE)

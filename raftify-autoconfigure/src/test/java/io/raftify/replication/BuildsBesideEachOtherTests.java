@@ -106,10 +106,12 @@ class BuildsBesideEachOtherTests {
                         .withMessageContaining("command 'inner.add'")
                         .withMessageContaining("'inner'")
                         .withMessageContaining("new RetiredCommand(\"inner.add\")"));
-        context(OuterAlone.class, InnerIsRetired.class).run(context -> {
-            node(context).restore(snapshot.get(0));
-            assertThat(context.getBean(OuterAlone.class).calls()).isEqualTo(1);
-        });
+        context(OuterAlone.class, InnerIsRetired.class)
+                .withBean(HistorySettings.class, ReplicationTestSupport.discarding("inner.sum"))
+                .run(context -> {
+                    node(context).restore(snapshot.get(0));
+                    assertThat(context.getBean(OuterAlone.class).calls()).isEqualTo(1);
+                });
         context(HelperInner.class, OuterAlone.class).run(context -> {
             node(context).restore(snapshot.get(0));
             assertThat(context.getBean(HelperInner.class).sum())

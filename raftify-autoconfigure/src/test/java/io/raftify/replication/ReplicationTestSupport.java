@@ -6,6 +6,8 @@ import io.raftify.replication.wire.CommandEnvelope;
 import io.raftify.testnode.SingleMemberNode;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -22,6 +24,11 @@ final class ReplicationTestSupport {
                 .withConfiguration(AutoConfigurations.of(AopAutoConfiguration.class))
                 .withUserConfiguration(ReplicationConfiguration.class, Member.class)
                 .withUserConfiguration(beans);
+    }
+
+    /** Settings that allow the stored data of these fields to be dropped. */
+    static Supplier<HistorySettings> discarding(String... fields) {
+        return () -> new HistorySettings(null, 0, Set.of(fields), Duration.ZERO);
     }
 
     /** The commands in the log. */

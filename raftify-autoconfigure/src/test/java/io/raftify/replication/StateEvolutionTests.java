@@ -57,7 +57,8 @@ class StateEvolutionTests {
         restored(
                 Renamed.class,
                 snapshot,
-                renamed -> assertThat(renamed.inventory).containsExactly(Map.entry("own", 2)));
+                renamed -> assertThat(renamed.inventory).containsExactly(Map.entry("own", 2)),
+                "bean.stock");
 
         assertThat(output).contains("no field any more: 'stock', a java.util.Map<java.lang.String, java.lang.Integer>");
     }
@@ -115,7 +116,8 @@ class StateEvolutionTests {
         restored(
                 LaterSales.class,
                 snapshot,
-                later -> assertThat(later.sales).containsExactly(new LaterSale("ann", null)));
+                later -> assertThat(later.sales).containsExactly(new LaterSale("ann", null)),
+                "LaterSale.cents");
 
         assertThat(output)
                 .contains("Sale{customer: java.lang.String, cents: long}")
@@ -233,11 +235,14 @@ class StateEvolutionTests {
         return snapshot[0];
     }
 
-    private static <T> void restored(Class<T> type, byte[] snapshot, Consumer<T> seen) {
-        context().withBean("bean", type).run(context -> {
-            context.getBean(SingleMemberNode.class).restore(snapshot);
-            seen.accept(type.cast(BeanCheck.target(context.getBean(type))));
-        });
+    private static <T> void restored(Class<T> type, byte[] snapshot, Consumer<T> seen, String... discarded) {
+        context()
+                .withBean("bean", type)
+                .withBean(HistorySettings.class, ReplicationTestSupport.discarding(discarded))
+                .run(context -> {
+                    context.getBean(SingleMemberNode.class).restore(snapshot);
+                    seen.accept(type.cast(BeanCheck.target(context.getBean(type))));
+                });
     }
 
     private static void refused(Class<Former> type, byte[] snapshot, String message) {

@@ -11,6 +11,7 @@ import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.node.ReadUnavailableException;
 import io.raftify.node.StateSnapshot;
+import io.raftify.node.UnsupportedEntryException;
 import io.raftify.testnode.SingleMemberNode;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -84,11 +85,21 @@ class StreamedStateTests {
         context().withBean("ledger", Ledger.class).run(first -> {
             first.getBean(Ledger.class).add("a");
             byte[] snapshot = first.getBean(SingleMemberNode.class).writeSnapshot();
-            context().withBean("ledger", FieldsOnly.class).run(second -> {
-                second.getBean(SingleMemberNode.class).restore(snapshot);
+            context()
+                    .withBean("ledger", FieldsOnly.class)
+                    .run(undeclared -> assertThatExceptionOfType(UnsupportedEntryException.class)
+                            .isThrownBy(() ->
+                                    undeclared.getBean(SingleMemberNode.class).restore(snapshot))
+                            .withMessageContaining("raftify.state.discard=ledger"));
+            context()
+                    .withBean("ledger", FieldsOnly.class)
+                    .withBean(HistorySettings.class, ReplicationTestSupport.discarding("ledger"))
+                    .run(second -> {
+                        second.getBean(SingleMemberNode.class).restore(snapshot);
 
-                assertThat(target(second.getBean(FieldsOnly.class)).count).isOne();
-            });
+                        assertThat(target(second.getBean(FieldsOnly.class)).count)
+                                .isOne();
+                    });
         });
     }
 

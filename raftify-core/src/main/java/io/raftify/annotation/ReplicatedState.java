@@ -21,8 +21,8 @@ import java.lang.annotation.Target;
  * <p>Identity is preserved: a mutable object that is in two fields, or twice in one, is restored as one object.
  *
  * <p>A snapshot outlives the version of the application that wrote it. A field that it does not have gets the value it
- * had when the application started; what it has of a field that is gone is left out with a line in the log, and lost: a
- * former build that has the field begins anew with it. A field of
+ * had when the application started; data of a field that no longer exists parks the member until the rename is
+ * declared with {@link #formerly()}, or the removal with {@code raftify.state.discard}. A field of
  * another type reads what can be read as the new type without loss, such as an {@code int} as a {@code long}; else the
  * member stops and says so. Within a record or class a field that is not in the snapshot is null or zero.
  */

@@ -289,6 +289,11 @@ final class JRaftConsensus implements Consensus {
     }
 
     @Override
+    public void compactToSnapshot() {
+        LogCompaction.toNewestSnapshot(node);
+    }
+
+    @Override
     public void receive(String peer, int kind, ByteString payload, MemberTransport.Responder responder) {
         inbound.receive(peer, kind, payload, responder);
     }

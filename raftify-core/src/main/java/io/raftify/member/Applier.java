@@ -126,7 +126,9 @@ final class Applier {
     }
 
     boolean isSnapshotDue() {
-        return parking.parked() == null && schedule.isDue();
+        return parking.parked() == null
+                && schedule.isDue()
+                && state.stateMachine().canSnapshot();
     }
 
     /** See {@link Replica#snapshotWriter}. */

@@ -130,6 +130,9 @@ public interface Consensus {
     /** @param ended told why no snapshot was written; null if one was */
     void snapshot(Consumer<@Nullable String> ended);
 
+    /** Drops the entries that the newest snapshot covers, if the engine keeps them for lagging peers. */
+    default void compactToSnapshot() {}
+
     /** A message of a peer's engine. Does not block. */
     void receive(String peer, int kind, ByteString payload, MemberTransport.Responder responder);
 

@@ -44,6 +44,10 @@ final class ExactlyOnce {
         return keyed;
     }
 
+    StateMachine stateMachine() {
+        return stateMachine;
+    }
+
     /** @throws UnsupportedEntryException if this version of the library, or of the application, cannot apply the entry */
     Outcome apply(long index, long term, ByteBuffer bytes) {
         Entry entry = parse(index, bytes);

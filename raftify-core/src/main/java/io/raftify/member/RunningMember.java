@@ -217,6 +217,9 @@ final class RunningMember implements Replica, PeerRules {
         } catch (NodeStartException notStarted) {
             throw moreExact(notStarted);
         }
+        if (applier.state().stateMachine().isSnapshotOfOtherCode()) {
+            consensus.compactToSnapshot();
+        }
         members.are(consensus.state().members());
         time.update();
         String failedMeanwhile = failStop.reason();

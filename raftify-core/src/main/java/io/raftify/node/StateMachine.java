@@ -27,6 +27,19 @@ public interface StateMachine {
      */
     StateSnapshot snapshot();
 
+    /** Whether a scheduled snapshot may be taken now; it is postponed while this is false. Called from any thread. */
+    default boolean canSnapshot() {
+        return true;
+    }
+
+    /**
+     * Whether the snapshot restored at startup was written by other application code. The member then compacts its log up to
+     * that snapshot, so that a new or lagging peer receives the state instead of running old commands with new code.
+     */
+    default boolean isSnapshotOfOtherCode() {
+        return false;
+    }
+
     /**
      * Replaces the whole state by what {@link StateSnapshot#writeTo} wrote, here or on another member. It may be read more
      * than once. With an {@link UnsupportedEntryException} it refuses a state that only another build of the application

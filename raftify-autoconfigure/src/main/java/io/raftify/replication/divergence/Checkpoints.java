@@ -12,8 +12,12 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Takes a digest of each field at the same entries as every other member: after the first one in each thousand of the log that
@@ -26,6 +30,9 @@ public final class Checkpoints implements LibraryState {
     static final long VALUES_PER_ENTRY = 16;
     private static final int KEPT = 4;
 
+    /** Enough to overlap with the samples of a peer, which arrive once a second. */
+    private static final int KEPT_SAMPLES = 12;
+
     private final StateDigests digests;
     private final Divergence divergence;
     private final Executor hashing;
@@ -33,6 +40,11 @@ public final class Checkpoints implements LibraryState {
 
     /** Guarded by this. */
     private final Deque<Checkpoint> newest = new ArrayDeque<>();
+
+    /** Guarded by this. */
+    private final Deque<Checkpoint> samples = new ArrayDeque<>();
+
+    private volatile boolean sampling;
 
     /** How often the state was replaced by another one. Guarded by this. */
     private long replaced;
@@ -52,6 +64,18 @@ public final class Checkpoints implements LibraryState {
 
     /** An entry was applied. */
     public void applied(long index) {
+        applied(index, (at, fields) -> {});
+    }
+
+    /** An entry was replayed, and the state is not verified yet: keeps the schedule, but announces nothing. */
+    public void skip(long index) {
+        if (index >= next) {
+            next = following(index, digests.capture().size());
+        }
+    }
+
+    /** An entry was applied. If digests are due, the recorder gets them too, on another thread. */
+    public void applied(long index, BiConsumer<Long, Map<String, byte[]>> recorder) {
         if (index < next) {
             return;
         }
@@ -62,7 +86,9 @@ public final class Checkpoints implements LibraryState {
         if (underWay.compareAndSet(false, true)) {
             hashing.execute(() -> {
                 try {
-                    add(of, index, state.digests());
+                    Map<String, byte[]> fields = state.digests();
+                    recorder.accept(index, fields);
+                    add(of, index, fields, newest, KEPT);
                 } finally {
                     underWay.set(false);
                 }
@@ -70,27 +96,48 @@ public final class Checkpoints implements LibraryState {
         }
     }
 
+    boolean isSampling() {
+        return sampling;
+    }
+
+    /** Computes digests outside the schedule on the hashing thread, and announces them. */
+    void sample(long index, Supplier<Map<String, byte[]>> fields) {
+        long of = replacements();
+        sampling = true;
+        hashing.execute(() -> {
+            try {
+                add(of, index, fields.get(), samples, KEPT_SAMPLES);
+            } finally {
+                sampling = false;
+            }
+        });
+    }
+
     private synchronized long replacements() {
         return replaced;
     }
 
-    private synchronized void add(long of, long index, Map<String, byte[]> fields) {
+    private synchronized void add(long of, long index, Map<String, byte[]> fields, Deque<Checkpoint> to, int kept) {
         if (of != replaced) {
             return;
         }
         Checkpoint.Builder taken = Checkpoint.newBuilder().setIndex(index);
         fields.forEach((field, digest) ->
                 taken.addFields(FieldDigest.newBuilder().setField(field).setDigest(ByteString.copyFrom(digest))));
-        newest.add(taken.build());
-        if (newest.size() > KEPT) {
-            newest.remove();
+        to.add(taken.build());
+        if (to.size() > kept) {
+            to.remove();
         }
-        divergence.taken(DigestReport.newBuilder().addAllCheckpoints(newest).build());
+        Map<Long, Checkpoint> byIndex = new TreeMap<>();
+        Stream.concat(samples.stream(), newest.stream()).forEach(each -> byIndex.put(each.getIndex(), each));
+        divergence.taken(
+                DigestReport.newBuilder().addAllCheckpoints(byIndex.values()).build());
     }
 
     private synchronized void forget() {
         // Of the state that was replaced; nobody takes the ones of this state again.
         newest.clear();
+        samples.clear();
         replaced++;
     }
 

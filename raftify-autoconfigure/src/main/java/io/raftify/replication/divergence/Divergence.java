@@ -4,8 +4,10 @@ import io.raftify.replication.wire.Checkpoint;
 import io.raftify.replication.wire.DigestReport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -85,7 +87,14 @@ public final class Divergence {
         if (note != null) {
             try {
                 Files.createDirectories(note.getParent());
-                Files.writeString(note, why);
+                Files.writeString(
+                        note,
+                        why,
+                        StandardOpenOption.CREATE,
+                        StandardOpenOption.TRUNCATE_EXISTING,
+                        StandardOpenOption.SYNC);
+                syncDirectory(note.resolveSibling("."));
+                syncDirectory(note.resolveSibling(".."));
             } catch (IOException notKept) {
                 log.error(
                         "Member must not be restarted with its data directory: that its state differs could not be noted"
@@ -95,6 +104,15 @@ public final class Divergence {
             }
         }
         return true;
+    }
+
+    private static void syncDirectory(Path directory) throws IOException {
+        // Windows cannot open a directory.
+        if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+            try (FileChannel channel = FileChannel.open(directory)) {
+                channel.force(true);
+            }
+        }
     }
 
     private void refuse(String why) {

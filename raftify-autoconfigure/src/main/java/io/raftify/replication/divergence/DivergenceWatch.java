@@ -9,6 +9,7 @@ import io.raftify.replication.wire.Checkpoint;
 import io.raftify.replication.wire.DigestReport;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -50,6 +51,7 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
     private final Divergence divergence;
     private final BiPredicate<RaftNode, String> sameBuild;
     private final Listener listener;
+    private final PeerVersions versions;
 
     private final ScheduledExecutorService comparing = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread thread = new Thread(task, "raftify-divergence-watch");
@@ -63,8 +65,8 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
     /** Whether members differ without a majority, and are compared again after some patience. Used by the comparing thread. */
     private boolean undecided;
 
-    /** Which members were told to be odd, by index, so that it is told once. Used by the comparing thread. */
-    private final Map<Long, Set<String>> told = new HashMap<>();
+    /** The differences that were reported, by index, so that a lasting one is reported once. Used by the comparing thread. */
+    private final Map<Long, DigestVote> told = new HashMap<>();
 
     /** Whom it tells, beside the log of the application. */
     @FunctionalInterface
@@ -90,6 +92,11 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
         this.divergence = divergence;
         this.sameBuild = sameBuild;
         this.listener = listener;
+        this.versions = new PeerVersions(member);
+    }
+
+    public PeerVersions versions() {
+        return versions;
     }
 
     /** To be called before the member starts. */
@@ -158,13 +165,41 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
             reports.forEach((peer, report) -> report.getCheckpointsList().stream()
                     .filter(theirs -> theirs.getIndex() == mine.getIndex())
                     .forEach(theirs -> taken.put(peer, theirs)));
-            DigestVote vote = DigestVote.of(taken, status.peers().size() + 1);
-            if (vote.undecided() && !patienceIsOver) {
+            DigestVote vote = vote(taken, status);
+            if (told.containsValue(vote)) {
+                told.put(mine.getIndex(), vote);
+            } else if (vote.undecided() && !patienceIsOver) {
                 compareOnceMore();
-            } else if (!vote.agreed() && !vote.odd().equals(told.get(mine.getIndex()))) {
+            } else if (!vote.agreed()) {
                 tell(status.nodeId(), mine, taken.keySet(), vote);
             }
         }
+    }
+
+    /** All members vote on the fields they share. If they agree, those of this version vote on all of its fields. */
+    private DigestVote vote(Map<String, Checkpoint> taken, NodeStatus status) {
+        int voters = status.peers().size() + 1;
+        DigestVote ofAll = DigestVote.of(taken, voters);
+        if (!ofAll.agreed()) {
+            return ofAll;
+        }
+        Map<String, Checkpoint> alike = new TreeMap<>(taken);
+        alike.keySet().removeIf(id -> runsOtherVersion(status.nodeId(), id));
+        return DigestVote.of(alike, voters);
+    }
+
+    private boolean runsOtherVersion(String self, String id) {
+        return !id.equals(self) && (!sameBuild.test(member, id) || versions.runsOtherCode(id));
+    }
+
+    /** The likely cause of a difference between these members, as a clause. */
+    private String cause(String self, Set<String> members) {
+        List<String> others =
+                members.stream().filter(id -> runsOtherVersion(self, id)).toList();
+        return others.isEmpty()
+                ? "a command is not deterministic or was edited without a new version, or a class in the state got a field with an initializer"
+                : "the members run different code (" + self + " differs from " + String.join(", ", others)
+                        + "), and a command probably changed its behavior without a new version";
     }
 
     /** Those that are not heard yet may say who is right. */
@@ -178,16 +213,22 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
         }
     }
 
-    /** Of the members that run the same build. */
+    /** The digests of the peers, as far as they are comparable with those here. */
     private Map<String, DigestReport> reports(NodeStatus status) {
         Map<String, DigestReport> reports = new TreeMap<>();
         for (PeerStatus peer : status.peers()) {
             byte[] announced = member.announced(peer.nodeId(), PART);
-            if (announced == null || !sameBuild.test(member, peer.nodeId())) {
+            if (announced == null) {
                 continue;
             }
             try {
-                reports.put(peer.nodeId(), DigestReport.parseFrom(announced));
+                DigestReport report = DigestReport.parseFrom(announced);
+                DigestReport comparable = runsOtherVersion(status.nodeId(), peer.nodeId())
+                        ? versions.translate(peer.nodeId(), report)
+                        : report;
+                if (comparable != null) {
+                    reports.put(peer.nodeId(), comparable);
+                }
             } catch (InvalidProtocolBufferException unreadable) {
                 log.warn("The digests that {} announces cannot be read: {}", peer.nodeId(), unreadable.getMessage());
             }
@@ -197,28 +238,30 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
 
     private void tell(String self, Checkpoint mine, Set<String> members, DigestVote vote) {
         long index = mine.getIndex();
+        String cause = cause(self, members);
         if (vote.undecided()) {
             log.error(
-                    "The state of members {} differs after entry {} in {}, and no majority says who is right. A command"
-                            + " is not deterministic. Bring the other members up, so that they decide.",
+                    "The state of members {} differs after entry {} in {}, and no majority says who is right: {}."
+                            + " Bring the other members up, so that they decide.",
                     members,
                     index,
-                    vote.fields());
+                    vote.fields(),
+                    cause);
         } else if (vote.odd().contains(self)) {
-            if (!stopServing(self, mine, vote.odd().equals(members), vote)) {
+            if (!stopServing(self, mine, vote.odd().equals(members), vote, cause)) {
                 return;
             }
         } else {
             log.error(
-                    "The state of {} differs from that of the majority after entry {} in {}. A command is not"
-                            + " deterministic. That member stops serving; start it with an empty data directory once the"
-                            + " command is mended.",
+                    "The state of {} differs from that of the majority after entry {} in {}: {}."
+                            + " That member stops serving; fix the command, then start it with an empty data directory.",
                     vote.odd(),
                     index,
-                    vote.fields());
+                    vote.fields(),
+                    cause);
             putIntoSnapshot(index);
         }
-        told.put(index, vote.odd());
+        told.put(index, vote);
         listener.diverged(index, vote.odd(), vote.fields());
     }
 
@@ -238,16 +281,15 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
     }
 
     /** @return false if the state that was judged is not there any more */
-    private boolean stopServing(String self, Checkpoint mine, boolean nobodyIsRight, DigestVote vote) {
+    private boolean stopServing(String self, Checkpoint mine, boolean nobodyIsRight, DigestVote vote, String cause) {
         String where = "the state of member " + self + " differs from that of "
                 + (nobodyIsRight ? "every majority of the members" : "the majority") + " after entry " + mine.getIndex()
-                + " in " + vote.fields();
+                + " in " + vote.fields() + ": " + cause;
         if (!divergence.found(where, mine)) {
             return false;
         }
         log.error(
-                "Member {} stops serving: {}. A command is not deterministic, or a class in the state got a field with an"
-                        + " initialiser. Mend that, then {}.",
+                "Member {} stops serving: {}. Fix that, then {}.",
                 self,
                 where,
                 nobodyIsRight

@@ -175,6 +175,7 @@ public final class CborFormat {
         return CBORMapper.builder(factory)
                 .addModule(module)
                 .annotationIntrospector(new FieldsOnlyIntrospector())
+                .addHandler(new UnknownFields.Handler())
                 .changeDefaultVisibility(visibility -> visibility
                         .withVisibility(PropertyAccessor.ALL, Visibility.NONE)
                         .withVisibility(PropertyAccessor.FIELD, Visibility.ANY)

@@ -132,6 +132,9 @@ final class EncodableTypes {
         if (raw == null) {
             return name(type) + " is a type variable that nothing resolves; name the type";
         }
+        if (isEnum(raw)) {
+            return SerializedNames.conflictIn(raw);
+        }
         if (isScalar(raw) || raw == Void.class) {
             return null;
         }
@@ -181,11 +184,12 @@ final class EncodableTypes {
 
     private static @Nullable String keyProblem(ResolvableType key) {
         Class<?> raw = key.resolve();
+        if (raw != null && isEnum(raw)) {
+            return SerializedNames.conflictIn(raw);
+        }
         boolean usable = !(key.getType() instanceof WildcardType)
                 && raw != null
-                && (ClassUtils.isPrimitiveWrapper(raw)
-                        || isEnum(raw)
-                        || SCALARS.contains(raw) && !NOT_AS_KEY.contains(raw));
+                && (ClassUtils.isPrimitiveWrapper(raw) || SCALARS.contains(raw) && !NOT_AS_KEY.contains(raw));
         return usable
                 ? null
                 : name(key) + " cannot be the key of a map inside another value; use a string, number, enum, UUID or"

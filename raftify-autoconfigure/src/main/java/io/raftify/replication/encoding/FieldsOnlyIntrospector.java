@@ -1,7 +1,10 @@
 package io.raftify.replication.encoding;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
+import io.raftify.annotation.Formerly;
 import java.lang.reflect.Executable;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.lang.reflect.Parameter;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -10,7 +13,9 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.Version;
+import tools.jackson.databind.PropertyName;
 import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.AnnotatedClass;
 import tools.jackson.databind.introspect.AnnotatedMember;
 import tools.jackson.databind.introspect.AnnotatedParameter;
@@ -18,7 +23,7 @@ import tools.jackson.databind.introspect.NopAnnotationIntrospector;
 import tools.jackson.databind.introspect.PotentialCreator;
 
 /**
- * Reads no annotations: a class is written by its fields, and created by its no-argument constructor or by the one
+ * Reads no annotations but {@link Formerly}: a class is written by its fields, and created by its no-argument constructor or by the one
  * whose parameters are named like fields.
  */
 final class FieldsOnlyIntrospector extends NopAnnotationIntrospector {
@@ -26,6 +31,24 @@ final class FieldsOnlyIntrospector extends NopAnnotationIntrospector {
     @Override
     public Version version() {
         return Version.unknownVersion();
+    }
+
+    @Override
+    public @Nullable PropertyName findNameForSerialization(MapperConfig<?> config, Annotated member) {
+        Formerly formerly = member.getAnnotated() instanceof Field field && !Modifier.isTransient(field.getModifiers())
+                ? field.getAnnotation(Formerly.class)
+                : null;
+        return formerly != null ? PropertyName.construct(formerly.value()) : null;
+    }
+
+    @Override
+    public @Nullable PropertyName findNameForDeserialization(MapperConfig<?> config, Annotated member) {
+        return findNameForSerialization(config, member);
+    }
+
+    @Override
+    public String[] findEnumValues(MapperConfig<?> config, AnnotatedClass type, Enum<?>[] constants, String[] names) {
+        return Arrays.stream(constants).map(SerializedNames::of).toArray(String[]::new);
     }
 
     @Override

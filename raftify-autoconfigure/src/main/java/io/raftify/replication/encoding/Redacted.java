@@ -33,6 +33,13 @@ public final class Redacted {
                     + " names a time zone or a currency that this Java runtime does not know; run this member"
                     + " with the JDK and the time-zone data of the others";
         }
+        if (known instanceof MismatchedInputException unknown
+                && unknown.getTargetType() != null
+                && unknown.getTargetType().isEnum()) {
+            return place(known) + " cannot be read as "
+                    + unknown.getTargetType().getTypeName()
+                    + ", which has no such constant; if it was renamed, mark it @Formerly(\"OLD_NAME\")";
+        }
         String type = known instanceof MismatchedInputException mismatch && mismatch.getTargetType() != null
                 ? " cannot be read as " + mismatch.getTargetType().getTypeName()
                 : " cannot be read or written";

@@ -1,7 +1,9 @@
 package io.raftify.replication.encoding;
 
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import org.springframework.core.ResolvableType;
 
@@ -20,6 +22,35 @@ public final class StateSchema {
         return words.toString();
     }
 
+    /** The schema without what no digest depends on: the names of the application's classes, and unused enum constants. */
+    public static String layout(ResolvableType type) {
+        StringBuilder words = new StringBuilder();
+        appendLayout(type, words, new HashSet<>());
+        return words.toString();
+    }
+
+    private static void appendLayout(ResolvableType type, StringBuilder words, Set<String> seen) {
+        Class<?> raw = type.toClass();
+        words.append('(');
+        if (raw.isArray()) {
+            appendLayout(type.getComponentType(), words, seen);
+        } else if (raw.isEnum()) {
+            words.append("enum");
+        } else if (EncodableTypes.isScalar(raw)
+                || raw.getName().startsWith("java.")
+                || Map.class.isAssignableFrom(raw)
+                || Collection.class.isAssignableFrom(raw)) {
+            words.append(raw.getName());
+            Arrays.stream(type.getGenerics()).forEach(generic -> appendLayout(generic, words, seen));
+        } else if (seen.add(type.toString())) {
+            words.append(raw.isRecord() ? "record" : "class");
+            WrittenField.all(type)
+                    .forEach(field ->
+                            appendLayout(field.type(), words.append(' ').append(field.name()), seen));
+        }
+        words.append(')');
+    }
+
     private static void append(ResolvableType type, StringBuilder words, Set<String> seen) {
         Class<?> raw = type.toClass();
         if (raw.isArray()) {
@@ -30,7 +61,7 @@ public final class StateSchema {
         words.append(raw.getName());
         if (raw.isEnum()) {
             words.append(Arrays.stream(raw.getEnumConstants())
-                    .map(constant -> ((Enum<?>) constant).name())
+                    .map(constant -> SerializedNames.of((Enum<?>) constant))
                     .toList());
         }
         ResolvableType[] generics = type.getGenerics();

@@ -26,7 +26,7 @@ public record WrittenField(String name, ResolvableType type, Field field) {
             ResolvableType as = owner.as(level);
             for (Field field : level.getDeclaredFields()) {
                 if (!Modifier.isStatic(field.getModifiers())) {
-                    fields.add(new WrittenField(field.getName(), ResolvableType.forField(field, as), field));
+                    fields.add(new WrittenField(SerializedNames.of(field), ResolvableType.forField(field, as), field));
                 }
             }
         }

@@ -59,7 +59,7 @@ public final class WrittenForms {
             words.append("[]");
         } else if (raw.isEnum()) {
             List<String> names = Arrays.stream(raw.getEnumConstants())
-                    .map(each -> ((Enum<?>) each).name())
+                    .map(each -> SerializedNames.of((Enum<?>) each))
                     .sorted()
                     .toList();
             words.append("one of ").append(names);

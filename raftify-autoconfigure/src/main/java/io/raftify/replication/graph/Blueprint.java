@@ -39,7 +39,7 @@ final class Blueprint {
         List<Part> parts = new ArrayList<>();
         for (RecordComponent component : type.getRecordComponents()) {
             fields.stream()
-                    .filter(part -> part.name().equals(component.getName()))
+                    .filter(part -> part.ofObject().getName().equals(component.getName()))
                     .forEach(parts::add);
         }
         return parts;

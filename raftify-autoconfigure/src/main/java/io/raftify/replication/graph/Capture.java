@@ -55,7 +55,7 @@ public final class Capture {
     /** Of so many elements it is worth to have other threads help. */
     private static final int MANY = 1 << 15;
 
-    private record Root(Shape shape, int numbers, int references) {}
+    private record Root(Shape shape, int numbers, int references, long sizeBefore) {}
 
     private final Tape tape = new Tape();
     private final List<Node> nodes = new ArrayList<>();
@@ -82,7 +82,7 @@ public final class Capture {
      * @throws UnfitValueException if something in it has no form in which it could be read back
      */
     public void add(Shape shape, @Nullable Object value) {
-        roots.add(new Root(shape, tape.numbers(), tape.references()));
+        roots.add(new Root(shape, tape.numbers(), tape.references(), size()));
         place(shape, value);
         for (; captured < nodes.size(); captured++) {
             Node node = nodes.get(captured);
@@ -95,6 +95,12 @@ public final class Capture {
     /** How much it holds: the same on every member whose state is the same. */
     public long size() {
         return tape.size();
+    }
+
+    /** How much one root added to {@link #size()}. */
+    public long sizeOf(int root) {
+        long end = root + 1 < roots.size() ? roots.get(root + 1).sizeBefore : size();
+        return end - roots.get(root).sizeBefore;
     }
 
     /** Numbers for objects in it. */

@@ -3,12 +3,14 @@ package io.raftify.replication.graph;
 import io.raftify.replication.encoding.ContainerKind;
 import io.raftify.replication.encoding.Redacted;
 import io.raftify.replication.encoding.UnfitValueException;
+import io.raftify.replication.encoding.UnknownFields;
 import io.raftify.replication.graph.Shape.Kind;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Array;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -60,6 +62,9 @@ public final class GraphReader {
 
         /** Where the parts belong today, by their places; negative if nowhere. */
         private int[] places = {};
+
+        /** Whether the class now has fields that were not written. */
+        private boolean hasNewFields;
 
         Written(Kind kind, String[] names, int[] parts) {
             this.kind = kind;
@@ -121,6 +126,9 @@ public final class GraphReader {
 
     /** Those that roots began with. */
     private final List<Filling> starts = new ArrayList<>();
+
+    /** The numbers of the skipped containers that had no elements. */
+    private final BitSet skippedEmpty = new BitSet();
 
     private Written[] table = {};
 
@@ -203,6 +211,8 @@ public final class GraphReader {
             written.blueprint = blueprint;
             written.places =
                     Arrays.stream(written.names).mapToInt(blueprint::find).toArray();
+            written.hasNewFields =
+                    Arrays.stream(written.places).filter(place -> place >= 0).count() < blueprint.size();
             for (int i = 0; i < written.parts.length; i++) {
                 if (written.places[i] >= 0) {
                     resolve(
@@ -321,6 +331,7 @@ public final class GraphReader {
         } else {
             Head head = head(written);
             if (written.now == null) {
+                skippedEmpty.set(object, head.count() == 0);
                 for (int i = 0; i < head.count(); i++) {
                     place(written.part(i), null);
                 }
@@ -338,10 +349,10 @@ public final class GraphReader {
         Arrays.fill(values, Blueprint.NOT_WRITTEN);
         for (int i = 0; i < written.parts.length; i++) {
             int place = written.places[i];
-            Object value = place(
-                    written.parts[i], place < 0 ? null : blueprint.part(place).shape());
             if (place >= 0) {
-                values[place] = value;
+                values[place] = place(written.parts[i], blueprint.part(place).shape());
+            } else {
+                skipField(written, i);
             }
         }
         if (shell == null) {
@@ -349,6 +360,21 @@ public final class GraphReader {
         }
         blueprint.fill(shell, values);
         return shell;
+    }
+
+    /** Skips the value of a field that the class no longer has, and reports it unless it is empty. */
+    private void skipField(Written owner, int field) {
+        JsonToken token = in.nextToken();
+        if (table[owner.parts[field]].kind == Kind.VALUE) {
+            UnknownFields.skip(owner.now().raw(), owner.names[field], in);
+        } else if (token != JsonToken.VALUE_NULL && !skippedEmpty.get(in.getIntValue())) {
+            UnknownFields.skipped(owner.now().raw(), owner.names[field]);
+        }
+        if (owner.hasNewFields) {
+            // Possibly a rename: the new field's initial value would replace even an empty value.
+            UnknownFields.skipped(owner.now().raw(), owner.names[field]);
+        }
+        in.clearCurrentToken();
     }
 
     private void elements(int object, Written written, Head head, @Nullable Object shell) {

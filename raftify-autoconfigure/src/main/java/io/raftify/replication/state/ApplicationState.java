@@ -86,6 +86,7 @@ public final class ApplicationState {
         }
         beans = List.copyOf(all);
         initial = image.written().toByteArray();
+        fields().forEach(StateField::rememberInitialValue);
     }
 
     /** Whether the state is more than what the beans begin with. Any thread may ask. */

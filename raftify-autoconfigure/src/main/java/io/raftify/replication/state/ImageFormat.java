@@ -82,6 +82,9 @@ final class ImageFormat {
         Entry(SectionType type, String owner, String field) {
             this(type, owner, field, "", List.of());
         }
+
+        /** Among the former names, marks a field that had its initial value. No field has this name, so older readers ignore it. */
+        static final String INITIAL = "<initial>";
     }
 
     @FunctionalInterface

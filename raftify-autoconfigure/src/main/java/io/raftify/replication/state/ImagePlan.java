@@ -21,9 +21,8 @@ import org.slf4j.LoggerFactory;
  * <p>A field takes the section of its own name, else that of the first of its former names that is there, else one that a
  * later build renamed and that was formerly called like it: on the way back nothing is lost either. A field, a
  * streamed state or a whole bean that is not in the image gets the value it had when the application started: it came
- * with a newer version. A section without a field is passed over with a line in the log: the field went with an older
- * version. So is a whole bean: none of its commands was ever applied, or the applied commands in it would have
- * been refused here. A part of the library that is only in the image is refused, since the entries that follow need it.
+ * with a newer version. A section without a field is skipped, and reported as {@linkplain #unclaimed() unclaimed}
+ * unless it holds an initial value. A part of the library that is only in the image is refused, since the entries that follow need it.
  */
 final class ImagePlan {
 
@@ -39,6 +38,7 @@ final class ImagePlan {
 
     private final List<Entry> entries;
     private final List<Destination> destinations = new ArrayList<>();
+    private final List<UnclaimedData> unclaimed = new ArrayList<>();
     /** What the image does not have, by the name of the section that it would be in. */
     private final Map<Entry, Destination> lacking = new LinkedHashMap<>();
 
@@ -90,8 +90,7 @@ final class ImagePlan {
                 String schema = entries.get(at).schema();
                 if (!schema.equals(field.schema())) {
                     log.info(
-                            "The field '{}' of bean '{}' was written as {} and is read as {}; what is only in the one is"
-                                    + " left out, what is only in the other has no value",
+                            "The field '{}' of bean '{}' was written as {} and is read as {}",
                             field.name(),
                             bean.name(),
                             schema,
@@ -153,17 +152,23 @@ final class ImagePlan {
             Entry entry = entries.get(i);
             switch (destinations.get(i) == PASSED_OVER ? entry.type() : SectionType.GRAPH) {
                 case GRAPH -> {}
-                case FIELD ->
+                case FIELD -> {
                     log.warn(
-                            "The snapshot holds state of bean '{}' for which it has no field any more: '{}', a {}; left"
-                                    + " out",
+                            "The snapshot holds state of bean '{}' for which it has no field any more: '{}', a {}",
                             entry.owner(),
                             entry.field(),
                             entry.schema());
-                case STREAM ->
+                    if (!entry.formerly().contains(Entry.INITIAL)) {
+                        unclaimed.add(
+                                new UnclaimedData(UnclaimedData.Kind.BEAN_FIELD, entry.owner() + "." + entry.field()));
+                    }
+                }
+                case STREAM -> {
                     log.warn(
-                            "The snapshot holds state that bean '{}' wrote itself and does not read any more; left out",
+                            "The snapshot holds state that bean '{}' wrote itself and does not read any more",
                             entry.owner());
+                    unclaimed.add(new UnclaimedData(UnclaimedData.Kind.STREAM, entry.owner()));
+                }
                 case LIBRARY ->
                     throw new IOException("The snapshot holds '" + entry.owner()
                             + "' of the library, which this version does not know; deploy here a version of raftify that"
@@ -194,6 +199,16 @@ final class ImagePlan {
                 .filter(entry -> entry.type() == SectionType.FIELD)
                 .map(entry -> entry.owner() + "." + entry.field())
                 .collect(Collectors.toSet());
+    }
+
+    /** The sections that hold data and have no destination. */
+    List<UnclaimedData> unclaimed() {
+        return unclaimed;
+    }
+
+    /** Whether a field of this name, within some value, was written as a type that can be null. */
+    boolean wasNullable(String field) {
+        return entries.stream().anyMatch(entry -> entry.schema().contains(field + ": java."));
     }
 
     int size() {

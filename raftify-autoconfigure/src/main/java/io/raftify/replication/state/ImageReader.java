@@ -2,6 +2,7 @@ package io.raftify.replication.state;
 
 import io.raftify.node.StoredSnapshot;
 import io.raftify.replication.encoding.Redacted;
+import io.raftify.replication.encoding.UnknownFields;
 import io.raftify.replication.graph.GraphReader;
 import io.raftify.replication.graph.Shape;
 import io.raftify.replication.state.ImageFormat.ContentStream;
@@ -33,11 +34,13 @@ final class ImageReader implements GraphReader.Roots {
 
     private final List<Read> values = new ArrayList<>();
     private final List<Runnable> others = new ArrayList<>();
+    private final List<UnclaimedData> unclaimed = new ArrayList<>();
 
     /** @throws IOException if something in it cannot be read as what it is to be */
     ImageReader(ApplicationState state, StoredSnapshot snapshot, Planning planning) throws IOException {
         this.snapshot = snapshot;
-        try (DataInputStream in = new DataInputStream(snapshot.open())) {
+        try (DataInputStream in = new DataInputStream(snapshot.open());
+                UnknownFields unknown = UnknownFields.collect()) {
             plan = planning.plan(ImageFormat.readEntries(in));
             for (int i = 0; i < plan.size(); i++) {
                 if (plan.entry(i).type() == SectionType.FIELD) {
@@ -49,6 +52,9 @@ final class ImageReader implements GraphReader.Roots {
                 read(state, i, content);
                 content.finish();
             }
+            unclaimed.addAll(plan.unclaimed());
+            unknown.lost(plan::wasNullable)
+                    .forEach(name -> unclaimed.add(new UnclaimedData(UnclaimedData.Kind.VALUE_FIELD, name)));
         }
     }
 
@@ -110,6 +116,10 @@ final class ImageReader implements GraphReader.Roots {
             field.check(value);
             values.add(new Read(field, value));
         }
+    }
+
+    List<UnclaimedData> unclaimed() {
+        return unclaimed;
     }
 
     ImagePlan plan() {

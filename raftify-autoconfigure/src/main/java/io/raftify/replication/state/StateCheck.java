@@ -1,5 +1,6 @@
 package io.raftify.replication.state;
 
+import io.raftify.annotation.Formerly;
 import io.raftify.replication.encoding.ContainerKind;
 import io.raftify.replication.graph.Shapes;
 import java.lang.reflect.Field;
@@ -45,6 +46,11 @@ final class StateCheck {
         String what = "The field '" + field.getName() + "', marked @ReplicatedState,";
         if (Modifier.isStatic(field.getModifiers())) {
             throw refused(what + " is static.", "Make it a field of the bean.");
+        }
+        if (field.isAnnotationPresent(Formerly.class)) {
+            throw refused(
+                    what + " is marked @Formerly, which applies only to the fields of values.",
+                    "Declare the former name with @ReplicatedState(formerly = ...).");
         }
         StateField state = new StateField(target, field, shapes);
         if (before.stream().anyMatch(other -> other.name().equals(state.name()))) {

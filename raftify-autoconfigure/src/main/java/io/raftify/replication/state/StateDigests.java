@@ -3,13 +3,17 @@ package io.raftify.replication.state;
 import io.raftify.replication.encoding.HashedOutput;
 import io.raftify.replication.graph.Capture;
 import io.raftify.replication.graph.GraphDigest;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -75,6 +79,25 @@ public final class StateDigests {
             }
         }
         return new Captured(size, () -> hashed(parts));
+    }
+
+    /** Describes every part that may have a digest. */
+    public List<FieldForm> forms() {
+        List<FieldForm> forms = new ArrayList<>();
+        for (BeanState bean : state.beans()) {
+            bean.fields().forEach(field -> forms.add(field.form(bean.name())));
+            if (bean.streamed() != null) {
+                forms.add(new FieldForm(bean.name(), List.of(), FieldForm.STREAMED, 0));
+            }
+        }
+        return forms;
+    }
+
+    /** The first 64 bits of a digest; 0 if the part has none. */
+    public static long shortened(byte @Nullable [] digest) {
+        return digest == null || digest.length < Long.BYTES || Arrays.equals(digest, UNHASHED)
+                ? 0
+                : ByteBuffer.wrap(digest).getLong();
     }
 
     private static void addStreamed(BeanState bean, StreamedPart streamed, Map<String, Supplier<byte[]>> parts) {

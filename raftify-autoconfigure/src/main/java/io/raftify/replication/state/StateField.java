@@ -4,13 +4,16 @@ import io.raftify.annotation.ReplicatedState;
 import io.raftify.replication.encoding.ContainerKind;
 import io.raftify.replication.encoding.StateSchema;
 import io.raftify.replication.encoding.UnfitValueException;
+import io.raftify.replication.encoding.WrittenForms;
 import io.raftify.replication.graph.AtomicHolder;
 import io.raftify.replication.graph.Capture;
 import io.raftify.replication.graph.Contents;
+import io.raftify.replication.graph.GraphDigest;
 import io.raftify.replication.graph.Shape;
 import io.raftify.replication.graph.Shapes;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +34,8 @@ final class StateField {
     private final String schema;
     private final Shapes shapes;
     private @Nullable Shape shape;
+    private long initialSize;
+    private byte[] initialDigest = {};
 
     StateField(Object target, Field field, Shapes shapes) {
         this.shapes = shapes;
@@ -68,6 +73,37 @@ final class StateField {
             }
         }
         return capture;
+    }
+
+    /** Takes the current value as the initial one. */
+    void rememberInitialValue() {
+        try {
+            Capture value = capture(List.of(this));
+            initialSize = value.size();
+            initialDigest = GraphDigest.of(shapes, value);
+        } catch (UnwritableStateException onlyWithOtherFields) {
+            // It refers to a custom container of another field, and is then never taken to be unchanged.
+            initialSize = -1;
+        }
+    }
+
+    FieldForm form(String bean) {
+        boolean ordered = first != null && holder == null && ContainerKind.isOrdered(first);
+        return new FieldForm(
+                bean + "." + name(),
+                formerly().stream().map(former -> bean + "." + former).toList(),
+                WrittenForms.hash(StateSchema.layout(type) + ordered),
+                StateDigests.shortened(initialDigest));
+    }
+
+    /** @param size of the current value in a capture, which saves hashing a field that has grown */
+    boolean hasInitialValue(long size) {
+        try {
+            return size <= initialSize && Arrays.equals(initialDigest, GraphDigest.of(shapes, capture(List.of(this))));
+        } catch (RuntimeException unhashable) {
+            // Writing the snapshot reports the cause, if it matters there.
+            return false;
+        }
     }
 
     String name() {

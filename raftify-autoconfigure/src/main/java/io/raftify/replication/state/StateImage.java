@@ -54,9 +54,16 @@ public final class StateImage {
                 sections.add(new Section(new Entry(SectionType.STREAM, bean.name(), ""), snapshot::writeTo));
             }
         }
+        int root = 0;
         for (BeanState bean : state.beans()) {
             for (StateField field : bean.fields()) {
-                Entry entry = new Entry(SectionType.FIELD, bean.name(), field.name(), field.schema(), field.formerly());
+                List<String> formerly = new ArrayList<>(field.formerly());
+                // Only snapshots have library parts; a copy for a rollback never meets another version.
+                if (!own.isEmpty() && field.hasInitialValue(graph.sizeOf(root))) {
+                    formerly.add(Entry.INITIAL);
+                }
+                root++;
+                Entry entry = new Entry(SectionType.FIELD, bean.name(), field.name(), field.schema(), formerly);
                 sections.add(new Section(entry, NOTHING));
             }
         }
@@ -135,6 +142,11 @@ public final class StateImage {
         default Set<String> added() {
             return Set.of();
         }
+
+        /** The data in the image that putting it in place would lose. */
+        default List<UnclaimedData> unclaimed() {
+            return List.of();
+        }
     }
 
     /**
@@ -148,16 +160,21 @@ public final class StateImage {
             ImageFormat.checkDigest(in);
         }
         ImageReader image = new ImageReader(state, snapshot, entries -> new ImagePlan(entries, state.beans(), own));
-        if (image.plan().isComplete()) {
-            return image::putInPlace;
-        }
-        ImageReader rest =
-                new ImageReader(state, () -> new ByteArrayInputStream(state.beginning()), image.plan()::rest);
+        ImageReader rest = image.plan().isComplete()
+                ? null
+                : new ImageReader(state, () -> new ByteArrayInputStream(state.beginning()), image.plan()::rest);
         return new Replacement() {
             @Override
             public void putInPlace() throws IOException {
                 image.putInPlace();
-                rest.putInPlace();
+                if (rest != null) {
+                    rest.putInPlace();
+                }
+            }
+
+            @Override
+            public List<UnclaimedData> unclaimed() {
+                return image.unclaimed();
             }
 
             @Override

@@ -7,10 +7,12 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Which commands were applied at least once, as the log says; the same on every member at the same index.
@@ -25,6 +27,8 @@ public final class AppliedCommands implements LibraryState {
 
     /** The index of the first entry that applied it. */
     private volatile Map<Applied, Long> first = new ConcurrentHashMap<>();
+
+    private Set<String> beansInSnapshot = Set.of();
 
     private final Predicate<Applied> known;
 
@@ -59,6 +63,11 @@ public final class AppliedCommands implements LibraryState {
 
     public void add(Applied applied, long index) {
         first.putIfAbsent(applied, index);
+    }
+
+    /** Whether a command was applied to the bean, according to the snapshot that was read last. */
+    public boolean snapshotUses(String bean) {
+        return beansInSnapshot.contains(bean);
     }
 
     public boolean isEmpty() {
@@ -106,6 +115,7 @@ public final class AppliedCommands implements LibraryState {
             }
             read.put(applied, index);
         }
+        beansInSnapshot = read.keySet().stream().map(Applied::bean).collect(Collectors.toSet());
         return () -> first = read;
     }
 

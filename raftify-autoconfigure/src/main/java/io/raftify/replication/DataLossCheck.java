@@ -1,0 +1,53 @@
+package io.raftify.replication;
+
+import io.raftify.replication.encoding.UnknownFields;
+import io.raftify.replication.state.StateImage;
+import io.raftify.replication.state.UnclaimedData;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Parks the member instead of dropping stored data that this version of the application has no field for. */
+final class DataLossCheck {
+
+    private final ReplicatedBeans beans;
+
+    DataLossCheck(ReplicatedBeans beans) {
+        this.beans = beans;
+    }
+
+    /** Checks a snapshot that was just read. A stream that no command has written holds only its initial state. */
+    void snapshot(StateImage.Replacement state) {
+        require(
+                "The snapshot",
+                state.unclaimed().stream()
+                        .filter(data -> data.kind() != UnclaimedData.Kind.STREAM
+                                || beans.appliedCommands().snapshotUses(data.name())));
+    }
+
+    /** Checks the initial state in the first entry, whose fields can only be lost in part: whole ones have initializers. */
+    void initialState(long index, StateImage.Replacement state) {
+        require(
+                "Entry " + index,
+                state.unclaimed().stream().filter(data -> data.kind() == UnclaimedData.Kind.VALUE_FIELD));
+    }
+
+    /** Deserializes the arguments of an entry and checks them. */
+    @Nullable Object[] arguments(long index, Supplier<@Nullable Object[]> deserializer) {
+        try (UnknownFields unknown = UnknownFields.collect()) {
+            @Nullable Object[] arguments = deserializer.get();
+            if (!unknown.isEmpty()) {
+                require(
+                        "Entry " + index,
+                        unknown.lost(field -> true).stream()
+                                .map(name -> new UnclaimedData(UnclaimedData.Kind.VALUE_FIELD, name)));
+            }
+            return arguments;
+        }
+    }
+
+    private void require(String source, Stream<UnclaimedData> unclaimed) {
+        UnclaimedData.requireDiscarded(
+                source, unclaimed.toList(), beans.historySettings().discard());
+    }
+}

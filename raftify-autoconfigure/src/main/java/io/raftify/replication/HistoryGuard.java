@@ -1,0 +1,109 @@
+package io.raftify.replication;
+
+import io.raftify.node.RaftNode;
+import io.raftify.replication.divergence.DivergenceWatch;
+import io.raftify.replication.replay.ReplayRecord;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.BeanFactory;
+
+/**
+ * Turns on the protection of stored data against edited code, as {@link HistorySettings} configures it, and does its
+ * background work. Spring Boot drives it. Without Boot, call {@link #start()} before the member starts,
+ * {@link #snapshotForShutdown()} before it closes, and {@link #close()} afterwards.
+ */
+public final class HistoryGuard implements AutoCloseable {
+
+    private static final Logger log = LoggerFactory.getLogger(HistoryGuard.class);
+
+    private static final long TICK_MILLIS = 100;
+    private static final int TICKS_PER_SYNC = 10;
+
+    private final BeanFactory context;
+    private final ReplicatedBeans beans;
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
+        Thread thread = new Thread(task, "raftify-history");
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    private final AtomicBoolean used = new AtomicBoolean();
+    private volatile Runnable closeRecord = () -> {};
+    private volatile Runnable shutdownSnapshot = () -> {};
+    private long ticks;
+    private long indexAtLastTick;
+
+    HistoryGuard(BeanFactory context, ReplicatedBeans beans) {
+        this.context = context;
+        this.beans = beans;
+    }
+
+    /** Starts checking and recording. Does nothing if the application has its own state machine. */
+    public void start() {
+        ReplicatedStateMachine machine =
+                context.getBeanProvider(ReplicatedStateMachine.class).getIfUnique();
+        if (machine == null || used.getAndSet(true)) {
+            return;
+        }
+        History started = machine.guardHistory();
+        closeRecord = () -> {
+            machine.ifIdle(started::closing);
+            started.record().ifPresent(record -> {
+                flush(record);
+                record.close();
+            });
+        };
+        context.getBeanProvider(DivergenceWatch.class)
+                .ifAvailable(watch -> watch.versions().announce(started.version()));
+        context.getBeanProvider(RaftNode.class).ifAvailable(node -> {
+            shutdownSnapshot =
+                    new ShutdownSnapshot(node, machine, context.getBean(HoldBack.class), beans.historySettings());
+            var unused = timer.scheduleWithFixedDelay(
+                    () -> tick(node, machine, started), TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        });
+    }
+
+    private void tick(RaftNode node, ReplicatedStateMachine machine, History started) {
+        try {
+            started.record().ifPresent(record -> {
+                flush(record);
+                if (++ticks % TICKS_PER_SYNC == 0 && !started.isUnverified()) {
+                    record.sync();
+                    record.deleteBefore(node.status().firstIndex());
+                }
+            });
+            long index = machine.lastCommand();
+            if (index == indexAtLastTick) {
+                machine.ifIdle(started::idle);
+            }
+            indexAtLastTick = index;
+        } catch (RuntimeException | OutOfMemoryError failure) {
+            log.warn(
+                    "A background digest of the replicated state failed; the next one follows the next command",
+                    failure);
+        }
+    }
+
+    private void flush(ReplayRecord record) {
+        if (beans.divergence().reason() != null) {
+            // What a diverged member produced is no standard for the code that fixes it.
+            record.clear();
+        }
+        record.flush();
+    }
+
+    /** Writes a snapshot, so that the next version does not replay this version's commands. A failure is logged. */
+    public void snapshotForShutdown() {
+        shutdownSnapshot.run();
+    }
+
+    @Override
+    public void close() {
+        timer.shutdownNow();
+        closeRecord.run();
+    }
+}

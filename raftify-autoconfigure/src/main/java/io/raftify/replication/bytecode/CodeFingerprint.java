@@ -1,0 +1,93 @@
+package io.raftify.replication.bytecode;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URL;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+import org.objectweb.asm.ClassReader;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Hashes the class files of the replicated beans, and of the classes they use from the same jar or directory. It explains
+ * a difference in behavior but never proves one: a refactoring changes it, and an edited library or setting does not.
+ */
+public final class CodeFingerprint {
+
+    private static final Logger log = LoggerFactory.getLogger(CodeFingerprint.class);
+
+    private static final int MAX_CLASSES_PER_BEAN = 500;
+    private static final int CONSTANT_CLASS = 7;
+
+    private CodeFingerprint() {}
+
+    /** The fingerprint, which is never 0. */
+    public static long of(List<Class<?>> beans) {
+        CRC32C checksum = new CRC32C();
+        for (Class<?> bean : beans) {
+            try {
+                add(bean, checksum);
+            } catch (IOException | RuntimeException unreadable) {
+                log.debug("The fingerprint omits some class files of {}", bean, unreadable);
+            }
+        }
+        return checksum.getValue() + 1;
+    }
+
+    private static void add(Class<?> bean, CRC32C checksum) throws IOException {
+        String first = bean.getName().replace('.', '/');
+        String root = root(bean, first);
+        if (root == null) {
+            return;
+        }
+        Set<String> seen = new HashSet<>(Set.of(first));
+        Deque<String> pending = new ArrayDeque<>(seen);
+        for (int count = 0; count < MAX_CLASSES_PER_BEAN && !pending.isEmpty(); count++) {
+            try (InputStream in = Objects.requireNonNull(bean.getResourceAsStream("/" + pending.remove() + ".class"))) {
+                byte[] file = in.readAllBytes();
+                checksum.update(file);
+                for (String used : referencedClasses(new ClassReader(file))) {
+                    if (!used.startsWith("java/")
+                            && !used.startsWith("[")
+                            && seen.add(used)
+                            && root.equals(root(bean, used))) {
+                        pending.add(used);
+                    }
+                }
+            }
+        }
+    }
+
+    /** The jar or directory that holds the class; null if it has no file. */
+    private static @Nullable String root(Class<?> bean, String name) {
+        URL file = bean.getResource("/" + name + ".class");
+        if (file == null) {
+            return null;
+        }
+        String root = file.toString();
+        for (long segments = name.chars().filter(each -> each == '/').count() + 1; segments > 0; segments--) {
+            root = root.substring(0, root.lastIndexOf('/'));
+        }
+        return root;
+    }
+
+    private static List<String> referencedClasses(ClassReader file) {
+        List<String> names = new ArrayList<>();
+        char[] buffer = new char[file.getMaxStringLength()];
+        for (int item = 1; item < file.getItemCount(); item++) {
+            int offset = file.getItem(item);
+            if (offset > 0 && file.readByte(offset - 1) == CONSTANT_CLASS) {
+                names.add(file.readUTF8(offset, buffer));
+            }
+        }
+        return names;
+    }
+}

@@ -1,0 +1,43 @@
+package io.raftify.replication.replay;
+
+import com.google.protobuf.ByteString;
+import io.raftify.node.CommittedCommand;
+import io.raftify.replication.wire.CommandOutcome;
+
+/**
+ * What one command produced, reduced to what a refactoring leaves unchanged.
+ *
+ * @param entry tells this entry from another one at the same index, as after a restore from a backup
+ * @param form identifies the result type, or is {@link #THREW}; the type and message of an exception are free to change
+ * @param value the hash of the result
+ */
+record OutcomeHash(long index, int entry, int form, int value) {
+
+    private static final int THREW = 0;
+    private static final int CBOR_ARRAY = 4;
+
+    static OutcomeHash of(CommittedCommand command, CommandOutcome outcome) {
+        int entry = command.id().hashCode();
+        return outcome.hasException()
+                ? new OutcomeHash(command.index(), entry, THREW, 0)
+                : new OutcomeHash(command.index(), entry, Long.hashCode(outcome.getResultForm()) | 1, hash(outcome));
+    }
+
+    boolean threw() {
+        return form == THREW;
+    }
+
+    /** Ignores the order of the bytes in a composite result: hash tables iterate differently after a restart. */
+    private static int hash(CommandOutcome outcome) {
+        ByteString value = outcome.getValue();
+        int majorType = value.isEmpty() ? 0 : Byte.toUnsignedInt(value.byteAt(0)) >> 5;
+        boolean scalar = outcome.getCodec().equals("cbor") && (majorType & ~1) != CBOR_ARRAY;
+        int hash = 0;
+        for (int i = 0; i < value.size(); i++) {
+            int mixed = (value.byteAt(i) + 129) * 0x9E3779B1;
+            mixed = (mixed ^ (mixed >>> 15)) * 0x85EBCA6B;
+            hash = (scalar ? hash * 31 : hash) + (mixed ^ (mixed >>> 13));
+        }
+        return hash;
+    }
+}

@@ -1,0 +1,199 @@
+package io.raftify.replication.replay;
+
+import io.raftify.node.CommittedCommand;
+import io.raftify.replication.divergence.CpuBudget;
+import io.raftify.replication.state.CodeVersion;
+import io.raftify.replication.state.FieldForm;
+import io.raftify.replication.state.StateDigests;
+import io.raftify.replication.state.UnclaimedData;
+import io.raftify.replication.wire.CommandOutcome;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Compares one replay of the log with what the same entries produced before. Used by the apply thread. */
+public final class ReplayCheck {
+
+    private static final Logger log = LoggerFactory.getLogger(ReplayCheck.class);
+
+    /** The last digest decides; earlier ones only narrow down the command. */
+    private static final int MAX_DIGESTS = 1_024;
+
+    private final ReplayRecord record;
+    private final CodeVersion version;
+    private final StateDigests state;
+    private final Set<String> discarded;
+    private final CpuBudget narrowing = new CpuBudget();
+    private final Deque<Path> files;
+    private final Deque<OutcomeHash> outcomes = new ArrayDeque<>();
+    private final NavigableMap<Long, Map<FieldForm, Long>> digests = new TreeMap<>();
+
+    /** The commands applied since the state last matched. */
+    private final Set<String> suspects = new TreeSet<>();
+
+    /** The fields that the last digest could not check. */
+    private final Set<String> unchecked = new TreeSet<>();
+
+    private long lastIndex;
+    private boolean codeChanged;
+    private boolean warnedOfResult;
+
+    /**
+     * Prepares the check.
+     *
+     * @param from the first entry of the replay
+     * @param discarded the fields whose data may be dropped
+     */
+    public ReplayCheck(ReplayRecord record, long from, CodeVersion version, StateDigests state, Set<String> discarded)
+            throws IOException {
+        this.record = record;
+        this.version = version;
+        this.state = state;
+        this.discarded = discarded;
+        this.files = new ArrayDeque<>(record.filesFrom(from));
+        for (Path file : files) {
+            Segment segment = Segment.read(file);
+            lastIndex = Math.max(lastIndex, segment.lastIndex());
+            segment.digests()
+                    .tailMap(from)
+                    .forEach((index, values) -> expect(index, segment.version().fields(), values));
+        }
+    }
+
+    private void expect(long index, List<FieldForm> fields, long[] values) {
+        Map<FieldForm, Long> expected = digests.computeIfAbsent(index, key -> new LinkedHashMap<>());
+        for (int i = 0; i < values.length; i++) {
+            expected.putIfAbsent(fields.get(i), values[i]);
+        }
+        if (digests.size() > MAX_DIGESTS) {
+            digests.pollFirstEntry();
+        }
+    }
+
+    /** The last entry that was applied before; 0 if there is nothing to check. */
+    public long lastIndex() {
+        return lastIndex;
+    }
+
+    /** Deletes the record and ends the check. */
+    public void abandon() {
+        record.clear();
+        lastIndex = 0;
+    }
+
+    /**
+     * Checks a command that was just replayed.
+     *
+     * @return what differs, as a clause; null if nothing does
+     * @throws UnsupportedEntryException if the replay lost a whole field
+     */
+    public @Nullable String difference(CommittedCommand command, CommandOutcome outcome) throws IOException {
+        long index = command.index();
+        String name = "'" + outcome.getCommand() + "'";
+        suspects.add(name);
+        OutcomeHash before = recorded(index);
+        if (before == null) {
+            return null;
+        }
+        OutcomeHash now = OutcomeHash.of(command, outcome);
+        if (before.entry() != now.entry()) {
+            log.info("The replay record belongs to another log from entry {} on, and is deleted", index);
+            abandon();
+            return null;
+        }
+        if (before.threw() != now.threw()) {
+            return "the command " + name + " at entry " + index
+                    + (now.threw()
+                            ? " succeeded originally and now throws "
+                                    + outcome.getException().getType()
+                            : " threw an exception originally and now succeeds");
+        }
+        if (before.form() == now.form() && before.value() != now.value()) {
+            if (codeChanged) {
+                return "the command " + name + " at entry " + index + " now returns a different result";
+            }
+            // With unchanged code this is most likely a clock reading in the result. The digests judge the state.
+            if (!warnedOfResult) {
+                warnedOfResult = true;
+                log.warn(
+                        "The command {} at entry {} returns a different result on replay, although its code is unchanged. Make it depend only on its arguments and the replicated state.",
+                        name,
+                        index);
+            }
+        }
+        return stateDifference(index);
+    }
+
+    private @Nullable OutcomeHash recorded(long index) throws IOException {
+        while (!outcomes.isEmpty() || !files.isEmpty()) {
+            if (outcomes.isEmpty()) {
+                Segment segment = Segment.read(files.remove());
+                outcomes.addAll(segment.outcomes());
+                codeChanged = segment.version().fingerprint() != version.fingerprint();
+            } else if (outcomes.element().index() < index) {
+                outcomes.remove();
+            } else {
+                return outcomes.element().index() == index ? outcomes.remove() : null;
+            }
+        }
+        return null;
+    }
+
+    private @Nullable String stateDifference(long index) {
+        Map<FieldForm, Long> expected = digests.get(index);
+        if (expected == null || (index != digests.lastKey() && !narrowing.isAvailable())) {
+            return null;
+        }
+        Map<String, Long> actual = new HashMap<>();
+        narrowing.spend(() -> state.capture()
+                .digests()
+                .forEach((field, digest) -> actual.put(field, StateDigests.shortened(digest))));
+        Set<String> different = new TreeSet<>();
+        Set<UnclaimedData> lost = new LinkedHashSet<>();
+        unchecked.clear();
+        expected.forEach((field, digest) -> {
+            FieldForm now = version.successorOf(field).orElse(null);
+            if (now == null) {
+                if (field.layout() != FieldForm.STREAMED && digest != 0 && digest != field.initial()) {
+                    lost.add(new UnclaimedData(UnclaimedData.Kind.BEAN_FIELD, field.name()));
+                }
+            } else if (digest == 0 || now.layout() != field.layout() || actual.getOrDefault(now.name(), 0L) == 0) {
+                unchecked.add(now.name());
+            } else if (!digest.equals(actual.get(now.name()))) {
+                different.add(now.name());
+            }
+        });
+        UnclaimedData.requireDiscarded("The state after entry " + index, lost, discarded);
+        if (!different.isEmpty()) {
+            return "the command " + String.join(" or ", suspects) + " now leaves different data in " + different
+                    + " after entry " + index;
+        }
+        suspects.clear();
+        return null;
+    }
+
+    /** Reports what the finished replay could not prove. */
+    public void finish() {
+        if (codeChanged && lastIndex > 0 && !(suspects.isEmpty() && unchecked.isEmpty())) {
+            log.warn(
+                    "Changed code replayed the log up to entry {} with the recorded results, but no comparable digest confirms {}. If a command changed its behavior, kill this process, start the previous version and stop it gracefully before you deploy again.",
+                    lastIndex,
+                    suspects.isEmpty()
+                            ? "the data in " + unchecked
+                            : "the effect of the last calls of " + String.join(", ", suspects));
+        }
+    }
+}

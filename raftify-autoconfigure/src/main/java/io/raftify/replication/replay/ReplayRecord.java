@@ -1,0 +1,236 @@
+package io.raftify.replication.replay;
+
+import io.raftify.node.CommittedCommand;
+import io.raftify.replication.divergence.CpuBudget;
+import io.raftify.replication.state.CodeVersion;
+import io.raftify.replication.state.StateDigests;
+import io.raftify.replication.wire.CommandOutcome;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The files in which a member records what its commands produced. The record is evidence, not state: a failure to write it
+ * is logged and never stops the member. Thread-safe.
+ */
+public final class ReplayRecord implements AutoCloseable {
+
+    private static final Logger log = LoggerFactory.getLogger(ReplayRecord.class);
+
+    private static final Pattern FILE_NAME = Pattern.compile("[0-9]{12}\\.v1");
+    private static final int BATCH_BYTES = 8_192;
+    private static final long RETRY_NANOS = Duration.ofSeconds(10).toNanos();
+
+    private final Path directory;
+    private final CodeVersion version;
+    private final CpuBudget writes = new CpuBudget();
+    private final ByteBuffer batch;
+
+    /** The last log index in each file, by the file's number. */
+    private final NavigableMap<Long, Long> files = new TreeMap<>();
+
+    /** A stream, because an interrupt would close a channel. */
+    private @Nullable FileOutputStream out;
+
+    private long number;
+    private long fileBytes;
+    private long lastIndex;
+    private long retryAt = System.nanoTime();
+    private boolean unsynced;
+    private boolean failing;
+    private boolean closed;
+
+    /** Opens the record. Nothing is created before the first write. */
+    public ReplayRecord(Path directory, CodeVersion version) throws IOException {
+        this.directory = directory;
+        this.version = version;
+        this.batch = ByteBuffer.allocate(2 * BATCH_BYTES + version.fields().size() * Long.BYTES);
+        if (Files.isDirectory(directory)) {
+            try (Stream<Path> all = Files.list(directory)) {
+                for (Path file : all.toList()) {
+                    load(file);
+                }
+            }
+        }
+    }
+
+    private void load(Path file) throws IOException {
+        String name = file.getFileName().toString();
+        if (FILE_NAME.matcher(name).matches()) {
+            Segment segment = Segment.read(file);
+            if (!segment.complete()) {
+                log.warn(
+                        "The replay record {} is incomplete, as after a power failure. No data is lost, but some commands cannot be checked against edited code.",
+                        file);
+            }
+            files.put(Long.parseLong(name.substring(0, name.indexOf('.'))), segment.lastIndex());
+            number = files.lastKey();
+        }
+    }
+
+    private Path file(long fileNumber) {
+        return directory.resolve(String.format(Locale.ROOT, "%012d.v1", fileNumber));
+    }
+
+    public synchronized boolean isEmpty() {
+        return files.isEmpty();
+    }
+
+    /** The files that reach this log index or a later one, oldest first. */
+    synchronized List<Path> filesFrom(long index) {
+        return files.entrySet().stream()
+                .filter(each -> each.getValue() >= index)
+                .map(each -> file(each.getKey()))
+                .toList();
+    }
+
+    /** Records an outcome. It reaches the operating system at once unless the member is busy, and so survives a kill. */
+    public synchronized void add(CommittedCommand command, CommandOutcome outcome) {
+        Segment.put(OutcomeHash.of(command, outcome), batch);
+        lastIndex = command.index();
+        if (batch.position() >= BATCH_BYTES) {
+            flush();
+        } else if (writes.isAvailable()) {
+            writes.spend(this::flush);
+        }
+    }
+
+    /** Records the digests of the state after an entry. */
+    public synchronized void add(long index, Map<String, byte[]> digests) {
+        Segment.put(
+                index,
+                version.fields().stream()
+                        .mapToLong(field -> StateDigests.shortened(digests.get(field.name())))
+                        .toArray(),
+                batch);
+        lastIndex = Math.max(lastIndex, index);
+        flush();
+    }
+
+    /** Hands the buffered outcomes to the operating system. */
+    public synchronized void flush() {
+        int length = batch.position();
+        batch.clear();
+        if (length == 0 || closed || System.nanoTime() - retryAt < 0) {
+            return;
+        }
+        try {
+            byte[] frame = Segment.frame(batch.array(), length);
+            (out != null && fileBytes < Segment.FULL_BYTES ? out : nextFile()).write(frame);
+            files.put(number, lastIndex);
+            fileBytes += frame.length;
+            unsynced = true;
+            failing = false;
+        } catch (IOException failure) {
+            if (!failing) {
+                log.warn(
+                        "The replay record in {} cannot be written: {}. No data is lost, but a replay by edited code would go unchecked. Fix the cause, and take a snapshot before the next deployment.",
+                        directory,
+                        failure.toString());
+            }
+            failing = true;
+            retryAt = System.nanoTime() + RETRY_NANOS;
+            closeFile();
+        }
+    }
+
+    private FileOutputStream nextFile() throws IOException {
+        closeFile();
+        if (!Files.isDirectory(directory)) {
+            // Without its parents: a data directory that was deleted must stay deleted.
+            Files.createDirectory(directory, permissions("rwx------"));
+        }
+        Path file = Files.createFile(file(++number), permissions("rw-------"));
+        files.put(number, lastIndex);
+        FileOutputStream opened = new FileOutputStream(file.toFile());
+        out = opened;
+        byte[] header = version.toBytes();
+        opened.write(Segment.frame(header, header.length));
+        fileBytes = 0;
+        return opened;
+    }
+
+    private FileAttribute<?>[] permissions(String mode) {
+        return directory.getFileSystem().supportedFileAttributeViews().contains("posix")
+                ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode))}
+                : new FileAttribute<?>[0];
+    }
+
+    /** Syncs the current file without blocking writers. */
+    public void sync() {
+        FileOutputStream current;
+        synchronized (this) {
+            current = unsynced ? out : null;
+            unsynced = false;
+        }
+        try {
+            if (current != null) {
+                current.getFD().sync();
+            }
+        } catch (IOException closedOrFailed) {
+            log.debug("The replay record in {} was not synced", directory, closedOrFailed);
+        }
+    }
+
+    /** Deletes the closed files that end before this log index, without blocking writers. */
+    public void deleteBefore(long index) {
+        List<Long> obsolete;
+        synchronized (this) {
+            obsolete = files.headMap(number, out == null).entrySet().stream()
+                    .filter(each -> each.getValue() < index)
+                    .map(Map.Entry::getKey)
+                    .toList();
+            obsolete.forEach(files::remove);
+        }
+        for (long each : obsolete) {
+            try {
+                Files.deleteIfExists(file(each));
+            } catch (IOException failure) {
+                log.warn(
+                        "The obsolete file {} cannot be deleted: {}. Delete it manually.",
+                        file(each),
+                        failure.toString());
+            }
+        }
+    }
+
+    /** Deletes everything recorded so far. */
+    public synchronized void clear() {
+        batch.clear();
+        closeFile();
+        deleteBefore(Long.MAX_VALUE);
+    }
+
+    private void closeFile() {
+        try {
+            if (out != null) {
+                out.close();
+            }
+        } catch (IOException failure) {
+            log.debug("The replay record in {} was not closed cleanly", directory, failure);
+        }
+        out = null;
+    }
+
+    @Override
+    public synchronized void close() {
+        flush();
+        closeFile();
+        closed = true;
+    }
+}

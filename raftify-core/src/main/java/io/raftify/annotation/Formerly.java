@@ -1,0 +1,30 @@
+package io.raftify.annotation;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Declares the original name of a renamed enum constant, record component or field of a value in the replicated state,
+ * in command arguments or in results.
+ *
+ * <pre>{@code
+ * enum Status { OPEN, @Formerly("DONE") CLOSED }
+ *
+ * record Sale(String buyer, @Formerly("cents") long price) {}
+ * }</pre>
+ *
+ * <p>The original name remains the serialized name, so versions from before and after the rename read each other's data.
+ * Keep the annotation permanently, and leave its value unchanged if you rename again. For a field of the bean itself, use
+ * {@link ReplicatedState#formerly()}.
+ */
+@Target(ElementType.FIELD)
+@Retention(RetentionPolicy.RUNTIME)
+@Documented
+public @interface Formerly {
+
+    /** The name under which the data was first stored. */
+    String value();
+}
