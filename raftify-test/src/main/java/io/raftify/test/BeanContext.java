@@ -4,15 +4,21 @@ import io.raftify.node.NodeStatus;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.StorageType;
+import io.raftify.replication.HistoryGuard;
+import io.raftify.replication.HistorySettings;
 import io.raftify.replication.ReplicatedBeans;
 import io.raftify.replication.ReplicatedStateMachine;
 import io.raftify.replication.ReplicationConfiguration;
 import io.raftify.replication.ReplicationSettings;
 import io.raftify.test.network.InProcessNetwork;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.test.context.support.TestPropertySourceUtils;
 
@@ -47,13 +53,17 @@ final class BeanContext implements AutoCloseable {
                         .node(),
                 definition -> definition.setDestroyMethodName("close"));
         bean.refresh();
+        bean.startMemberOrClose();
+        return bean;
+    }
+
+    private void startMemberOrClose() {
         try {
-            bean.startMember();
+            startMember();
         } catch (RuntimeException | Error notStarted) {
-            bean.close();
+            close();
             throw notStarted;
         }
-        return bean;
     }
 
     /** Not a bean: beside a state machine of the application's there must be no replicated beans. */
@@ -91,6 +101,43 @@ final class BeanContext implements AutoCloseable {
         BeanContext bean = new BeanContext(components, properties);
         bean.refresh();
         return bean;
+    }
+
+    /** Commands go through a member that keeps its log and replay record in the directory. */
+    static BeanContext durable(List<Class<?>> components, List<String> properties, Path dataDir) {
+        BeanContext bean = new BeanContext(components, properties);
+        RaftNodeSettings settings = RaftNodeSettings.builder()
+                .nodeId(NODE_ID)
+                .peer(NODE_ID, MemberInitializer.address(1))
+                .dataDir(dataDir)
+                .build();
+        bean.context.registerBean(
+                RaftNode.class,
+                () -> new InProcessMember(settings, bean.stateMachine(), new InProcessNetwork()).node());
+        bean.refreshWithRecordIn(dataDir.resolve(HistorySettings.DIRECTORY_NAME));
+        bean.startMemberOrClose();
+        return bean;
+    }
+
+    /** A {@link #replica} that checks its log against the replay record in the directory. */
+    static BeanContext checking(List<Class<?>> components, List<String> properties, Path record) {
+        BeanContext bean = new BeanContext(components, properties);
+        bean.refreshWithRecordIn(record);
+        return bean;
+    }
+
+    private void refreshWithRecordIn(Path record) {
+        Binder binder = Binder.get(context.getEnvironment());
+        context.registerBean(
+                HistorySettings.class,
+                () -> new HistorySettings(
+                        record,
+                        binder.bind("raftify.replay.accept-through", Long.class).orElseGet(() -> 0L),
+                        binder.bind("raftify.state.discard", Bindable.setOf(String.class))
+                                .orElseGet(Set::of),
+                        Duration.ZERO));
+        refresh();
+        bean(HistoryGuard.class).start();
     }
 
     private static RaftNodeSettings settings() {

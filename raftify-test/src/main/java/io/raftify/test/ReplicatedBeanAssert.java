@@ -1,5 +1,9 @@
 package io.raftify.test;
 
+import io.raftify.node.UnsupportedEntryException;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.assertj.core.api.AbstractAssert;
@@ -70,6 +74,50 @@ public final class ReplicatedBeanAssert<T> extends AbstractAssert<ReplicatedBean
         String difference = check.firstDifference(calls);
         if (difference != null) {
             throw failure("%s", "The bean " + actual.getName() + " is not deterministic. " + difference);
+        }
+        return this;
+    }
+
+    /**
+     * Makes the calls on a member of its own, and leaves its data in the directory for {@link #replays}. Run it once per
+     * release of the application, and commit the directory.
+     *
+     * @param directory absent or empty
+     */
+    public ReplicatedBeanAssert<T> recordTo(Path directory, ThrowingConsumer<? super T> calls) {
+        isNotNull();
+        try {
+            new RecordedData<>(actual, components, properties, directory).record(calls);
+        } catch (IOException failed) {
+            throw new AssertionError("Cannot record to " + directory + ". " + failed.getMessage(), failed);
+        }
+        return this;
+    }
+
+    /**
+     * Verifies that this version of the bean restores the stored state without loss, and that the stored commands still
+     * produce what they did.
+     *
+     * @param directory written by {@link #recordTo}, a copy of a data directory, or an unpacked backup; it is only read
+     */
+    public ReplicatedBeanAssert<T> replays(Path directory) {
+        return replays(directory, bean -> {});
+    }
+
+    /** Verifies as {@link #replays(Path)} does, and then checks the requirements on the bean, without its proxy. */
+    public ReplicatedBeanAssert<T> replays(Path directory, ThrowingConsumer<? super T> requirements) {
+        isNotNull();
+        try {
+            new RecordedData<>(actual, components, properties, directory).replay(requirements);
+        } catch (NoSuchFileException missing) {
+            throw new AssertionError(
+                    directory.toAbsolutePath()
+                            + " holds no data of a member. Pass a directory that recordTo wrote, a copy of a data directory, or an unpacked backup.",
+                    missing);
+        } catch (IOException | UnsupportedEntryException failed) {
+            throw new AssertionError(
+                    "The bean " + actual.getName() + " does not replay " + directory + ". " + failed.getMessage(),
+                    failed);
         }
         return this;
     }

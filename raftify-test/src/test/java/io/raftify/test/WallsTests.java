@@ -18,7 +18,7 @@ class WallsTests {
             .that()
             .resideOutsideOfPackage("io.raftify.test.network..")
             .and()
-            .haveNameNotMatching("io\\.raftify\\.test\\.(InProcessMember|CrashableStore)(\\$.*)?")
+            .haveNameNotMatching("io\\.raftify\\.test\\.(InProcessMember|RecordedData|CrashableStore)(\\$.*)?")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(
