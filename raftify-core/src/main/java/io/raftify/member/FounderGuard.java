@@ -30,6 +30,7 @@ final class FounderGuard {
     private final FailStop failStop;
     private final CompletableFuture<String> claimant = new CompletableFuture<>();
     private final Reminder unlisted = new Reminder();
+    private volatile boolean listening;
     private volatile boolean founding;
 
     FounderGuard(
@@ -51,7 +52,8 @@ final class FounderGuard {
     /** See {@link MemberTransport.InboundHandler#dialledBy}. */
     void dialledBy(String peer, @Nullable String knownDisk) {
         // Release 8d85181 names no disk. That is reason enough not to found a cluster, but not to stop one.
-        if (knownDisk == null ? founding : !knownDisk.isEmpty() && !knownDisk.equals(disk)) {
+        boolean claims = knownDisk == null ? founding : !knownDisk.isEmpty() && !knownDisk.equals(disk);
+        if (claims && (listening || isOnlyVoter())) {
             claimant.complete(peer);
         }
     }
@@ -71,9 +73,11 @@ final class FounderGuard {
             // The others may be unreachable at one of many automatic restarts.
             claimant.complete(earlier);
         }
+        listening = true;
         founding = empty;
         transport.awaitCallers(claimant);
         founding = false;
+        listening = false;
         if (claimant.isDone()) {
             String peer = claimant.join();
             identity.claimed(peer, empty);
@@ -83,10 +87,7 @@ final class FounderGuard {
 
     /** Stops this member if it was claimed after it had founded a cluster. May block on the disk. */
     void stopIfClaimed() {
-        if (claimant.isDone()
-                && failStop.reason() == null
-                && isFounder()
-                && members.get().voters().equals(Set.of(self))) {
+        if (claimant.isDone() && failStop.reason() == null && isFounder() && isOnlyVoter()) {
             identity.claimed(claimant.join(), false);
             failStop.fail(secondCluster(claimant.join()));
         }
@@ -103,6 +104,10 @@ final class FounderGuard {
                     + " log that it has names no other voter. It accepted no commands. Delete its data directory and start it again"
                     + " while every other member is up.");
         }
+    }
+
+    private boolean isOnlyVoter() {
+        return members.get().voters().equals(Set.of(self));
     }
 
     private boolean isFounder() {

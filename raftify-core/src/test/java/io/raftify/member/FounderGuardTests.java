@@ -15,12 +15,16 @@ import io.raftify.node.Role;
 import io.raftify.storage.MemberStore;
 import io.raftify.transport.MemberTransport;
 import io.raftify.transport.grpc.GrpcMemberTransport;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
 import org.apache.commons.io.FileUtils;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
@@ -142,6 +146,32 @@ class FounderGuardTests {
         stopAll();
         write(start(1, 1), "kept");
         assertThat(ledgers.get(1).lines()).containsExactly("second", "kept");
+    }
+
+    @Tag("slow")
+    @Test
+    void clusterRecoveredFromABackupIsNotStoppedByOldMembers() throws IOException {
+        grow();
+        ByteArrayOutputStream backup = new ByteArrayOutputStream();
+        nodes.get(1).snapshot().join();
+        nodes.get(1).backUp(backup);
+        wipeFounder();
+        try (ZipInputStream zip = new ZipInputStream(new ByteArrayInputStream(backup.toByteArray()))) {
+            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                FileUtils.writeByteArrayToFile(
+                        directory.resolve("n1").resolve(entry.getName()).toFile(), zip.readAllBytes());
+            }
+        }
+        start(1, 1).recover().join();
+        write(nodes.get(1), "recovered");
+        nodes.get(1).close();
+
+        RaftNode recovered = start(1, 1);
+        await().during(Duration.ofSeconds(2))
+                .atMost(DEADLINE)
+                .until(() -> recovered.status().leading());
+        write(recovered, "later");
+        assertThat(ledgers.get(1).lines()).containsExactly("original", "recovered", "later");
     }
 
     @Test

@@ -153,6 +153,16 @@ public final class FaultyTransport implements MemberTransport {
             public void joins(String nodeId, String address) {
                 handler.joins(nodeId, address);
             }
+
+            @Override
+            public @Nullable String knownDisk(String peer) {
+                return handler.knownDisk(peer);
+            }
+
+            @Override
+            public void dialledBy(String nodeId, @Nullable String knownDisk) {
+                handler.dialledBy(nodeId, knownDisk);
+            }
         });
     }
 
