@@ -23,8 +23,9 @@ final class Contract {
         CliFacts.collect(facts);
         GrpcFacts.collect(facts);
         try (LocalCluster cluster = new LocalCluster(work)) {
-            ApplicationContext context = cluster.start(
+            cluster.start(
                     "n1", List.of("n1"), "--spring.main.web-application-type=servlet", "--raftify.storage.type=file");
+            ApplicationContext context = cluster.context("n1");
             cluster.ledger("n1").post("key", BigDecimal.ONE, null);
             RouteFacts.collect(context, facts);
             MeterFacts.collect(context, facts);

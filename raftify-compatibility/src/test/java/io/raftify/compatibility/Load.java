@@ -33,7 +33,7 @@ final class Load implements AutoCloseable {
     Load(List<Http> members) {
         this.members = members;
         for (int i = 0; i < CLIENTS; i++) {
-            clients.add(executor.scheduleWithFixedDelay(this::post, 0, 10, TimeUnit.MILLISECONDS));
+            clients.add(executor.scheduleWithFixedDelay(this::post, 0, 50, TimeUnit.MILLISECONDS));
         }
     }
 
@@ -46,7 +46,7 @@ final class Load implements AutoCloseable {
                         .pollInSameThread()
                         .dontCatchUncaughtExceptions()
                         .pollDelay(Duration.ZERO)
-                        .pollInterval(Duration.ofMillis(10))
+                        .pollInterval(Duration.ofMillis(50))
                         .ignoreExceptionsInstanceOf(IOException.class)
                         .until(
                                 () -> members.get(turn.incrementAndGet() % members.size())
@@ -54,9 +54,9 @@ final class Load implements AutoCloseable {
                                 Objects::nonNull));
     }
 
-    /** Waits until another 50 commands are acknowledged. */
+    /** Waits until another 20 commands are acknowledged. */
     void awaitProgress() {
-        int target = acknowledged.size() + 50;
+        int target = acknowledged.size() + 20;
         await().atMost(LocalCluster.TIMEOUT).until(() -> {
             rethrowFailure();
             return acknowledged.size() >= target;

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.raftify.member.FreePorts;
 import io.raftify.node.RaftException;
 import io.raftify.node.RaftNode;
+import io.raftify.node.Role;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,8 +14,12 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.support.GenericApplicationContext;
 
 /** Members of the ledger application in this JVM, each with a data directory named after it. */
 final class LocalCluster implements AutoCloseable {
@@ -24,23 +29,33 @@ final class LocalCluster implements AutoCloseable {
 
     private final Path directory;
     private final Map<String, String> addresses = new HashMap<>();
-    private final Map<String, ConfigurableApplicationContext> contexts = new LinkedHashMap<>();
+    private final Map<String, RaftNode> nodes = new HashMap<>();
+    private final Map<String, CompletableFuture<ConfigurableApplicationContext>> contexts = new LinkedHashMap<>();
 
     LocalCluster(Path directory) {
         this.directory = directory;
     }
 
-    ConfigurableApplicationContext start(String id, List<String> peers, String... options) {
+    /** Returns once the member runs. Its application finishes starting in the background, since that waits for a leader. */
+    void start(String id, List<String> peers, String... options) {
         List<String> arguments = new ArrayList<>(List.of(options));
         arguments.add("--raftify.node-id=" + id);
         arguments.add("--raftify.data-dir=" + directory.resolve(id));
         arguments.add("--raftify.proposal.timeout=60s");
         arguments.add("--raftify.read.timeout=60s");
         peers.forEach(peer -> arguments.add("--raftify.cluster.peers." + peer + "=" + address(peer)));
-        ConfigurableApplicationContext context =
-                SpringApplication.run(LedgerApplication.class, arguments.toArray(String[]::new));
-        contexts.put(id, context);
-        return context;
+        CompletableFuture<RaftNode> created = new CompletableFuture<>();
+        SpringApplication application = new SpringApplication(LedgerApplication.class);
+        application.addInitializers((GenericApplicationContext context) -> context.registerBean(
+                SmartInitializingSingleton.class, () -> () -> created.complete(context.getBean(RaftNode.class))));
+        CompletableFuture<ConfigurableApplicationContext> started = CompletableFuture.supplyAsync(
+                        () -> application.run(arguments.toArray(String[]::new)), task -> new Thread(task, id).start())
+                .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        contexts.put(id, started);
+        await().atMost(TIMEOUT)
+                .until(() -> started.isDone()
+                        || (created.isDone() && created.join().status().role() != Role.STOPPED));
+        nodes.put(id, started.isDone() ? started.join().getBean(RaftNode.class) : created.join());
     }
 
     String address(String id) {
@@ -48,12 +63,17 @@ final class LocalCluster implements AutoCloseable {
     }
 
     RaftNode node(String id) {
-        return requireNonNull(contexts.get(id)).getBean(RaftNode.class);
+        return requireNonNull(nodes.get(id));
+    }
+
+    /** Waits until the application has started. */
+    ConfigurableApplicationContext context(String id) {
+        return requireNonNull(contexts.get(id)).join();
     }
 
     /** Returns the member's bean once it answers linearizable queries. */
     Ledger ledger(String id) {
-        Ledger ledger = requireNonNull(contexts.get(id)).getBean(Ledger.class);
+        Ledger ledger = context(id).getBean(Ledger.class);
         await().atMost(TIMEOUT)
                 .pollDelay(Duration.ZERO)
                 .ignoreExceptionsInstanceOf(RaftException.class)
@@ -63,6 +83,9 @@ final class LocalCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        contexts.values().forEach(ConfigurableApplicationContext::close);
+        CompletableFuture.allOf(contexts.values().stream()
+                        .map(started -> started.thenAccept(ConfigurableApplicationContext::close))
+                        .toArray(CompletableFuture<?>[]::new))
+                .join();
     }
 }

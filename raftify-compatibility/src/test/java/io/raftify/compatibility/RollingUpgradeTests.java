@@ -40,7 +40,12 @@ class RollingUpgradeTests {
         Map<String, JsonNode> acknowledged;
         try (Load load = new Load(members.stream().map(MemberProcess::http).toList())) {
             load.awaitProgress();
-            roll(Jvm.classPath(), load);
+            // Without Mockito, whose agent would slow down every start.
+            roll(
+                    Jvm.classPath().stream()
+                            .filter(entry -> !entry.getFileName().toString().startsWith("mockito"))
+                            .toList(),
+                    load);
             roll(released, load);
             acknowledged = load.finish();
         }
