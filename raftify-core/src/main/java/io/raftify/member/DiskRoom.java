@@ -57,6 +57,9 @@ final class DiskRoom implements SnapshotSchedule.Room {
     private volatile @Nullable Shortage shortage;
     private volatile long left = Long.MAX_VALUE;
 
+    /** Like {@link #left}, plus what the log can reuse within its own files. */
+    private volatile long leftForLog = Long.MAX_VALUE;
+
     /** Bytes of commands since the last look. */
     private final AtomicLong taken = new AtomicLong();
 
@@ -87,8 +90,11 @@ final class DiskRoom implements SnapshotSchedule.Room {
         taken.set(0);
         long free = free();
         left = free - reserve;
+        // Snapshots cannot use the store's free pages, and without snapshots the log is never truncated.
+        long forLog = free >= leastForSnapshots() && free < ENDLESS ? free + store.reusableBytes() : free;
+        leftForLog = forLog - reserve;
         Shortage before = shortage;
-        if (free >= reserve) {
+        if (forLog >= reserve) {
             takenByLog = false;
             if (before != null) {
                 shortage = null;
@@ -113,7 +119,7 @@ final class DiskRoom implements SnapshotSchedule.Room {
                     reason);
         }
         long since = before == null ? now : before.since;
-        shortage = new Shortage(reason, free < reserve / 2, since);
+        shortage = new Shortage(reason, forLog < reserve / 2, since);
         takenByLog = free >= leastForSnapshots() && store.status().sizeBytes() > reserve / 8;
     }
 
@@ -122,7 +128,7 @@ final class DiskRoom implements SnapshotSchedule.Room {
      * On a small disk, commands alone could fill it between two looks.
      */
     boolean fits(int bytes) {
-        long before = left;
+        long before = leftForLog;
         return before > Long.MAX_VALUE / 2 || 2 * taken.addAndGet(bytes) <= before + reserve / 2;
     }
 

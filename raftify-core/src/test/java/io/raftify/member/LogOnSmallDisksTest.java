@@ -9,6 +9,7 @@ import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.StateMachine;
 import io.raftify.node.StateSnapshot;
+import io.raftify.node.StorageType;
 import io.raftify.node.StoredSnapshot;
 import io.raftify.storage.SmallDisk;
 import java.io.DataInputStream;
@@ -55,6 +56,10 @@ class LogOnSmallDisksTest {
 
     private record Member(RaftNode node, Values values) {}
 
+    String storageType() {
+        return StorageType.FILE;
+    }
+
     private void startMembers(int count) throws Exception {
         for (int port : FreePorts.find(count)) {
             peers.put("n" + (peers.size() + 1), new PeerAddress("127.0.0.1", port));
@@ -73,6 +78,7 @@ class LogOnSmallDisksTest {
                         .peers(peers)
                         .dataDir(directory.resolve(name).resolve("data"))
                         .minFreeSpace(MIN_FREE)
+                        .storageType(storageType())
                         .build(),
                 values);
         node.start();

@@ -54,6 +54,8 @@ final class Environment implements AutoCloseable {
 
     /** The body of a write transaction. It runs again after the map has grown, so it must have no other effect. */
     interface Change {
+        Change NONE = (database, transaction) -> {};
+
         void apply(Dbi<byte[]> database, Txn<byte[]> transaction);
     }
 

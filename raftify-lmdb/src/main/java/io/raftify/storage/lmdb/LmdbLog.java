@@ -40,14 +40,14 @@ final class LmdbLog extends EntryLog {
         }
         if (after.isEmpty()) {
             lowestStored = after.first();
-            return store.commit(what, header -> header.withFirstIndex(after.first()), Dbi::drop);
+            return store.truncate(what, after.first(), Dbi::drop);
         }
         long from = lowestStored;
         long limit = appended.isEmpty() ? DELETES_PER_TRUNCATION : MIN_DELETES_PER_APPEND + 2L * appended.size();
         long to = Math.min(after.first(), from + limit);
         lowestStored = to;
         if (appended.isEmpty()) {
-            return store.commit(what, header -> header.withFirstIndex(after.first()), (database, transaction) -> {
+            return store.truncate(what, after.first(), (database, transaction) -> {
                 delete(database, transaction, from, to);
                 delete(database, transaction, after.last() + 1, before.last() + 1);
             });

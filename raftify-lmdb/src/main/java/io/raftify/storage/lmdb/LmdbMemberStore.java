@@ -83,8 +83,17 @@ final class LmdbMemberStore extends DiskStore {
         return write(what, () -> environment.write(change));
     }
 
+    /**
+     * Deletes entries and moves the first index. LMDB reuses freed pages only after one more commit, so that commit follows
+     * at once; otherwise the next append would grow the file, possibly on a disk that is short of space.
+     */
+    boolean truncate(String what, long firstIndex, Environment.Change deletion) {
+        return commit(what, current -> current.withFirstIndex(firstIndex), deletion)
+                && commit(what, current -> current, Environment.Change.NONE);
+    }
+
     /** Applies the change, then writes the updated header, in one transaction. */
-    synchronized boolean commit(String what, UnaryOperator<Header> update, Environment.Change change) {
+    private synchronized boolean commit(String what, UnaryOperator<Header> update, Environment.Change change) {
         Header updated = update.apply(header);
         boolean durable = commit(what, (database, transaction) -> {
             change.apply(database, transaction);
@@ -123,7 +132,7 @@ final class LmdbMemberStore extends DiskStore {
         return commit(
                 "writing the record '" + name + "'",
                 current -> current.withRecord(name, content),
-                (database, transaction) -> {});
+                Environment.Change.NONE);
     }
 
     @Override

@@ -135,6 +135,16 @@ class LmdbMemberStoreTests extends DurableStoreContract {
     }
 
     @Test
+    void firstAppendAfterATruncationReusesItsPages() throws IOException {
+        log.appendEntry(entry(1, 1, new byte[2 * MIB]));
+        log.truncatePrefix(2);
+        long fileSize = Files.size(file());
+
+        assertThat(log.appendEntry(entry(2, 1, new byte[MIB]))).isTrue();
+        assertThat(file()).hasSize(fileSize);
+    }
+
+    @Test
     void interruptedCreationIsRepeated() throws IOException {
         Path logDirectory = Files.createDirectories(temporary.resolve("new/log"));
         Files.write(logDirectory.resolve(DataFile.NAME + ".new"), new byte[100]);
