@@ -26,6 +26,10 @@
       <artifactId>raftify-autoconfigure</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.raftify</groupId>
+      <artifactId>raftify-lmdb</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter</artifactId>
     </dependency>

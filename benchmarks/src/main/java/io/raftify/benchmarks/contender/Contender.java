@@ -23,6 +23,11 @@ public enum Contender {
             "synced",
             "the caller is in the member's JVM; a call keeps its thread"),
     NODE("raftify, RaftNode", "RaftNode.propose and readIndex", "synced", "the caller is in the member's JVM"),
+    NODE_LMDB(
+            "raftify, RaftNode, log in LMDB",
+            "raftify.storage.type=lmdb",
+            "synced, LMDB",
+            "the caller is in the member's JVM"),
     NODE_THREADS(
             "raftify, RaftNode, thread per call",
             "as the annotated bean calls it, without Spring",
@@ -121,6 +126,7 @@ public enum Contender {
                                 .getVirtualThreadFactory()
                                 .newThread(caller));
             case NODE -> new NodeMember(seat, NodeMember.Variant.AS_IT_SHIPS);
+            case NODE_LMDB -> new NodeMember(seat, NodeMember.Variant.LMDB);
             case NODE_THREADS -> new NodeMember(seat, NodeMember.Variant.THREAD_PER_CALL);
             case NODE_WITHOUT_SNAPSHOTS -> new NodeMember(seat, NodeMember.Variant.WITHOUT_SNAPSHOTS);
             case NODE_IN_MEMORY -> new NodeMember(seat, NodeMember.Variant.IN_MEMORY);

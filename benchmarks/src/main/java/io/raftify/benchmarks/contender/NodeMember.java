@@ -20,6 +20,7 @@ final class NodeMember implements Member {
 
     enum Variant {
         AS_IT_SHIPS,
+        LMDB,
         THREAD_PER_CALL,
         WITHOUT_SNAPSHOTS,
         IN_MEMORY
@@ -41,6 +42,8 @@ final class NodeMember implements Member {
             settings.snapshotEntries(0).snapshotBytes(0);
         } else if (variant == Variant.IN_MEMORY) {
             settings.storageType(StorageType.MEMORY);
+        } else if (variant == Variant.LMDB) {
+            settings.storageType(StorageType.LMDB);
         }
         for (int member = 0; member < Seat.MEMBERS; member++) {
             settings.peer(Seat.name(member), new PeerAddress(Seat.HOST, seat.port(member, 0)));

@@ -1,6 +1,7 @@
 package io.raftify.chaos.process;
 
 import io.raftify.member.FreePorts;
+import io.raftify.node.StorageType;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -72,6 +73,7 @@ public final class Loopback implements Hosts {
                 "--raftify.node-id=" + member,
                 "--raftify.data-dir=" + data,
                 "--raftify.cluster.name=chaos",
+                "--raftify.storage.type=" + System.getProperty("chaos.storage", StorageType.FILE),
                 // Several in a round: a member that comes back restores its objects from one.
                 "--raftify.snapshot.entries=50",
                 "--raftify.proposal.timeout=" + deadline.toMillis() + "ms",

@@ -12,6 +12,7 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/types.h>
+#include <sys/uio.h>
 #include <unistd.h>
 
 enum { SOUND, SYNC_FAILS, WRITE_FAILS, WRITE_IS_SHORT, READ_ONLY };
@@ -84,4 +85,13 @@ ssize_t write(int fd, const void *bytes, size_t count) {
     FAIL(READ_ONLY, EROFS)
     ssize_t (*real)(int, const void *, size_t) = (ssize_t(*)(int, const void *, size_t)) dlsym(RTLD_NEXT, "write");
     return real(fd, bytes, count > 1 && fails(fd, WRITE_IS_SHORT) ? count / 2 : count);
+}
+
+/* LMDB writes runs of adjacent pages with writev. */
+ssize_t writev(int fd, const struct iovec *parts, int count) {
+    FAIL(WRITE_FAILS, EIO)
+    FAIL(READ_ONLY, EROFS)
+    ssize_t (*real)(int, const struct iovec *, int) =
+        (ssize_t(*)(int, const struct iovec *, int)) dlsym(RTLD_NEXT, "writev");
+    return real(fd, parts, count > 1 && fails(fd, WRITE_IS_SHORT) ? count / 2 : count);
 }

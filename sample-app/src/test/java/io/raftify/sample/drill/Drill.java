@@ -17,6 +17,7 @@ public final class Drill {
               --rounds               how often, for power-cut         (20)
               --ports-base           REST from here, members +1000    (free ports)
               --election-timeout-ms  of the members                   (1000)
+              --storage              file or lmdb                     (file)
               --work                 where data and logs go           (target/drills; emptied at the start)
               --jar                  the packaged sample              (target/sample-app.jar)
               --jvm-options          of the members, in one word      (-Xmx512m)

@@ -2,8 +2,12 @@ package io.raftify.sample.drill;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -15,6 +19,19 @@ class DrillIT {
         assertThat(FailoverDrill.run(options("failover", "--seconds", "1"), new Report(System.out)))
                 .as("the report above")
                 .isTrue();
+    }
+
+    @Tag("slow")
+    @Test
+    void failoverLosesNothingOnLmdb() throws IOException {
+        Options options = options("failover", "--seconds", "1", "--storage", "lmdb");
+
+        assertThat(FailoverDrill.run(options, new Report(System.out)))
+                .as("the report above")
+                .isTrue();
+        try (Stream<Path> files = Files.walk(options.work())) {
+            assertThat(files.filter(file -> file.endsWith("raft.lmdb"))).hasSize(3);
+        }
     }
 
     @Tag("slow")

@@ -59,7 +59,8 @@ final class LoadDrill {
         String electionTimeout =
                 "--raftify.election.timeout=" + options.electionTimeout().toMillis() + "ms";
         ((Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME)).setLevel(Level.WARN);
-        try (MembersInOneJvm members = new MembersInOneJvm(3, options.work(), electionTimeout)) {
+        try (MembersInOneJvm members = new MembersInOneJvm(
+                3, options.work(), electionTimeout, "--raftify.storage.type=" + options.storage())) {
             report.event("starting three members in this JVM");
             members.startAll();
             SampleCluster.await(

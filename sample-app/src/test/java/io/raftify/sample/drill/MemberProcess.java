@@ -36,6 +36,7 @@ final class MemberProcess {
         List<String> parts = command;
         parts.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         parts.add("-Draftify.snapshot.entries=10000"); // A drill is too short for the default.
+        parts.add("-Draftify.storage.type=" + options.storage());
         parts.addAll(options.jvmOptions());
         parts.addAll(List.of(
                 "-jar",

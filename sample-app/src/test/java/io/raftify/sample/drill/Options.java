@@ -1,5 +1,6 @@
 package io.raftify.sample.drill;
 
+import io.raftify.node.StorageType;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -14,6 +15,7 @@ import java.util.Map;
  * @param rounds how often a drill that repeats does so
  * @param portsBase REST ports from here on, member ports 1000 above; 0 lets the system choose free ones
  * @param electionTimeout the members' {@code raftify.election.timeout}
+ * @param storage the members' {@code raftify.storage.type}
  * @param work where the members' data and logs are kept; emptied at the start
  * @param program the command line, {@code raftify}
  * @param jvmOptions of the members; the drills by hand have none, so that what runs is plain {@code java -jar}
@@ -25,6 +27,7 @@ record Options(
         int rounds,
         int portsBase,
         Duration electionTimeout,
+        String storage,
         Path jar,
         Path work,
         Path program,
@@ -51,6 +54,7 @@ record Options(
                 number(given, "rounds", 20),
                 number(given, "ports-base", 0),
                 Duration.ofMillis(number(given, "election-timeout-ms", 1_000)),
+                storage(given),
                 Path.of(text(given, "jar", System.getProperty("sample.jar", "target/sample-app.jar")))
                         .toAbsolutePath(),
                 Path.of(text(given, "work", System.getProperty("sample.work", "target/drills")))
@@ -64,6 +68,14 @@ record Options(
             throw new IllegalArgumentException("Not understood: --" + String.join(", --", given.keySet()));
         }
         return options;
+    }
+
+    private static String storage(Map<String, String> given) {
+        String storage = text(given, "storage", StorageType.FILE);
+        if (!List.of(StorageType.FILE, StorageType.LMDB).contains(storage)) {
+            throw new IllegalArgumentException("--storage must be file or lmdb, but is " + storage);
+        }
+        return storage;
     }
 
     private static int number(Map<String, String> given, String name, int otherwise) {
