@@ -15,6 +15,8 @@ import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.Environment;
 
 /**
  * Auto-configuration for replicated beans and the member of the cluster that carries them.
@@ -40,6 +42,12 @@ public final class RaftifyAutoConfiguration {
                 && definition instanceof AnnotatedBeanDefinition declared
                 && declared.getFactoryMethodMetadata() != null
                 && !declared.getFactoryMethodMetadata().getDeclaringClassName().startsWith("org.springframework.");
+    }
+
+    @Bean
+    @Lazy(false)
+    static ObsoleteProperties raftifyObsoleteProperties(Environment environment) {
+        return new ObsoleteProperties(environment);
     }
 
     @Bean

@@ -59,12 +59,15 @@ record RaftifyProperties(
      * @param maxPending Commands in flight beyond which new ones are refused as overload.
      * @param maxPendingBytes Bytes of commands in flight beyond which new ones are refused as overload.
      * @param maxSize Largest encoded command.
+     * @param atomic Whether every command that this member proposes is rolled back if it throws. The whole state is then
+     *     copied before each command. By default only commands declared atomic are.
      */
     record Proposal(
             @DefaultValue("5s") Duration timeout,
             @DefaultValue("10000") int maxPending,
             @DefaultValue("64MB") DataSize maxPendingBytes,
-            @DefaultValue("1MB") DataSize maxSize) {}
+            @DefaultValue("1MB") DataSize maxSize,
+            @Nullable Boolean atomic) {}
 
     /** @param timeout Time by which a query answers or fails, beside the time its own method takes. */
     record Read(@DefaultValue("5s") Duration timeout) {}

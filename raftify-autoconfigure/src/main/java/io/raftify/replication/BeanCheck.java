@@ -23,12 +23,17 @@ final class BeanCheck {
 
     /** @param placeholders resolves what annotations leave to the environment */
     BeanCheck(
-            CheckedBean bean, BeanScan scan, Codecs codecs, ApplicationState state, StringValueResolver placeholders) {
+            CheckedBean bean,
+            BeanScan scan,
+            Codecs codecs,
+            ApplicationState state,
+            StringValueResolver placeholders,
+            RollbackPolicy rollback) {
         this.bean = bean;
         this.scan = scan;
         this.state = state;
         this.placeholders = placeholders;
-        this.signatures = new SignatureCheck(bean, codecs, placeholders);
+        this.signatures = new SignatureCheck(bean, codecs, placeholders, rollback);
     }
 
     /** What can be said before the bean exists. */

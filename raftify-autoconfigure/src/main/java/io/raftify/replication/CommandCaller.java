@@ -39,6 +39,7 @@ final class CommandCaller {
     private final CommandCodec codec;
     private final OutcomeReader reader;
     private final ThrownHere thrownHere;
+    private final RollbackPolicy rollback;
     private final Duration timeout;
     private final List<CommandListener> listeners;
     private final KeyedCalls keyed = new KeyedCalls(new CborFormat());
@@ -62,6 +63,7 @@ final class CommandCaller {
         this.codec = beans.codecs().primary();
         this.reader = new OutcomeReader(beans.codecs());
         this.thrownHere = beans.thrownHere();
+        this.rollback = beans.rollback();
         this.timeout = timeout;
         this.outcomes = outcomes;
         this.listeners = listeners;
@@ -214,6 +216,9 @@ final class CommandCaller {
 
         /** What the caller gets out of the outcome. */
         @Nullable Object read(CommandOutcome told) throws Exception {
+            if (told.hasException()) {
+                rollback.commandThrew(method);
+            }
             Outcome outcome = Outcome.EXCEPTION;
             try {
                 Object value = reader.value(method, told, thrownHere.take(seed));
@@ -228,10 +233,13 @@ final class CommandCaller {
         }
 
         /** There is no outcome. */
+        @SuppressWarnings("deprecation")
         RuntimeException failed(RuntimeException why) {
             boolean unknown = why instanceof OutcomeUnknownException;
             ended(unknown ? Outcome.UNKNOWN : Outcome.REJECTED);
-            return unknown ? outcomes.unknown(method.toString(), (OutcomeUnknownException) why) : why;
+            return unknown
+                    ? outcomes.unknown(method.toString(), (OutcomeUnknownException) why)
+                    : IdempotencyKeyReusedException.adapt(why);
         }
 
         /** On the caller's thread, or beside the member's: those have commands to apply. */

@@ -40,6 +40,7 @@ public final class CommandOutcomes {
      * @throws OutcomeUnknownException if that cannot be found out now, or is not kept any more; the message says which
      * @throws Exception the command's own business exception
      */
+    @SuppressWarnings("deprecation")
     public @Nullable Object resolve(String commandId) throws Exception {
         if (beans.gate().inside() != StateGate.Inside.NOTHING) {
             throw new IllegalStateException("What became of command " + commandId + " was asked inside a command or a"
@@ -59,6 +60,8 @@ public final class CommandOutcomes {
             answer = Waiting.await(member.resolve(commandId, timeout), timeout, OutcomeUnknownException::new);
         } catch (OutcomeUnknownException notNow) {
             throw unknown("command " + commandId, notNow);
+        } catch (ProposalRejectedException rejected) {
+            throw IdempotencyKeyReusedException.adapt(rejected);
         }
         CommandOutcome outcome = OutcomeReader.parse(answer, SessionToken.current());
         ReplicatedBeans.Target target = beans.command(outcome.getCommand());

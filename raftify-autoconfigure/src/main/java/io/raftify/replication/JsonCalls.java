@@ -7,6 +7,7 @@ import java.lang.reflect.Parameter;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -68,11 +69,19 @@ public final class JsonCalls {
                     "The " + command + " is @Async, and its key would not follow it to another thread. Remove @Async:"
                             + " a command that returns a CompletableFuture does not wait for its result anyway.");
         }
-        KEY.set(key.isEmpty() ? null : key);
+        return withKey(
+                key.isEmpty() ? null : key,
+                () -> call(command.beanName(), command.beanClass(), command.method(), arguments));
+    }
+
+    /** Runs a call on this thread with the given {@link #key()}. */
+    static <T> T withKey(@Nullable String key, Callable<T> call) throws Exception {
+        String outer = KEY.get();
+        KEY.set(key);
         try {
-            return call(command.beanName(), command.beanClass(), command.method(), arguments);
+            return call.call();
         } finally {
-            KEY.remove();
+            KEY.set(outer);
         }
     }
 
@@ -112,6 +121,10 @@ public final class JsonCalls {
         ReflectionUtils.makeAccessible(callable);
         try {
             Object value = callable.invoke(bean, read);
+            ReactiveResult reactive = ResultForm.of(method, beanClass).reactive();
+            if (reactive != null && value != null) {
+                value = reactive.toFuture(value);
+            }
             return json.writeValueAsString(
                     value instanceof CompletionStage<?> promise
                             ? promise.toCompletableFuture().get()

@@ -37,6 +37,7 @@ public final class ReplicatedBeans implements SmartInitializingSingleton {
     private final Codecs codecs;
     private final ApplicationState state;
     private final ProxiedBeans proxied;
+    private final RollbackPolicy rollback;
     private final StateGate gate = new StateGate();
     private final CommandWatch watch = new CommandWatch();
     private final ThrownHere thrownHere = new ThrownHere();
@@ -48,9 +49,14 @@ public final class ReplicatedBeans implements SmartInitializingSingleton {
     private volatile @Nullable ApplicationBuild build;
 
     ReplicatedBeans(
-            ConfigurableListableBeanFactory beanFactory, Codecs codecs, CborFormat stateFormat, ProxiedBeans proxied) {
+            ConfigurableListableBeanFactory beanFactory,
+            Codecs codecs,
+            CborFormat stateFormat,
+            ProxiedBeans proxied,
+            RollbackPolicy rollback) {
         this.beanFactory = beanFactory;
         this.proxied = proxied;
+        this.rollback = rollback;
         this.codecs = codecs;
         this.state = new ApplicationState(stateFormat);
     }
@@ -77,12 +83,14 @@ public final class ReplicatedBeans implements SmartInitializingSingleton {
             BeanScan scan = BeanScan.of(checked);
             boolean replicated = !scan.isEmpty() || StreamedState.class.isAssignableFrom(type);
             if (replicated && !isScopedProxy(name)) {
-                BeanCheck check = new BeanCheck(checked, scan, codecs, state, beanFactory::resolveEmbeddedValue);
+                BeanCheck check =
+                        new BeanCheck(checked, scan, codecs, state, beanFactory::resolveEmbeddedValue, rollback);
                 check.checkDefinition(name, beanFactory);
                 ReplicatedBean bean = check.check(beanFactory.getBean(name));
                 // The log acts on it, so it is destroyed after the member alone.
                 beanFactory.registerDependentBean(name, BEAN_NAME);
                 bytecode.check(checked);
+                scan.state().forEach(field -> rollback.check(bean.name(), field));
                 found.add(bean);
             }
         }
@@ -164,6 +172,10 @@ public final class ReplicatedBeans implements SmartInitializingSingleton {
 
     HistorySettings historySettings() {
         return beanFactory.getBeanProvider(HistorySettings.class).getIfAvailable(() -> HistorySettings.NONE);
+    }
+
+    RollbackPolicy rollback() {
+        return rollback;
     }
 
     Codecs codecs() {

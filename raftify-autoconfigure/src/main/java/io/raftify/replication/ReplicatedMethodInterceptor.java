@@ -34,7 +34,10 @@ final class ReplicatedMethodInterceptor implements MethodInterceptor {
         ReplicatedBeans known = beans.obtain();
         ReplicatedBeans.Call call = known.call(invocation.getThis(), invocation.getMethod());
         if (call.form().isPromise()) {
-            return begin(known, call, invocation);
+            ReactiveResult reactive = call.form().reactive();
+            return reactive != null
+                    ? reactive.defer(() -> begin(known, call, invocation))
+                    : begin(known, call, invocation);
         }
         if (isInline(known.gate(), call, invocation)) {
             return inline(known, call, invocation);

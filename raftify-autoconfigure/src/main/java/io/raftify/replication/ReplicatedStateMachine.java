@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * Applies the entries of the log to the replicated beans of this application, each command once however often it was sent,
  * and captures and restores their state.
  *
- * <p>What a method throws is an outcome like a value: it goes to the caller, and nothing is changed. A member that cannot
- * read an entry, or lacks its command, does not skip it.
+ * <p>What a method throws is an outcome like a value: it goes to the caller, and its changes are rolled back only if the
+ * command is atomic. A member that cannot read an entry, or lacks its command, does not skip it.
  *
  * <p>Driven by one thread. The monitor is for whoever looks at the state of a member that has diverged.
  */

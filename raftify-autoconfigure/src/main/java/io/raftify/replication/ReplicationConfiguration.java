@@ -18,6 +18,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Fallback;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Role;
+import org.springframework.core.env.Environment;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -123,7 +124,10 @@ public final class ReplicationConfiguration {
 
     @Bean(ReplicatedBeans.BEAN_NAME)
     static ReplicatedBeans replicatedBeans(
-            ConfigurableListableBeanFactory beanFactory, ObjectProvider<CommandCodec> codecs, ProxiedBeans proxied) {
+            ConfigurableListableBeanFactory beanFactory,
+            ObjectProvider<CommandCodec> codecs,
+            ProxiedBeans proxied,
+            Environment environment) {
         CborFormat format = new CborFormat();
         CommandCodec cbor = new CborCommandCodec(format);
         List<CommandCodec> all = new ArrayList<>(codecs.orderedStream().toList());
@@ -133,6 +137,11 @@ public final class ReplicationConfiguration {
                     + " entries @Primary, the others will read what they wrote.");
         }
         all.add(cbor);
-        return new ReplicatedBeans(beanFactory, new Codecs(own != null ? own : cbor, all), format, proxied);
+        return new ReplicatedBeans(
+                beanFactory,
+                new Codecs(own != null ? own : cbor, all),
+                format,
+                proxied,
+                new RollbackPolicy(environment));
     }
 }

@@ -101,6 +101,17 @@ public final class SessionToken implements AutoCloseable {
         };
     }
 
+    /** Runs a task on this thread with this token as the current one. */
+    void run(Runnable task) {
+        SessionToken before = CURRENT.get();
+        CURRENT.set(this);
+        try {
+            task.run();
+        } finally {
+            restore(before);
+        }
+    }
+
     private static void restore(@Nullable SessionToken before) {
         if (before != null) {
             CURRENT.set(before);

@@ -18,11 +18,13 @@ final class SignatureCheck {
     private final CheckedBean bean;
     private final Codecs codecs;
     private final StringValueResolver placeholders;
+    private final RollbackPolicy rollback;
 
-    SignatureCheck(CheckedBean bean, Codecs codecs, StringValueResolver placeholders) {
+    SignatureCheck(CheckedBean bean, Codecs codecs, StringValueResolver placeholders, RollbackPolicy rollback) {
         this.bean = bean;
         this.codecs = codecs;
         this.placeholders = placeholders;
+        this.rollback = rollback;
     }
 
     ReplicatedMethod command(ReplicatedCommand declared, Method method) {
@@ -38,7 +40,7 @@ final class SignatureCheck {
                 declared.value(),
                 declared.version(),
                 timeout(declared, method),
-                declared.atomic(),
+                rollback.isAtomic(declared),
                 bean.name(),
                 bean.type(),
                 method);

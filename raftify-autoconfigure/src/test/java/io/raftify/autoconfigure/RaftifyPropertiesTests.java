@@ -82,6 +82,24 @@ class RaftifyPropertiesTests {
     }
 
     @Test
+    void lmdbIsSelectedInAnyCaseAndTakesItsMapSize() {
+        RaftNodeSettings settings = settings(Map.of(
+                "raftify.node-id",
+                "n1",
+                "raftify.data-dir",
+                "d",
+                "raftify.cluster.peers.n1",
+                "h:1",
+                "raftify.storage.type",
+                "LMDB",
+                "raftify.storage.lmdb.map-size",
+                "3GB"));
+
+        assertThat(settings.storageType()).isEqualTo("lmdb");
+        assertThat(settings.lmdbMapSize()).isEqualTo(3L << 30);
+    }
+
+    @Test
     void timeoutsOfCallersAreBound() {
         RaftifyProperties properties = bind(
                 Map.of("raftify.proposal.timeout", "7s", "raftify.read.timeout", "8s", "raftify.enabled", "false"));

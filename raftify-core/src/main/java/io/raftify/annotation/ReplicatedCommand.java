@@ -23,8 +23,10 @@ import java.lang.annotation.Target;
  * {@code io.raftify.node.OutcomeUnknownException}, it may have been applied, now or later, and its {@code resolve()} says
  * which. A command is applied once, however often the library sends it.
  *
- * <p>The method may return a value, nothing, or a promise of a value: a {@code CompletableFuture}, or a reactive type
- * that Spring's {@code ReactiveAdapterRegistry} knows. Its caller then does not wait.
+ * <p>The method may return a value, nothing, or a promise of a value: a {@code CompletableFuture}, or, with Reactor on
+ * the class path, a {@code Mono} or another single-value type that Spring's {@code ReactiveAdapterRegistry} knows. Its
+ * caller then does not wait. A reactive result submits the command once per subscription. What the method itself returns must
+ * complete synchronously.
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)
@@ -55,7 +57,7 @@ public @interface ReplicatedCommand {
      * Whether an exception puts back everything that the command had changed. For that the state of all replicated beans is
      * copied before the command, which takes time in proportion to its size, on every member. A command that is called by
      * another command is part of that one, whose declaration counts. It may be changed at any time: entries in the log keep what they
-     * were proposed with.
+     * were proposed with. The property {@code raftify.proposal.atomic=true} makes every command atomic.
      */
     boolean atomic() default false;
 }

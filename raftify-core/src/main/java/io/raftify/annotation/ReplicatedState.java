@@ -38,9 +38,11 @@ public @interface ReplicatedState {
     String[] formerly() default {};
 
     /**
-     * Whether {@code raftify.proposal.atomic} rolls this field back.
+     * Whether this field is rolled back when a command of a migrated log is replayed and throws. It has no effect on new
+     * commands: an atomic command rolls back every field, and any other command none.
      *
-     * @deprecated declare the commands that need a rollback {@link ReplicatedCommand#atomic() atomic}
+     * @deprecated declare the commands that need a rollback {@link ReplicatedCommand#atomic() atomic}, or set
+     *     {@code raftify.proposal.atomic}
      */
     @Deprecated
     boolean rollback() default true;

@@ -90,7 +90,7 @@ final class JRaftConsensus implements Consensus {
                 boolean stored = super.setTermAndVotedFor(term, peer);
                 // A candidate stores a vote for itself first.
                 if (stored && peerId.equals(peer)) {
-                    parts.replica().electionStarted();
+                    parts.replica().electionStarted(term);
                 }
                 return stored;
             }

@@ -50,8 +50,17 @@ final class Listeners {
         return elections.get();
     }
 
-    void electionStarted() {
+    void electionStarted(long term) {
         elections.incrementAndGet();
+        tell(listener -> listener.electionStarted(term));
+    }
+
+    void parked(String reason) {
+        tell(listener -> listener.parked(reason));
+    }
+
+    void failed(String reason) {
+        tell(listener -> listener.failed(reason));
     }
 
     void announced(String nodeId) {

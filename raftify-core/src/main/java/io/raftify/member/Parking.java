@@ -2,6 +2,7 @@ package io.raftify.member;
 
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +38,7 @@ final class Parking {
 
     private final String self;
     private final long patienceNanos;
+    private final Consumer<String> onParked;
     private volatile @Nullable Parked parked;
     private volatile boolean maySeekVotes;
 
@@ -46,6 +48,11 @@ final class Parking {
     private long reminded = System.nanoTime();
 
     Parking(String self, Duration electionTimeout) {
+        this(self, electionTimeout, reason -> {});
+    }
+
+    Parking(String self, Duration electionTimeout, Consumer<String> onParked) {
+        this.onParked = onParked;
         this.self = self;
         this.patienceNanos =
                 electionTimeout.multipliedBy(LEADERLESS_ELECTION_TIMEOUTS).toNanos();
@@ -61,6 +68,7 @@ final class Parking {
                             + " vote",
                     self,
                     reason);
+            onParked.accept(reason);
         }
     }
 

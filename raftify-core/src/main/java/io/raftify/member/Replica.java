@@ -66,7 +66,17 @@ public interface Replica {
     void leaderChanged(long term, @Nullable String leaderId);
 
     /** This member stands for election. */
-    void electionStarted();
+    default void electionStarted(long term) {
+        electionStarted();
+    }
+
+    /**
+     * Called if {@link #electionStarted(long)} is not overridden.
+     *
+     * @deprecated use {@link #electionStarted(long)}
+     */
+    @Deprecated
+    default void electionStarted() {}
 
     /** The engine cannot go on. */
     void failed(String reason);

@@ -113,7 +113,7 @@ final class RunningMember implements Replica, PeerRules {
         this.clock = MemberThreads.clock(self + "-clock");
         this.disk = MemberThreads.pool(self + "-disk", 1, 64);
         this.asking = MemberThreads.lane(self + "-reads");
-        this.parking = new Parking(self, settings.electionTimeout());
+        this.parking = new Parking(self, settings.electionTimeout(), listeners::parked);
         this.members = new Members(settings, store, transport, this::membersChanged);
         this.room = new DiskRoom(settings, members::now, store, this::peersShortOfRoom);
         this.applier = new Applier(
@@ -280,6 +280,7 @@ final class RunningMember implements Replica, PeerRules {
         }
         ended = true;
         log.error("Member {} stops taking part: {}", self, reason);
+        listeners.failed(reason);
         // On a thread of its own: the engine may be storing a term, and the clock has deadlines to keep.
         MemberThreads.factory(self + "-failing")
                 .newThread(() -> consensus.fail(reason))
@@ -585,8 +586,8 @@ final class RunningMember implements Replica, PeerRules {
     }
 
     @Override
-    public void electionStarted() {
-        listeners.electionStarted();
+    public void electionStarted(long term) {
+        listeners.electionStarted(term);
     }
 
     @Override

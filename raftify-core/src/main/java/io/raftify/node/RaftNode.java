@@ -145,6 +145,19 @@ public interface RaftNode extends AutoCloseable {
     long applyingIndex();
 
     /**
+     * Fails with a {@link ProposalRejectedException}.
+     *
+     * @deprecated members no longer give up commands; deploy a version in which the command returns, and restart the
+     *     members
+     */
+    @Deprecated
+    default CompletableFuture<Void> giveUp(long index, byte[] entry) {
+        String message = "Entry " + index + " was not given up: members no longer give up commands."
+                + " Deploy a version in which the command returns, and restart the members.";
+        return CompletableFuture.failedFuture(new ProposalRejectedException(message));
+    }
+
+    /**
      * The commands in this member's log that it has applied, oldest first. What a snapshot covers may be gone from the log, and some
      * entries hold no command. Reads the disk.
      *

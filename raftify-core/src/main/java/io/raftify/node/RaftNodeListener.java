@@ -13,6 +13,15 @@ public interface RaftNodeListener {
     /** This member now knows {@code leaderId} as leader of {@code term}, or knows of no leader. */
     default void leaderChanged(long term, @Nullable String leaderId) {}
 
+    /** This member started an election for {@code term}. */
+    default void electionStarted(long term) {}
+
+    /** This member parked before an entry that it cannot apply; see {@link NodeStatus#parked()}. */
+    default void parked(String reason) {}
+
+    /** This member fail-stopped and needs a restart; see {@link NodeStatus#failure()}. */
+    default void failed(String reason) {}
+
     /** The log says that other members belong to the cluster than before, by node id. */
     default void membersChanged(Set<String> voters, Set<String> learners) {}
 

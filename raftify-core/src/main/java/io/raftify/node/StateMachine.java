@@ -17,9 +17,24 @@ public interface StateMachine {
      *
      * <p>However often a command was sent, and stands in the log, it comes here once.
      *
+     * <p>Implement this method. The default only supports classes that implement the deprecated overload.
+     *
      * @return the result for the proposer; empty if there is none
      */
-    byte[] apply(CommittedCommand command);
+    default byte[] apply(CommittedCommand command) {
+        return apply(command.index(), command.term(), command.bytes());
+    }
+
+    /**
+     * Applies a committed command if {@link #apply(CommittedCommand)} is not overridden.
+     *
+     * @deprecated implement and call {@link #apply(CommittedCommand)}
+     */
+    @Deprecated
+    default byte[] apply(long index, long term, byte[] command) {
+        throw new UnsupportedOperationException(getClass().getName()
+                + " does not implement apply(long, long, byte[]). Implement and call apply(CommittedCommand).");
+    }
 
     /**
      * Fixes the state as it is after the last applied command. Called between commands, which wait meanwhile: what can
