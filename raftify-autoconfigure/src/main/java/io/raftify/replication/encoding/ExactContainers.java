@@ -10,6 +10,7 @@ import tools.jackson.databind.BeanProperty;
 import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.JavaType;
+import tools.jackson.databind.KeyDeserializer;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.std.DelegatingDeserializer;
@@ -101,6 +102,8 @@ final class ExactContainers extends ValueDeserializerModifier {
             Object container = same ? kind.empty(elements()) : _delegatee.getEmptyValue(context);
             if (container instanceof Map<?, ?> && parser.isExpectedStartArrayToken()) {
                 readPairs((Map<@Nullable Object, @Nullable Object>) container, parser, context);
+            } else if (container instanceof Map<?, ?> && elements().isEnum() && parser.isExpectedStartObjectToken()) {
+                readEnumKeys((Map<Object, @Nullable Object>) container, parser, context);
             } else {
                 container = ((ValueDeserializer<Object>) _delegatee).deserialize(parser, context, container);
             }
@@ -108,6 +111,16 @@ final class ExactContainers extends ValueDeserializerModifier {
                 return context.handleUnexpectedToken(declared, parser);
             }
             return same ? kind.finish(container) : container;
+        }
+
+        /** Jackson reads enum keys only into an {@code EnumMap}, which would lose the map's kind and order. */
+        private void readEnumKeys(
+                Map<Object, @Nullable Object> map, JsonParser parser, DeserializationContext context) {
+            KeyDeserializer names = context.findKeyDeserializer(declared.getKeyType(), null);
+            for (String name = parser.nextName(); name != null; name = parser.nextName()) {
+                parser.nextToken();
+                map.put(names.deserializeKey(name, context), read(values, parser, context));
+            }
         }
 
         /** Maps were written as objects before, which have no null for a key. */
