@@ -460,8 +460,8 @@ class LeaderOnlyDeclarationsTests {
     }
 
     static class CallsByReference extends OnInterface {
-        void tick(Executor executor) {
-            executor.execute(this::run);
+        AutoCloseable onClose() {
+            return this::run;
         }
     }
 
