@@ -5,16 +5,13 @@ import com.alipay.sofa.jraft.Iterator;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.core.StateMachineAdapter;
 import com.alipay.sofa.jraft.entity.LeaderChangeContext;
-import com.alipay.sofa.jraft.error.LogEntryCorruptedException;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RaftException;
-import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import io.raftify.member.MemberThreads;
 import io.raftify.member.Outcome;
 import io.raftify.member.Replica;
-import io.raftify.storage.EntryLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.ExecutorService;
@@ -30,7 +27,7 @@ final class EngineStateMachine extends StateMachineAdapter implements AutoClosea
     private final String self;
     private final Replica replica;
     private final LeaderLease lease;
-    private final LogStorage storedLog;
+    private final EngineLog storedLog;
     private final ExecutorService snapshots;
 
     /** Used by the engine's thread. */
@@ -41,8 +38,8 @@ final class EngineStateMachine extends StateMachineAdapter implements AutoClosea
     /** A command that outlasts its member is the last one. */
     private volatile boolean closed;
 
-    EngineStateMachine(String self, Replica replica, LeaderLease lease, LogStorage entries) {
-        this.storedLog = entries;
+    EngineStateMachine(String self, Replica replica, LeaderLease lease, EngineLog storedLog) {
+        this.storedLog = storedLog;
         this.self = self;
         this.replica = replica;
         this.lease = lease;
@@ -57,6 +54,11 @@ final class EngineStateMachine extends StateMachineAdapter implements AutoClosea
             threadIsNamed = true;
         }
         while (!closed && entries.hasNext()) {
+            String unreadable = storedLog.readFailure();
+            if (unreadable != null) {
+                entries.setErrorAndRollback(1, new Status(RaftError.EIO, "%s", unreadable));
+                return;
+            }
             Outcome outcome;
             Thread.interrupted(); // Of the command before.
             try {
@@ -77,6 +79,9 @@ final class EngineStateMachine extends StateMachineAdapter implements AutoClosea
     @Override
     public void onSnapshotSave(SnapshotWriter writer, Closure done) {
         try {
+            if (storedLog.readFailure() != null) {
+                throw new IOException(storedLog.readFailure());
+            }
             Replica.SnapshotWriter state = replica.snapshotWriter();
             snapshots.execute(() -> write(writer, state, done));
         } catch (IOException none) {
@@ -86,7 +91,7 @@ final class EngineStateMachine extends StateMachineAdapter implements AutoClosea
         }
     }
 
-    private void write(SnapshotWriter writer, Replica.SnapshotWriter state, Closure done) {
+    private static void write(SnapshotWriter writer, Replica.SnapshotWriter state, Closure done) {
         try {
             state.write(Path.of(writer.getPath(), VerifiedSnapshots.STATE), () -> commit(writer));
         } catch (IOException notWritten) {
@@ -97,23 +102,11 @@ final class EngineStateMachine extends StateMachineAdapter implements AutoClosea
     }
 
     /** Done here and not left to the engine, so that a failure is counted and retried instead of stopping the member. */
-    private void commit(SnapshotWriter writer) throws IOException {
-        pinLastEntry(writer.getCurrentMeta().getLastIncludedIndex());
+    private static void commit(SnapshotWriter writer) throws IOException {
         if (!writer.addFile(VerifiedSnapshots.STATE) || !writer.saveMeta(writer.getCurrentMeta())) {
             throw new IOException("The engine did not take the file in " + writer.getPath());
         }
         writer.close();
-    }
-
-    /** The engine reads a snapshot's last entry after saving or loading it, and never finishes if that read throws. */
-    private void pinLastEntry(long index) throws IOException {
-        try {
-            if (storedLog instanceof EntryLog entries) {
-                entries.pinEntry(index);
-            }
-        } catch (LogEntryCorruptedException unreadable) {
-            throw new IOException(unreadable.getMessage(), unreadable);
-        }
     }
 
     /** Not with EIO, at which the engine stops the member. */
@@ -124,7 +117,6 @@ final class EngineStateMachine extends StateMachineAdapter implements AutoClosea
     @Override
     public boolean onSnapshotLoad(SnapshotReader reader) {
         try {
-            pinLastEntry(reader.load().getLastIncludedIndex());
             replica.restore(reader.load().getLastIncludedIndex(), Path.of(reader.getPath(), VerifiedSnapshots.STATE));
             return true;
         } catch (IOException failed) {

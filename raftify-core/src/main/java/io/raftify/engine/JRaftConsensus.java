@@ -101,9 +101,8 @@ final class JRaftConsensus implements Consensus {
                 settings.electionTimeout(),
                 meta::getTerm);
         this.promise = new LeaderPromise(settings.electionTimeout(), meta::getTerm, parts.rules()::lostDisk);
-        this.stateMachine = new EngineStateMachine(
-                nodeId, parts.replica(), lease, parts.store().log());
         this.services = new MemberServices(parts, meta, lease, promise);
+        this.stateMachine = new EngineStateMachine(nodeId, parts.replica(), lease, services.log());
         this.senders = DefaultFixedThreadsExecutorGroupFactory.INSTANCE.newExecutorGroup(
                 SENDERS, "raftify-" + nodeId + "-append-answers", 32_768, true);
         this.inbound = new InboundCalls(nodeId, node, parts.rules(), promise, appends, meta::getTerm);
@@ -263,24 +262,33 @@ final class JRaftConsensus implements Consensus {
     @Override
     public void lead() {
         Configuration alone = new Configuration(List.of(self));
-        long membershipIndex = alone.equals(node.getCurrentConf()) ? 0 : state().lastIndex() + 1;
+        long lastIndex = state().lastIndex();
+        boolean changes = !state().members().equals(EngineNames.membership(alone));
+        long deadline = System.nanoTime() + RECOVERY_TIMEOUT.toNanos();
         Status reset = node.resetPeers(alone);
+        while (reset.getRaftError() == RaftError.EBUSY) { // A sole voter has just elected itself.
+            pauseRecovery(deadline);
+            reset = node.resetPeers(alone);
+        }
         if (!reset.isOk()) {
             throw new ProposalRejectedException(
                     "Recovery rejected: " + reset.getErrorMsg() + ". Restart this member and try again.");
         }
         // The engine has changed the membership only in memory. It is stored when this member becomes the leader.
         stand();
-        long deadline = System.nanoTime() + RECOVERY_TIMEOUT.toNanos();
-        while (storedIndex() < membershipIndex) {
-            if (parts.store().failure() != null
-                    || Thread.currentThread().isInterrupted()
-                    || System.nanoTime() - deadline > 0) {
-                throw new IllegalStateException(
-                        "Recovery is incomplete: the new membership was not stored. Check the disk, restart this member and try again.");
-            }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+        while (changes && storedIndex() <= lastIndex) {
+            pauseRecovery(deadline);
         }
+    }
+
+    private void pauseRecovery(long deadline) {
+        if (parts.store().failure() != null
+                || Thread.currentThread().isInterrupted()
+                || System.nanoTime() - deadline > 0) {
+            throw new IllegalStateException(
+                    "Recovery is incomplete: the new membership was not stored. Check the disk, restart this member and try again.");
+        }
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
     }
 
     @Override

@@ -24,6 +24,7 @@ public final class JRaftNodeProvider implements RaftNodeProvider {
         return parts().create(settings, stateMachine);
     }
 
+    @Override
     public @Nullable String recordedStorageType(Path dataDir) {
         try {
             return StoredType.of(dataDir);

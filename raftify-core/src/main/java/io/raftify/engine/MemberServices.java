@@ -24,6 +24,7 @@ final class MemberServices implements JRaftServiceFactory {
     private final RaftMetaStorage meta;
     private final LeaderLease lease;
     private final LeaderPromise promise;
+    private @Nullable EngineLog log;
     private volatile @Nullable VerifiedSnapshots snapshots;
 
     MemberServices(Consensus.Parts parts, RaftMetaStorage meta, LeaderLease lease, LeaderPromise promise) {
@@ -35,6 +36,13 @@ final class MemberServices implements JRaftServiceFactory {
 
     MemberTransport transport() {
         return parts.transport();
+    }
+
+    synchronized EngineLog log() {
+        if (log == null) {
+            log = new EngineLog(parts.store());
+        }
+        return log;
     }
 
     PeerRules rules() {
@@ -56,7 +64,7 @@ final class MemberServices implements JRaftServiceFactory {
 
     @Override
     public LogStorage createLogStorage(String uri, RaftOptions raftOptions) {
-        return parts.store().log();
+        return log();
     }
 
     @Override

@@ -8,8 +8,10 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotCopier;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotCopier;
+import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotWriter;
+import com.alipay.sofa.jraft.util.Endpoint;
 import com.alipay.sofa.jraft.util.Utils;
 import io.raftify.member.SnapshotFile;
 import io.raftify.node.NodeStartException;
@@ -42,6 +44,7 @@ final class VerifiedSnapshots extends LocalSnapshotStorage {
     private final Path path;
     private final Path temporary;
     private final RaftOptions options;
+    private volatile @Nullable Endpoint address;
     private volatile boolean opened;
 
     /** The index of the snapshot that is being copied from the leader. */
@@ -61,7 +64,7 @@ final class VerifiedSnapshots extends LocalSnapshotStorage {
     @Override
     public @Nullable SnapshotReader open() {
         if (opened) {
-            return super.open();
+            return guarded(super.open());
         }
         opened = true;
         try {
@@ -75,6 +78,34 @@ final class VerifiedSnapshots extends LocalSnapshotStorage {
         } catch (IOException failed) {
             throw StartupCheck.unreadable(path, failed);
         }
+    }
+
+    @Override
+    public void setServerAddr(Endpoint address) {
+        super.setServerAddr(address);
+        this.address = address;
+    }
+
+    /** Takes over a reader's reference. Closing the last reader of a replaced snapshot deletes it; see {@link #warn}. */
+    private @Nullable SnapshotReader guarded(@Nullable SnapshotReader original) {
+        if (original == null) {
+            return null;
+        }
+        SnapshotReader reader = new LocalSnapshotReader(this, null, address, options, original.getPath()) {
+            @Override
+            public void close() throws IOException {
+                try {
+                    super.close();
+                } catch (IllegalArgumentException | UncheckedIOException notDeleted) {
+                    warn(notDeleted);
+                }
+            }
+        };
+        if (reader.init(null)) {
+            return reader;
+        }
+        Utils.closeQuietly(reader);
+        return null;
     }
 
     /**
@@ -150,14 +181,31 @@ final class VerifiedSnapshots extends LocalSnapshotStorage {
     /** For one that this member writes. Null would stop the member; without its directory, only the snapshot fails. */
     @Override
     public SnapshotWriter create() {
-        super.create(true);
+        createTemporary();
         return new Sealed(false);
     }
 
     /** For one that comes from a peer. */
     @Override
     public @Nullable SnapshotWriter create(boolean fromEmpty) {
-        return super.create(fromEmpty) == null ? null : new Sealed(true);
+        return createTemporary() ? new Sealed(true) : null;
+    }
+
+    private boolean createTemporary() {
+        try {
+            return super.create(true) != null;
+        } catch (IllegalArgumentException | UncheckedIOException notDeleted) {
+            warn(notDeleted);
+            return false;
+        }
+    }
+
+    /** The engine deletes through Commons IO, which throws some I/O errors unchecked. They would leave the engine stuck. */
+    private void warn(RuntimeException notDeleted) {
+        log.warn(
+                "Could not delete an unused snapshot in {}: {}. The next start deletes it.",
+                path,
+                notDeleted.toString());
     }
 
     private final class Sealed extends LocalSnapshotWriter {
@@ -185,7 +233,14 @@ final class VerifiedSnapshots extends LocalSnapshotStorage {
         public void close(boolean keepDataOnError) throws IOException {
             if (!finished) {
                 finished = true;
-                super.close(keepDataOnError);
+                try {
+                    super.close(keepDataOnError);
+                } catch (IllegalArgumentException | UncheckedIOException notDeleted) {
+                    if (isOk() && getLastSnapshotIndex() != getSnapshotIndex()) {
+                        throw new IOException(notDeleted.getMessage(), notDeleted);
+                    }
+                    warn(notDeleted);
+                }
             }
         }
 

@@ -40,8 +40,6 @@ public abstract class EntryLog implements LogStorage {
     /** The one appended last: before each append, the engine asks for its term. Null after a truncation. */
     private volatile @Nullable LogEntry last;
 
-    private volatile @Nullable LogEntry pinned;
-
     /** @param configurations the indexes of the entries that carry a configuration */
     protected EntryLog(FailureFlag failure, LogBounds bounds, Collection<Long> configurations) {
         this.failure = failure;
@@ -123,10 +121,6 @@ public abstract class EntryLog implements LogStorage {
             if (newest != null && newest.getId().getIndex() == index && seen == bounds) {
                 return newest;
             }
-            LogEntry kept = pinned;
-            if (kept != null && kept.getId().getIndex() == index && seen == bounds) {
-                return kept;
-            }
             Optional<LogEntry> entry = read(index);
             if (entry.isPresent()) {
                 return entry.get();
@@ -136,15 +130,6 @@ public abstract class EntryLog implements LogStorage {
                         "entry " + index + " is missing in a log from " + seen.first() + " to " + seen.last());
             }
         }
-    }
-
-    /**
-     * Keeps one entry in memory, in place of the one pinned before, so that reading it cannot fail.
-     *
-     * @throws LogEntryCorruptedException if it cannot be read now; the store has failed then
-     */
-    public synchronized void pinEntry(long index) {
-        pinned = getEntry(index);
     }
 
     @Override
@@ -230,10 +215,6 @@ public abstract class EntryLog implements LogStorage {
         }
         LogBounds before = bounds;
         last = null;
-        LogEntry kept = pinned;
-        if (kept != null && !after.contains(kept.getId().getIndex())) {
-            pinned = null;
-        }
         bounds = after;
         configurations.headSet(after.first(), false).clear();
         configurations.tailSet(after.last(), false).clear();

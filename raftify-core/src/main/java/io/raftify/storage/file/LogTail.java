@@ -1,7 +1,6 @@
 package io.raftify.storage.file;
 
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 
 /** Classifies the bytes that follow the last intact frame of a log file. */
 enum LogTail {
@@ -25,18 +24,20 @@ enum LogTail {
         if (length > content.limit() - at) {
             return TORN;
         }
+        int firstNonZero = at + Long.numberOfLeadingZeros(expected) / Byte.SIZE;
         // The frame's own payload is skipped: a command may contain bytes that look like a frame.
-        boolean damaged =
-                (length > 0 && isComplete(content, at, at + length)) || hasLaterFrame(content, at + length, expected);
+        boolean damaged = (length > 0 && isComplete(content, firstNonZero, at + length))
+                || hasLaterFrame(content, at + length, expected);
         return damaged ? DAMAGED : TORN;
     }
 
     /** The frame's length according to its header, in which one bit may be flipped; 0 if unknown. */
     private static int declaredLength(ByteBuffer content, int at, long expected) {
         for (int bit = -1; bit < Frame.HEADER * Byte.SIZE; bit++) {
-            byte[] bytes = Arrays.copyOfRange(content.array(), at, at + Frame.HEADER);
+            byte[] bytes = new byte[Frame.HEADER];
+            content.get(at, bytes, 0, Math.min(bytes.length, content.limit() - at));
             if (bit >= 0) {
-                bytes[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
+                bytes[bit / Byte.SIZE] = (byte) (bytes[bit / Byte.SIZE] ^ (1 << (bit % Byte.SIZE)));
             }
             ByteBuffer header = ByteBuffer.wrap(bytes);
             if (Frame.headerNumber(header, 0) == expected) {
