@@ -11,6 +11,7 @@
   <description>Recorded histories, a linearizability checker, and rigs that break members on purpose. Not published.</description>
 
   <properties>
+    <allowed.here>org.rocksdb:rocksdbjni</allowed.here>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
     <!-- a few rounds of each rig in the ordinary build; see docs/fault-injection.md -->
@@ -59,6 +60,12 @@
       <artifactId>jspecify</artifactId>
     </dependency>
 
+    <dependency>
+      <groupId>io.raftify</groupId>
+      <artifactId>raftify-rocksdb</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>

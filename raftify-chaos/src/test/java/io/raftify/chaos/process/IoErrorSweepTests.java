@@ -1,0 +1,81 @@
+package io.raftify.chaos.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs {@link IoErrorSweep} and {@link WindowsSimulation}. {@code -Dchaos.sweep=APPEND} selects scenarios by pattern. */
+@Tag("slow")
+@EnabledOnOs(OS.LINUX)
+class IoErrorSweepTests {
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void fileStoreLosesNothingWhenAnyOperationFails() throws Exception {
+        assertThat(sweep("file")).contains("nothing lost");
+    }
+
+    @Test
+    void lmdbLosesNothingWhenAnyOperationFails() throws Exception {
+        assertThat(sweep("lmdb")).contains("nothing lost");
+    }
+
+    @Test
+    void rocksDbLosesNothingWhenAnyOperationFails() throws Exception {
+        assertThat(sweep("rocksdb")).contains("nothing lost");
+    }
+
+    @Test
+    void windowsFileRulesStopNoMember() throws Exception {
+        assertThat(run(WindowsSimulation.class)).contains("nothing lost");
+    }
+
+    private String sweep(String store) throws Exception {
+        return run(IoErrorSweep.class, store, System.getProperty("chaos.sweep", ".*"));
+    }
+
+    private String run(Class<?> main, String... arguments) throws Exception {
+        ProcessRounds.need("the I/O error sweep", PreloadedLibrary.missing());
+        Path root = directory.toRealPath();
+        Files.write(root.resolve("control"), new byte[SweptDisk.COUNT * SweptDisk.RECORD_BYTES]);
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xms768m",
+                "-Xmx768m",
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-Djava.io.tmpdir=" + root,
+                "-cp",
+                System.getProperty("java.class.path"),
+                main.getName(),
+                root.toString()));
+        command.addAll(List.of(arguments));
+        Path output = root.resolve("output");
+        ProcessBuilder builder =
+                new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
+        builder.environment().put(PreloadedLibrary.VARIABLE, PreloadedLibrary.compile("iosweep", root));
+        builder.environment().put("IO_SWEEP_ROOT", root.toString());
+        Process process = builder.start();
+        try {
+            boolean ended = process.waitFor(15, TimeUnit.MINUTES);
+            String printed = Files.readString(output);
+            System.out.print(printed);
+            assertThat(ended).as("ended in time").isTrue();
+            assertThat(process.exitValue()).as(printed).isZero();
+            return printed;
+        } finally {
+            process.destroyForcibly().waitFor();
+        }
+    }
+}

@@ -1,0 +1,125 @@
+package io.raftify.chaos.process;
+
+import io.raftify.engine.JRaftNodeProvider;
+import io.raftify.member.Ledger;
+import io.raftify.member.MemberParts;
+import io.raftify.node.CommittedCommand;
+import io.raftify.node.PeerAddress;
+import io.raftify.node.RaftNode;
+import io.raftify.node.RaftNodeSettings;
+import io.raftify.node.StateMachine;
+import io.raftify.node.StateSnapshot;
+import io.raftify.node.StoredSnapshot;
+import io.raftify.transport.MemberTransport.InboundHandler;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+
+/** A member with a real engine and store. It writes no snapshot when it closes, so a restart reads its log. */
+final class SweptMember implements AutoCloseable {
+
+    static final Duration DEADLINE = Duration.ofSeconds(60);
+
+    /** Never bound or dialled. */
+    static final Map<String, PeerAddress> ADDRESSES =
+            Map.of("n1", new PeerAddress("127.0.0.1", 1), "n2", new PeerAddress("127.0.0.1", 2));
+
+    final Ledger ledger = new Ledger();
+    final RaftNode node;
+    final Path directory;
+
+    private volatile boolean closing;
+
+    SweptMember(String nodeId, String storageType, Path directory, Map<String, InboundHandler> network) {
+        this.directory = directory;
+        RaftNodeSettings settings = RaftNodeSettings.builder()
+                .nodeId(nodeId)
+                .clusterName("sweep")
+                .peers(nodeId.equals("n1") ? Map.of(nodeId, ADDRESSES.get(nodeId)) : ADDRESSES)
+                .dataDir(directory)
+                .storageType(storageType)
+                .maxProposalSize(512 << 10)
+                .minFreeSpace(2 << 20) // Makes log files as small as they can be.
+                .electionTimeout(Duration.ofSeconds(1))
+                .heartbeatInterval(Duration.ofMillis(50))
+                .build();
+        this.node = new MemberParts(
+                        MemberParts::openStore,
+                        any -> new DirectTransport(nodeId, network),
+                        JRaftNodeProvider.parts().engines())
+                .create(settings, new State());
+    }
+
+    boolean failed() {
+        return node.status().failure() != null;
+    }
+
+    /** Waits for a condition. Throws {@link IOException} if the member fails first. */
+    void until(String what, BooleanSupplier condition) throws IOException {
+        long deadline = System.nanoTime() + DEADLINE.toNanos();
+        while (!condition.getAsBoolean()) {
+            if (failed()) {
+                throw new IOException(node.status().failure());
+            }
+            if (System.nanoTime() - deadline > 0) {
+                throw new AssertionError("Timed out waiting for " + what + ": " + node.status());
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2));
+        }
+    }
+
+    <T> T result(CompletableFuture<T> call) throws IOException {
+        until("a call to end", call::isDone);
+        try {
+            return call.join();
+        } catch (CompletionException failed) {
+            throw new IOException(failed);
+        }
+    }
+
+    void write(String line) throws IOException {
+        until("a leader", () -> node.status().leaderId() != null);
+        result(node.propose(line.getBytes(StandardCharsets.UTF_8), DEADLINE));
+    }
+
+    /** Writes a snapshot, and compacts the log up to it. */
+    void compact() throws IOException {
+        long index = result(node.snapshot());
+        result(node.snapshot()); // The engine keeps the entries of the newest snapshot until it is asked again.
+        until("compaction", () -> node.status().firstIndex() > index);
+    }
+
+    @Override
+    public void close() {
+        closing = true;
+        node.close();
+    }
+
+    private final class State implements StateMachine {
+
+        @Override
+        public byte[] apply(CommittedCommand command) {
+            return ledger.apply(command);
+        }
+
+        @Override
+        public StateSnapshot snapshot() {
+            if (closing) {
+                throw new IllegalStateException("The test needs the log");
+            }
+            return ledger.snapshot();
+        }
+
+        @Override
+        public void restore(StoredSnapshot snapshot) throws IOException {
+            ledger.restore(snapshot);
+        }
+    }
+}
