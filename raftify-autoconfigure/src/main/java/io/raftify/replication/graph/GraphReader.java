@@ -450,7 +450,7 @@ public final class GraphReader {
         if (now == null) {
             in.skipChildren();
         } else if (token == JsonToken.VALUE_NULL && !now.raw().isPrimitive()) {
-            value = null;
+            value = NullValues.read(now, in);
         } else if (token == JsonToken.VALUE_STRING && now.raw() == String.class) {
             value = in.getString();
         } else if (token == JsonToken.VALUE_NUMBER_INT && (now.raw() == long.class || now.raw() == Long.class)) {

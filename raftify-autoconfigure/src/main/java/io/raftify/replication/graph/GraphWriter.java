@@ -208,7 +208,7 @@ public final class GraphWriter {
     private void place(Shape shape, Tape.Reader at) {
         Object value = at.reference();
         if (value == null) {
-            out.writeNull();
+            NullValues.write(shape, out);
         } else if (shape.isValue()) {
             shapes.write(shape, value, out);
         } else if (shape.isFlat()) {
