@@ -76,6 +76,11 @@ final class Migrate implements Runnable {
                     "Migration failed: " + failed + "\n" + oldDirectory
                             + " is unchanged. Check permissions and disk space, then run the same command again.");
         }
+        if (!customStateMachine && StoredType.isLegacy(oldDirectory)) {
+            raftify.err()
+                    .println(
+                            "Commands that throw are no longer rolled back by default. To keep the rollback, set raftify.proposal.atomic=true on every member.");
+        }
         raftify.print(new JsonMapper().valueToTree(result), () -> {
             raftify.out()
                     .println("Migrated member " + result.nodeId() + " of cluster " + result.cluster() + " from "

@@ -61,7 +61,7 @@ final class DataFileCheck {
             throw new DamagedException("it has LMDB file format " + first.getInt(20));
         }
         ByteBuffer newest = newest(first, second);
-        ByteBuffer older = newest == first ? second : first;
+        ByteBuffer older = transaction(newest) == transaction(first) ? second : first;
         if (!listsItsOwn(newest) || new DataFileCheck(file).hidesTheNext(older)) {
             throw new DamagedException("a meta page is another transaction's than it says (transactions "
                     + transaction(first) + " and " + transaction(second) + ")");
