@@ -37,8 +37,10 @@ import org.springframework.context.annotation.Configuration;
 /** The snippets of the documentation are compiled, and what they show works. */
 class DocumentedSnippetsTests {
 
-    private static final List<Path> SOURCES =
-            List.of(Path.of("src/test/java/io/raftify/docs"), Path.of("../sample-app/src/test/java/io/raftify/docs"));
+    private static final List<Path> SOURCES = List.of(
+            Path.of("src/test/java/io/raftify/docs"),
+            Path.of("../sample-app/src/test/java/io/raftify/docs"),
+            Path.of("../raftify-test/src/test/java"));
     private static final Pattern SNIPPET = Pattern.compile("```java\\R(.*?)```", Pattern.DOTALL);
 
     @Test

@@ -2,6 +2,7 @@ package io.raftify.docs;
 
 import io.raftify.annotation.CommandContext;
 import io.raftify.annotation.Deterministic;
+import io.raftify.annotation.Formerly;
 import io.raftify.annotation.IdempotencyKey;
 import io.raftify.annotation.ReadConsistency;
 import io.raftify.annotation.ReplicatedCommand;
@@ -141,6 +142,8 @@ final class ProgrammingModel {
     }
 
     record Account(long cents) {}
+
+    record Sale(String buyer, @Formerly("cents") long price) {}
 
     static class Theatre {
 
