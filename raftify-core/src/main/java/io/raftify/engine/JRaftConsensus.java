@@ -312,6 +312,13 @@ final class JRaftConsensus implements Consensus {
     }
 
     @Override
+    public @Nullable String damage() throws IOException {
+        Path dataDir = settings.dataDir();
+        List<String> found = dataDir == null ? List.of() : new MemberFiles(dataDir).damage();
+        return found.isEmpty() ? null : found.get(0);
+    }
+
+    @Override
     public void fail(String reason) {
         node.onError(new RaftException(EnumOutter.ErrorType.ERROR_TYPE_LOG, new Status(RaftError.EIO, "%s", reason)));
     }

@@ -8,6 +8,7 @@ import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.Role;
 import io.raftify.storage.MemberStore;
 import io.raftify.transport.MemberTransport;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.function.Consumer;
@@ -138,6 +139,11 @@ public interface Consensus {
 
     /** Where the newest snapshot should be, if somebody removed it; null if it is there. */
     @Nullable Path missingSnapshot();
+
+    /** Verifies the log and the newest snapshot on disk without stopping the member; null if they are intact. */
+    default @Nullable String damage() throws IOException {
+        return null;
+    }
 
     /** Ends taking part, because the member has failed. */
     void fail(String reason);

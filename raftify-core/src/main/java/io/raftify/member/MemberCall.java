@@ -18,5 +18,8 @@ final class MemberCall {
     /** Asks the leader to add or remove a member. */
     static final int CHANGE = 24;
 
+    /** Asks whether the caller may replace its data. */
+    static final int REPAIR = 30;
+
     private MemberCall() {}
 }

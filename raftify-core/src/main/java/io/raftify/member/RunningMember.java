@@ -31,6 +31,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -85,6 +86,9 @@ final class RunningMember implements Replica, PeerRules {
     private final KeyRetentionWatch keys;
     private final IncompatiblePeers incompatible;
     private final FounderGuard founder;
+
+    private volatile MemberTransport.InboundHandler repairCalls =
+            (peer, kind, payload, responder) -> responder.refuse("this member is starting");
 
     private int ticks;
     private boolean ended;
@@ -392,6 +396,7 @@ final class RunningMember implements Replica, PeerRules {
             case MemberCall.PROPOSE -> calls.receive(payload, responder);
             case MemberCall.READ, MemberCall.READ_BY_LEASE ->
                 reads.receive(kind == MemberCall.READ_BY_LEASE, responder);
+            case MemberCall.REPAIR -> repairCalls.receive(peer, kind, payload, responder);
             case MemberCall.CHANGE -> changes.receive(payload, responder);
             case MemberCall.REPORT -> {
                 String restored = newCluster.refusal();
@@ -439,6 +444,15 @@ final class RunningMember implements Replica, PeerRules {
     KeyRetention keyRetention() {
         return keys.retention();
     }
+
+    /** Routes repair requests to the handler that is created from this member's parts. */
+    <T extends MemberTransport.InboundHandler> T serveRepairs(Function<RepairParts, T> handler) {
+        T created = handler.apply(new RepairParts(transport, members, diskIdentity, consensus));
+        repairCalls = created;
+        return created;
+    }
+
+    record RepairParts(MemberTransport transport, Members members, DiskIdentity identity, Consensus consensus) {}
 
     Calls calls() {
         return calls;
