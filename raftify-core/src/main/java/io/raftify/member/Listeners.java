@@ -1,6 +1,7 @@
 package io.raftify.member;
 
 import io.raftify.node.RaftNodeListener;
+import io.raftify.node.RepairEvent;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
@@ -61,6 +62,10 @@ final class Listeners {
 
     void failed(String reason) {
         tell(listener -> listener.failed(reason));
+    }
+
+    void repairChanged(RepairEvent event) {
+        tell(listener -> listener.repairChanged(event));
     }
 
     void announced(String nodeId) {

@@ -241,6 +241,30 @@ public interface RaftNode extends AutoCloseable {
     CompletableFuture<Void> recover();
 
     /**
+     * Verifies this member's files. If they are damaged, or its state has diverged, moves them to {@code repair/} in the data
+     * directory and gets the state from the other members. All of them must be reachable, and a majority of the voters healthy.
+     *
+     * @param timeout from now, greater than zero
+     * @return completes with true when the member has caught up, or false if there was nothing to repair; or exceptionally with
+     *     {@link ProposalRejectedException}, or with {@link OutcomeUnknownException} if the repair is still in progress
+     */
+    default CompletableFuture<Boolean> repair(Duration timeout) {
+        return CompletableFuture.failedFuture(new ProposalRejectedException("This member does not support repair."));
+    }
+
+    /** Sets when this member repairs itself. Call it before {@link #start()}. */
+    default void configureRepair(RepairSettings settings) {
+        if (settings.automatic()) {
+            throw new UnsupportedOperationException(getClass().getName() + " does not support automatic repair.");
+        }
+    }
+
+    /** The latest step of a repair that is needed or in progress; null if there is none. */
+    default @Nullable RepairEvent pendingRepair() {
+        return null;
+    }
+
+    /**
      * Writes the newest {@link #snapshot()} as a zip file that can be unpacked as the data directory of a new member, which then waits for
      * {@link #recover()}.
      *

@@ -22,6 +22,9 @@ public interface RaftNodeListener {
     /** This member fail-stopped and needs a restart; see {@link NodeStatus#failure()}. */
     default void failed(String reason) {}
 
+    /** A repair of this member reached another stage. */
+    default void repairChanged(RepairEvent event) {}
+
     /** The log says that other members belong to the cluster than before, by node id. */
     default void membersChanged(Set<String> voters, Set<String> learners) {}
 

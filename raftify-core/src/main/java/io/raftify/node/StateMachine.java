@@ -55,6 +55,17 @@ public interface StateMachine {
         return false;
     }
 
+    /** How this state compares with that of the other members. Called from any thread. */
+    default StateAgreement agreement() {
+        return StateAgreement.NO_DIFFERENCE;
+    }
+
+    /**
+     * The member has stopped for a {@linkplain RaftNode#repair repair}. The state must not be served, and nothing may be written to
+     * the data directory, until {@link #restore}, which comes before the next command. May be called more than once.
+     */
+    default void invalidate(String reason) {}
+
     /**
      * Replaces the whole state by what {@link StateSnapshot#writeTo} wrote, here or on another member. It may be read more
      * than once. With an {@link UnsupportedEntryException} it refuses a state that only another build of the application
