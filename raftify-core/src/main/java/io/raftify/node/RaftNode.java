@@ -230,6 +230,11 @@ public interface RaftNode extends AutoCloseable {
      */
     CompletableFuture<Void> change(ClusterChange change, Duration timeout);
 
+    /** As {@link #change}, but completes with false if the cluster was already as requested. */
+    default CompletableFuture<Boolean> changeIfNeeded(ClusterChange change, Duration timeout) {
+        return change(change, timeout).thenApply(done -> true);
+    }
+
     /**
      * Begins a new cluster of this member alone, with all that it has, when the majority of the old one is lost or this member was started
      * from a backup. <b>What only lost members had is gone</b>, though it was acknowledged. Members of the old cluster are refused when they
