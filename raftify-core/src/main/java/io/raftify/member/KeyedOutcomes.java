@@ -105,7 +105,9 @@ final class KeyedOutcomes {
 
     /** The name of the oldest key; empty if there is none. */
     ByteString oldestName() {
-        return outcomes.isEmpty() ? ByteString.EMPTY : outcomes.keySet().iterator().next();
+        return outcomes.isEmpty()
+                ? ByteString.EMPTY
+                : outcomes.keySet().iterator().next();
     }
 
     int size() {
