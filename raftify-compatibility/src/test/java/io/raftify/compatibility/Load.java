@@ -29,6 +29,8 @@ final class Load implements AutoCloseable {
     private final AtomicInteger keys = new AtomicInteger();
     private final AtomicInteger turn = new AtomicInteger();
     private final List<Http> members;
+    private final AtomicInteger ticks = new AtomicInteger();
+    private volatile boolean throttled;
 
     Load(List<Http> members) {
         this.members = members;
@@ -37,7 +39,15 @@ final class Load implements AutoCloseable {
         }
     }
 
+    /** Sends about two commands a second until the next {@link #awaitProgress()}, to leave CPU time for a starting JVM. */
+    void throttle() {
+        throttled = true;
+    }
+
     private void post() {
+        if (throttled && ticks.incrementAndGet() % 40 != 0) {
+            return;
+        }
         String key = "key-" + keys.incrementAndGet();
         acknowledged.put(
                 key,
@@ -56,6 +66,7 @@ final class Load implements AutoCloseable {
 
     /** Waits until another 20 commands are acknowledged. */
     void awaitProgress() {
+        throttled = false;
         int target = acknowledged.size() + 20;
         await().atMost(LocalCluster.TIMEOUT).until(() -> {
             rethrowFailure();

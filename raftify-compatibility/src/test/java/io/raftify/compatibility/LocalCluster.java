@@ -24,7 +24,7 @@ import org.springframework.context.support.GenericApplicationContext;
 /** Members of the ledger application in this JVM, each with a data directory named after it. */
 final class LocalCluster implements AutoCloseable {
 
-    static final Duration TIMEOUT = Duration.ofMinutes(2);
+    static final Duration TIMEOUT = Duration.ofMinutes(4);
     static final List<String> MEMBERS = List.of("n1", "n2", "n3");
 
     private final Path directory;

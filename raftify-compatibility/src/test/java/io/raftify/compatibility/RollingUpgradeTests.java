@@ -75,6 +75,7 @@ class RollingUpgradeTests {
                 // The first member has to install a snapshot that the other version sends.
                 compactLogs(members.subList(1, members.size()), load);
             }
+            load.throttle();
             member.start(version, members);
             member.awaitReady();
             assertThat(member.call("GET", "/library")).isNotEqualTo(libraryBefore);
