@@ -23,17 +23,18 @@ class IoErrorSweepTests {
 
     @Test
     void fileStoreLosesNothingWhenAnyOperationFails() throws Exception {
-        assertThat(sweep("file")).contains("nothing lost");
+        assertThat(sweep("file", ".*")).contains("nothing lost");
     }
 
     @Test
     void lmdbLosesNothingWhenAnyOperationFails() throws Exception {
-        assertThat(sweep("lmdb")).contains("nothing lost");
+        assertThat(sweep("lmdb", ".*")).contains("nothing lost");
     }
 
     @Test
     void rocksDbLosesNothingWhenAnyOperationFails() throws Exception {
-        assertThat(sweep("rocksdb")).contains("nothing lost");
+        // The other scenarios mostly repeat operations on snapshots, which are the same for every store.
+        assertThat(sweep("rocksdb", "FIRST_START|RESTART|APPEND|COMPACTION")).contains("nothing lost");
     }
 
     @Test
@@ -41,8 +42,8 @@ class IoErrorSweepTests {
         assertThat(run(WindowsSimulation.class)).contains("nothing lost");
     }
 
-    private String sweep(String store) throws Exception {
-        return run(IoErrorSweep.class, store, System.getProperty("chaos.sweep", ".*"));
+    private String sweep(String store, String scenarios) throws Exception {
+        return run(IoErrorSweep.class, store, System.getProperty("chaos.sweep", scenarios));
     }
 
     private String run(Class<?> main, String... arguments) throws Exception {

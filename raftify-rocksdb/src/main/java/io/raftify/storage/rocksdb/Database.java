@@ -58,6 +58,9 @@ final class Database implements AutoCloseable {
         loadLibrary();
         this.directory = directory;
         this.writable = !exists(directory);
+        if (!writable && !DurableFiles.exists(directory.resolve("CURRENT"))) {
+            throw new DamagedException("its file CURRENT is missing");
+        }
         this.options = options();
         this.synced = new WriteOptions().setSync(true);
         try {
@@ -71,8 +74,20 @@ final class Database implements AutoCloseable {
         }
     }
 
+    /** Whether there is a write-ahead log or a table, without which nothing can be stored. */
     static boolean exists(Path directory) throws IOException {
-        return DurableFiles.exists(directory.resolve("CURRENT"));
+        return DurableFiles.exists(directory)
+                && DurableFiles.list(directory).stream()
+                        .anyMatch(file -> String.valueOf(file.getFileName()).matches("\\d+\\.(log|sst)"));
+    }
+
+    /** Removes what an interrupted creation left, which RocksDB would reject as a database without a write-ahead log. */
+    static void discardUnfinished(Path directory) throws IOException {
+        for (Path file : DurableFiles.list(directory)) {
+            if (String.valueOf(file.getFileName()).matches("CURRENT|MANIFEST-\\d+")) {
+                Files.delete(file);
+            }
+        }
     }
 
     /** Reopens the database for writing, which also makes the recovered write-ahead log durable. Idempotent. */

@@ -33,6 +33,9 @@ final class RocksDbMemberStore extends DiskStore {
         return DataDirectory.open(dataDir, "rocksdb", clusterName, nodeId, directory -> {
             // Before any file is created, because it rejects a directory whose log was lost.
             byte[] drawn = Database.exists(directory.log()) ? null : directory.newIdentity();
+            if (drawn != null) {
+                Database.discardUnfinished(directory.log());
+            }
             Database database = new Database(directory.log());
             RocksDbMemberStore store = null;
             try {
