@@ -8,14 +8,17 @@ import japicmp.cmp.JarArchiveComparatorOptions;
 import japicmp.model.AccessModifier;
 import japicmp.model.JApiClass;
 import japicmp.model.JApiCompatibility;
+import japicmp.model.JApiCompatibilityChangeType;
 import japicmp.model.JApiMethod;
 import java.io.IOException;
+import java.lang.reflect.Modifier;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassWriter;
 import org.objectweb.asm.Opcodes;
@@ -97,12 +100,23 @@ final class JavaApi {
                 if (!isNewAttributeWithDefault(method)) {
                     String place = name + "." + method.getName() + "()";
                     collect(place, method, found);
+                    if (!wasFunctional(type)) {
+                        // A default for an existing method breaks only lambdas.
+                        found.remove(place + ": " + JApiCompatibilityChangeType.METHOD_ABSTRACT_NOW_DEFAULT);
+                    }
                     collect(place, method.getReturnType(), found);
                     method.getParameters().forEach(parameter -> collect(place, parameter, found));
                 }
             }
         }
         return found;
+    }
+
+    private static boolean wasFunctional(JApiClass type) {
+        return Stream.of(type.getOldClass().orElseThrow().getMethods())
+                        .filter(method -> Modifier.isAbstract(method.getModifiers()))
+                        .count()
+                == 1;
     }
 
     /** Such an annotation attribute is compatible, although it is an abstract method added to an interface. */

@@ -39,6 +39,8 @@ class JavaApiTests {
                 @interface Required {}
                 enum Shrunk { A, B }
                 record Grown(int a) {}
+                interface Lambda { void run(); }
+                interface CompatibleDefault { void run(); void stop(); }
                 interface CompatibleInterface {}
                 @interface CompatibleAnnotation {}
                 class CompatibleClass { void internal() {} public void run() {} }
@@ -54,6 +56,8 @@ class JavaApiTests {
                 @interface Required { int added(); }
                 enum Shrunk { A }
                 record Grown(int a, int b) {}
+                interface Lambda { default void run() {} }
+                interface CompatibleDefault { default void run() {} void stop(); }
                 interface CompatibleInterface { default void added() {} static void create() {} }
                 @interface CompatibleAnnotation { int added() default 1; }
                 class CompatibleClass { public void added() {} @Deprecated public void run() {} }
@@ -73,7 +77,8 @@ class JavaApiTests {
                         "Extended",
                         "Required",
                         "Shrunk",
-                        "Grown");
+                        "Grown",
+                        "Lambda");
     }
 
     private static Path compile(String types) throws IOException {
