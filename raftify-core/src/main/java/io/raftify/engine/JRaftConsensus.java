@@ -136,6 +136,9 @@ final class JRaftConsensus implements Consensus {
                     "The consensus engine could not start; the log lines of com.alipay.sofa.jraft above say why.");
         }
         parts.store().activate();
+        if (!node.getCurrentConf().contains(self)) {
+            NonVoters.resetCommitIndex(node);
+        }
         beganAsLearner = node.getCurrentConf().getLearners().contains(self);
         promise.begin();
     }
@@ -182,6 +185,9 @@ final class JRaftConsensus implements Consensus {
         try {
             Configuration members = node.getCurrentConf();
             standIfPromoted(members);
+            if (beganAsLearner) {
+                NonVoters.checkLeader(node);
+            }
             last = new State(
                     parts.store().log().getFirstLogIndex(),
                     node.getLastLogIndex(),

@@ -10,6 +10,7 @@ import io.raftify.storage.MemberStore;
 import io.raftify.transport.MemberTransport;
 import java.io.UncheckedIOException;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -65,6 +66,7 @@ final class DiskIdentity {
     private final Executor writing;
     private final LongSupplier storedTerm;
     private final LongSupplier storedIndex;
+    private final String process = UUID.randomUUID().toString();
 
     private final Set<String> introduced = ConcurrentHashMap.newKeySet();
     private final Map<String, MemberReport> heard = new ConcurrentHashMap<>();
@@ -140,6 +142,11 @@ final class DiskIdentity {
                 .setReentering(lostDisk())
                 .setDiskId(own == null ? "" : own)
                 .setCluster(cluster());
+    }
+
+    /** Tells this member from a replacement of the same name. */
+    String instance() {
+        return Objects.requireNonNullElse(store.diskId(), process);
     }
 
     /** Tells the cluster from others of its name; empty if this member is new and has not heard of it. */

@@ -1,5 +1,6 @@
 package io.raftify.member;
 
+import io.raftify.member.wire.MemberReport;
 import io.raftify.node.Role;
 import java.time.Duration;
 import java.util.List;
@@ -21,14 +22,16 @@ final class LeadershipTransfer implements AutoCloseable {
     private final String self;
     private final Consensus consensus;
     private final PeerWatch peers;
+    private final PeerProbe probe;
     private final Duration patience;
     private final ExecutorService unasked;
     private final ReentrantLock oneAtATime = new ReentrantLock();
 
-    LeadershipTransfer(String self, Consensus consensus, PeerWatch peers, Duration electionTimeout) {
+    LeadershipTransfer(String self, Consensus consensus, PeerWatch peers, PeerProbe probe, Duration electionTimeout) {
         this.self = self;
         this.consensus = consensus;
         this.peers = peers;
+        this.probe = probe;
         this.patience = electionTimeout.multipliedBy(2);
         this.unasked = MemberThreads.pool(self + "-transfer", 1, 1);
     }
@@ -54,7 +57,7 @@ final class LeadershipTransfer implements AutoCloseable {
     }
 
     /**
-     * Asks one peer after the other, the one furthest ahead first. Which one is left to this member and not to the
+     * Asks only peers that have applied the log. Which one is left to this member and not to the
      * engine, since the engine may choose one that is down, and would find that out only after an election timeout.
      * Commands in flight go to the next leader.
      *
@@ -72,7 +75,7 @@ final class LeadershipTransfer implements AutoCloseable {
                 return false;
             }
             try {
-                return transfer(to == null ? peers.successors() : List.of(to), deadline);
+                return transfer(to == null ? successors(deadline) : List.of(to), deadline);
             } finally {
                 oneAtATime.unlock();
             }
@@ -80,6 +83,30 @@ final class LeadershipTransfer implements AutoCloseable {
             Thread.currentThread().interrupt();
             return false;
         }
+    }
+
+    /** Commands continue while this waits for a peer to catch up. */
+    private List<String> successors(long deadline) throws InterruptedException {
+        do {
+            List<String> candidates = peers.successors();
+            if (candidates.isEmpty() || consensus.role() != Role.LEADER) {
+                break;
+            }
+            PeerProbe.Result result = probe.firstCaughtUp(candidates);
+            if (!result.answered()) {
+                // Reports can take longer than a probe, as on a slow link.
+                return candidates.stream().filter(this::reportedNoBacklog).toList();
+            }
+            if (!result.passed().isEmpty()) {
+                return result.passed();
+            }
+        } while (System.nanoTime() - deadline < 0);
+        return List.of();
+    }
+
+    private boolean reportedNoBacklog(String peer) {
+        MemberReport report = peers.report(peer);
+        return report != null && peers.isHeard(peer) && report.getAppliedIndex() >= report.getCommitIndex();
     }
 
     private boolean transfer(List<String> successors, long deadline) throws InterruptedException {

@@ -266,6 +266,14 @@ final class Member implements RaftNode {
     }
 
     @Override
+    public CompletableFuture<Boolean> changeIfNeeded(ClusterChange change, Duration timeout) {
+        Duration patience = bounded(timeout);
+        return serve(
+                member -> member.changes().beginIfNeeded(change, patience),
+                absent -> new NodeStoppedException("Not changed: " + absent + "."));
+    }
+
+    @Override
     public CompletableFuture<Void> recover() {
         return serve(RunningMember::recover, absent -> new NodeStoppedException("Not begun: " + absent + "."));
     }

@@ -2,6 +2,7 @@ package io.raftify.member;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftify.member.wire.Addresses;
+import io.raftify.member.wire.MemberQuery;
 import io.raftify.node.PeerAddress;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.storage.MemberStore;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,11 +36,18 @@ final class Members {
     /** Addresses beyond the settings' list. */
     private static final int MOST_TOLD = 100;
 
+    private static final long INVITATION_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     private final String self;
     private final Map<String, PeerAddress> listed;
     private final MemberStore store;
     private final MemberTransport transport;
     private final BiConsumer<Membership, Membership> changed;
+    private final OperatorDecisions decisions;
+
+    /** Members that this one is adding as the leader, and when it last tried to reach them. */
+    private final Map<String, Long> invited = new HashMap<>();
+
     private volatile Membership now;
 
     /** Whom this member talks to: all others whose address is known, and who are to belong or did once. */
@@ -63,6 +72,7 @@ final class Members {
         this.transport = transport;
         this.now = new Membership(listed.keySet(), Set.of());
         this.told = stored(store);
+        this.decisions = new OperatorDecisions(store);
         this.met = others();
     }
 
@@ -149,6 +159,31 @@ final class Members {
             keep(next);
             connect();
         }
+    }
+
+    OperatorDecisions decisions() {
+        return decisions;
+    }
+
+    /** A new member rejects a leader that it does not list. It learns of the leader once a member that it lists accepts its calls. */
+    synchronized void invite(String nodeId) {
+        invited.put(nodeId, System.nanoTime());
+    }
+
+    /** Adds what a peer needs for {@link #queried}. */
+    synchronized MemberQuery.Builder describe(MemberQuery.Builder query) {
+        invited.values().removeIf(at -> System.nanoTime() - at > INVITATION_NANOS);
+        invited.keySet().forEach(nodeId -> query.putInvited(nodeId, String.valueOf(address(nodeId))));
+        return query.setAddress(String.valueOf(address(self))).setDecisions(decisions.all());
+    }
+
+    /** Takes in what a peer says in its query. May block on the disk. */
+    void queried(String peer, MemberQuery query) {
+        Map<String, String> addresses = new HashMap<>(query.getInvitedMap());
+        addresses.keySet().removeIf(transport::connected);
+        addresses.put(peer, query.getAddress());
+        tell(addresses);
+        decisions.merge(query.getDecisions());
     }
 
     private static boolean isAddress(String text) {

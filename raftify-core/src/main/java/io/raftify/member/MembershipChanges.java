@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftify.member.wire.ChangeAnswer;
 import io.raftify.member.wire.ChangeAnswer.Progress;
 import io.raftify.member.wire.ChangeRequest;
+import io.raftify.member.wire.Decisions.Decision;
 import io.raftify.member.wire.MemberReport;
 import io.raftify.node.ClusterChange;
 import io.raftify.node.ClusterChange.Part;
@@ -16,18 +17,22 @@ import io.raftify.node.ProposalRejectedException;
 import io.raftify.transport.MemberTransport;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,12 +54,24 @@ final class MembershipChanges implements AutoCloseable {
     /** To fill a member that asked to join. If it takes longer, or this member stops, it remains a learner that can be promoted. */
     private static final Duration JOIN_PATIENCE = Duration.ofHours(1);
 
-    /** A member that lacks fewer entries counts as filled: the engine sends it the rest before it votes. */
-    private static final long NEARLY_LEVEL = 1_000;
+    /** Election timeouts between attempts to transfer leadership: commands wait for the whole of one that fails. */
+    private static final int TRANSFER_BACKOFF = 5;
+
+    private static final String SUPERSEDED = "a later request replaced this one, and its remaining steps were dropped";
+
+    /**
+     * A change as the leader gets it.
+     *
+     * @param join whether the new member itself asks
+     * @param sequence see {@link OperatorDecisions}; 0 until a leader has assigned one
+     */
+    private record Request(ClusterChange change, boolean join, long sequence) {}
 
     private final String self;
     private final Members members;
     private final PeerWatch peers;
+    private final PeerProbe probe;
+    private final OperatorDecisions decisions;
     private final Consensus consensus;
     private final MemberTransport transport;
     private final LeadershipTransfer transfer;
@@ -74,6 +91,15 @@ final class MembershipChanges implements AutoCloseable {
     /** As leader, decides about the next step. */
     private final ExecutorService leading;
 
+    /** The operator's changes that wait for {@link #asking}. */
+    private final Queue<ClusterChange> queued = new ConcurrentLinkedQueue<>();
+
+    /** A rejected member keeps asking to join. */
+    private volatile long nextJoinWarning = System.nanoTime();
+
+    /** Used by {@link #leading} alone. */
+    private long nextTransfer = System.nanoTime();
+
     /**
      * @param leaderKnown the leader by node id, null if there is none
      * @param appendNothing puts an entry into the log that changes nothing; does not block
@@ -82,6 +108,7 @@ final class MembershipChanges implements AutoCloseable {
             String self,
             Members members,
             PeerWatch peers,
+            PeerProbe probe,
             Consensus consensus,
             MemberTransport transport,
             LeadershipTransfer transfer,
@@ -91,6 +118,8 @@ final class MembershipChanges implements AutoCloseable {
         this.self = self;
         this.members = members;
         this.peers = peers;
+        this.probe = probe;
+        this.decisions = members.decisions();
         this.consensus = consensus;
         this.transport = transport;
         this.transfer = transfer;
@@ -103,17 +132,27 @@ final class MembershipChanges implements AutoCloseable {
     }
 
     CompletableFuture<Void> begin(ClusterChange change, Duration timeout) {
-        return begin(asking, change, timeout);
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        CompletableFuture<Boolean> unused = beginIfNeeded(change, timeout)
+                .handle((changed, failure) ->
+                        failure == null ? ended.complete(null) : ended.completeExceptionally(failure));
+        return ended;
     }
 
-    private CompletableFuture<Void> begin(ExecutorService on, ClusterChange change, Duration timeout) {
+    /** Completes with false if the cluster was already as requested. */
+    CompletableFuture<Boolean> beginIfNeeded(ClusterChange change, Duration timeout) {
+        queued.add(change);
+        return begin(asking, new Request(change, false, 0), timeout);
+    }
+
+    private CompletableFuture<Boolean> begin(ExecutorService on, Request request, Duration timeout) {
         long deadline = System.nanoTime() + timeout.toNanos();
-        CompletableFuture<Void> ended = new CompletableFuture<>();
+        CompletableFuture<Boolean> ended = new CompletableFuture<>();
         try {
             on.execute(() -> {
+                queued.remove(request.change());
                 try {
-                    askUntilDone(change, deadline);
-                    ended.complete(null);
+                    ended.complete(askUntilDone(request, deadline));
                 } catch (InterruptedException closing) {
                     ended.completeExceptionally(unknown("this member is closing"));
                 } catch (RuntimeException notDone) {
@@ -121,6 +160,7 @@ final class MembershipChanges implements AutoCloseable {
                 }
             });
         } catch (RejectedExecutionException busyOrClosing) {
+            queued.remove(request.change());
             ended.completeExceptionally(rejected("other changes wait, or this member is closing"));
         }
         return ended;
@@ -132,10 +172,11 @@ final class MembershipChanges implements AutoCloseable {
             return;
         }
         try {
-            begin(filling, ClusterChange.add(nodeId, PeerAddress.parse(address)), JOIN_PATIENCE)
+            begin(filling, new Request(ClusterChange.add(nodeId, PeerAddress.parse(address)), true, 0), JOIN_PATIENCE)
                     .whenComplete((done, notDone) -> {
                         joining.remove(nodeId);
-                        if (notDone != null) {
+                        if (notDone != null && System.nanoTime() - nextJoinWarning >= 0) {
+                            nextJoinWarning = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
                             log.warn(
                                     "{} asked {} to join the cluster, and did not: {}",
                                     nodeId,
@@ -149,7 +190,10 @@ final class MembershipChanges implements AutoCloseable {
         }
     }
 
-    private void askUntilDone(ClusterChange change, long deadline) throws InterruptedException {
+    private boolean askUntilDone(Request first, long deadline) throws InterruptedException {
+        ClusterChange change = first.change();
+        Request request = first;
+        boolean needed = false;
         String reason = "no leader is known";
         while (true) {
             long left = deadline - System.nanoTime();
@@ -160,15 +204,21 @@ final class MembershipChanges implements AutoCloseable {
             String known = leaderKnown.get();
             String leader = known != null ? known : peers.leader();
             if (leader != null) {
-                ChangeAnswer answer = ask(leader, change, Duration.ofNanos(Math.min(left, LONGEST_STEP_NANOS)));
+                ChangeAnswer answer = ask(leader, request, Duration.ofNanos(Math.min(left, LONGEST_STEP_NANOS)));
                 reason = answer.getReason();
                 switch (answer.getProgress()) {
                     case DONE -> {
                         awaitKnownHere(change, deadline);
-                        return;
+                        return needed;
                     }
                     case REFUSED -> throw rejected(reason);
-                    case NOT_YET, UNRECOGNIZED -> {}
+                    case NOT_YET, UNRECOGNIZED -> needed = true;
+                }
+                if (request.sequence() == 0) {
+                    request = new Request(change, request.join(), answer.getSequence());
+                }
+                if (!request.join() && queued.stream().anyMatch(later -> OperatorDecisions.conflict(change, later))) {
+                    throw rejected(SUPERSEDED);
                 }
             }
             TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
@@ -210,7 +260,7 @@ final class MembershipChanges implements AutoCloseable {
                 "Not all of it is done yet: " + reason + ". Look who the members are, and ask again to go on.");
     }
 
-    private ChangeAnswer ask(String leader, ClusterChange change, Duration patience) throws InterruptedException {
+    private ChangeAnswer ask(String leader, Request change, Duration patience) throws InterruptedException {
         CompletableFuture<ChangeAnswer> answered = new CompletableFuture<>();
         if (leader.equals(self)) {
             lead(change, answered);
@@ -233,7 +283,8 @@ final class MembershipChanges implements AutoCloseable {
         }
     }
 
-    private static ByteString write(ClusterChange change) {
+    private static ByteString write(Request asked) {
+        ClusterChange change = asked.change();
         ChangeRequest.Builder request =
                 ChangeRequest.newBuilder().setLeader(change.leader() == null ? "" : change.leader());
         change.members()
@@ -242,11 +293,14 @@ final class MembershipChanges implements AutoCloseable {
                         .setPart(ChangeRequest.Part.valueOf(target.part().name()))
                         .setAddress(
                                 target.address() == null ? "" : target.address().toString())));
-        return request.build().toByteString();
+        return request.setJoin(asked.join())
+                .setSequence(asked.sequence())
+                .build()
+                .toByteString();
     }
 
     /** @throws IllegalArgumentException if a member sent what it should not */
-    private static ClusterChange read(ByteString payload) throws InvalidProtocolBufferException {
+    private static Request read(ByteString payload) throws InvalidProtocolBufferException {
         ChangeRequest request = ChangeRequest.parseFrom(payload);
         Map<String, Target> targets = new TreeMap<>();
         for (ChangeRequest.Target target : request.getMembersList()) {
@@ -257,12 +311,18 @@ final class MembershipChanges implements AutoCloseable {
                             Part.valueOf(target.getPart().name()),
                             address.isEmpty() ? null : PeerAddress.parse(address)));
         }
-        return new ClusterChange(targets, request.getLeader().isEmpty() ? null : request.getLeader());
+        if (request.getJoin() && targets.size() != 1) {
+            throw new IllegalArgumentException("a join names exactly one member");
+        }
+        return new Request(
+                new ClusterChange(targets, request.getLeader().isEmpty() ? null : request.getLeader()),
+                request.getJoin(),
+                request.getSequence());
     }
 
     /** Another member asks this one, because it believes that this one leads. */
     void receive(ByteString payload, MemberTransport.Responder responder) {
-        ClusterChange change;
+        Request change;
         try {
             change = read(payload);
         } catch (InvalidProtocolBufferException | IllegalArgumentException | InvalidSettingException malformed) {
@@ -274,11 +334,11 @@ final class MembershipChanges implements AutoCloseable {
         lead(change, answered);
     }
 
-    private void lead(ClusterChange change, CompletableFuture<ChangeAnswer> answered) {
+    private void lead(Request change, CompletableFuture<ChangeAnswer> answered) {
         try {
             leading.execute(() -> {
                 try {
-                    answered.complete(step(change));
+                    answered.complete(decide(change));
                 } catch (InterruptedException closing) {
                     answered.complete(answer(Progress.NOT_YET, self + " is closing"));
                 } catch (RuntimeException failed) {
@@ -291,11 +351,61 @@ final class MembershipChanges implements AutoCloseable {
         }
     }
 
-    /** Does one step and waits for it, or says why there is none. */
-    private ChangeAnswer step(ClusterChange change) throws InterruptedException {
+    /** Does the next step of a request, unless the operator has decided otherwise since. */
+    private ChangeAnswer decide(Request request) throws InterruptedException {
         if (!self.equals(leaderKnown.get())) {
             return answer(Progress.NOT_YET, self + " does not lead");
         }
+        ClusterChange change = request.change();
+        long sequence = request.sequence() != 0 ? request.sequence() : decisions.nextSequence(consensus.storedTerm());
+        boolean superseded = decisions.supersede(change, sequence);
+        ChangeAnswer answer;
+        if (request.join()) {
+            answer = joinStep(change, superseded);
+        } else if (superseded) {
+            answer = answer(Progress.REFUSED, SUPERSEDED);
+        } else {
+            // Before the step, after which a removed member's disk is no longer known.
+            Map<String, String> instances = new HashMap<>();
+            change.members().keySet().forEach(nodeId -> instances.put(nodeId, peers.instance(nodeId)));
+            answer = step(change);
+            if (answer.getProgress() != Progress.REFUSED) {
+                decisions.record(change, sequence, nodeId -> instances.getOrDefault(nodeId, ""));
+                peers.ask(true);
+            }
+        }
+        return answer.toBuilder().setSequence(sequence).build();
+    }
+
+    /** A join neither promotes a member that the operator made a learner, nor brings back one that the operator removed. */
+    private ChangeAnswer joinStep(ClusterChange join, boolean superseded) throws InterruptedException {
+        Map.Entry<String, Target> joiner = join.members().entrySet().iterator().next();
+        String nodeId = joiner.getKey();
+        PeerAddress address = joiner.getValue().address();
+        Part part = consensus.state().members().part(nodeId);
+        Decision last = decisions.about(nodeId);
+        if (last.getWanted().equals(Part.LEARNER.name())) {
+            return part == Part.NONE ? add(nodeId, address) : confirmed();
+        }
+        if (last.getWanted().equals(Part.NONE.name()) && part != Part.VOTER) {
+            ChangeAnswer unreachable = reach(nodeId, address);
+            MemberReport report = unreachable == null ? probe.freshReport(nodeId) : null;
+            String instance = report == null ? "" : report.getInstance();
+            if (instance.isEmpty() || last.getInstance().isEmpty() ? superseded : instance.equals(last.getInstance())) {
+                return answer(
+                        Progress.REFUSED,
+                        nodeId
+                                + " was removed by the operator: stop it, add it explicitly, or restart it with an empty data directory");
+            }
+            if (report == null) {
+                return unreachable != null ? unreachable : answer(Progress.NOT_YET, nodeId + " does not answer");
+            }
+        }
+        return step(join);
+    }
+
+    /** Does one step and waits for it, or says why there is none. */
+    private ChangeAnswer step(ClusterChange change) throws InterruptedException {
         // What they say now decides about the step after this one.
         peers.ask(true);
         Membership now = consensus.state().members();
@@ -327,6 +437,12 @@ final class MembershipChanges implements AutoCloseable {
 
     /** As a learner first: however long it takes to fill it, commands and leadership do not wait for it. */
     private ChangeAnswer add(String nodeId, @Nullable PeerAddress address) throws InterruptedException {
+        ChangeAnswer unreachable = reach(nodeId, address);
+        return unreachable != null ? unreachable : change(nodeId, Part.LEARNER);
+    }
+
+    /** Null once this member is connected to the new one. */
+    private @Nullable ChangeAnswer reach(String nodeId, @Nullable PeerAddress address) {
         if (address != null) {
             members.tell(Map.of(nodeId, address.toString()));
         }
@@ -341,16 +457,17 @@ final class MembershipChanges implements AutoCloseable {
                             + ": give the new member another node id");
         }
         if (!transport.connected(nodeId)) {
+            members.invite(nodeId);
             MemberTransport.PeerConnection connection = transport.connection(nodeId);
             return answer(
                     Progress.NOT_YET,
                     nodeId + " cannot be reached at " + connection.address() + ": " + connection.lastError());
         }
-        return change(nodeId, Part.LEARNER);
+        return null;
     }
 
     /** Why a learner cannot vote yet; null if it can. */
-    private @Nullable String lacking(String nodeId) {
+    private @Nullable String lacking(String nodeId) throws InterruptedException {
         MemberReport report = peers.report(nodeId);
         if (report == null || !peers.isHeard(nodeId)) {
             return nodeId + " was not heard of lately";
@@ -358,10 +475,14 @@ final class MembershipChanges implements AutoCloseable {
         if (!report.getParked().isEmpty()) {
             return "the build of the application on " + nodeId + " is not good enough: " + report.getParked();
         }
-        long last = consensus.state().lastIndex();
-        return last - report.getLastIndex() > NEARLY_LEVEL
-                ? nodeId + " is being filled, and has " + report.getLastIndex() + " of " + last + " entries"
-                : null;
+        String impediment = PeerProbe.impediment(report);
+        if (impediment != null) {
+            return nodeId + " " + impediment;
+        }
+        return probe.isCaughtUp(nodeId)
+                ? null
+                : nodeId + " is catching up, and has applied " + report.getAppliedIndex() + " of "
+                        + consensus.state().commitIndex() + " entries";
     }
 
     /**
@@ -400,12 +521,37 @@ final class MembershipChanges implements AutoCloseable {
         if (votes && !now.with(nodeId, part).isMajority(peers::isHeard)) {
             return answer(Progress.REFUSED, "too few of the others can be reached to go on without " + nodeId);
         }
+        if (votes && isNeededForQuorum(now, nodeId)) {
+            return answer(Progress.NOT_YET, "too few of the others are caught up to go on without " + nodeId);
+        }
         if (nodeId.equals(self)) {
-            boolean handedOver = transfer.handOver(electionTimeout.multipliedBy(2));
             return answer(
-                    Progress.NOT_YET, self + (handedOver ? " hands over first" : " leads, and nobody can take over"));
+                    Progress.NOT_YET,
+                    self + (tryTransfer(null) ? " hands over first" : " leads, and nobody can take over"));
         }
         return change(nodeId, part);
+    }
+
+    /** Whether commands would wait for a lagging or failed voter without this one. */
+    private boolean isNeededForQuorum(Membership now, String nodeId) throws InterruptedException {
+        Membership remaining = now.with(nodeId, Part.NONE);
+        Predicate<List<String>> quorum =
+                passed -> remaining.isMajority(voter -> voter.equals(self) || passed.contains(voter));
+        List<String> replicating = probe.replicating(now.with(self, Part.NONE).voters(), quorum);
+        return !quorum.test(replicating) && (nodeId.equals(self) || replicating.contains(nodeId));
+    }
+
+    private boolean tryTransfer(@Nullable String to) {
+        long began = System.nanoTime();
+        if (began - nextTransfer < 0) {
+            return false;
+        }
+        boolean transferred = transfer.handOver(to, electionTimeout.multipliedBy(2));
+        if (!transferred) {
+            nextTransfer = System.nanoTime()
+                    + TRANSFER_BACKOFF * Math.min(System.nanoTime() - began, electionTimeout.toNanos());
+        }
+        return transferred;
     }
 
     private ChangeAnswer change(String nodeId, Part part) throws InterruptedException {
@@ -429,7 +575,22 @@ final class MembershipChanges implements AutoCloseable {
         if (!now.voters().contains(leader)) {
             return answer(Progress.REFUSED, leader + " is no voter of the cluster");
         }
-        return transfer.handOver(leader, electionTimeout.multipliedBy(2))
+        // One that has only just started connects within the probe.
+        if (probe.freshReport(leader) == null && !peers.isHeard(leader)) {
+            return answer(
+                    Progress.REFUSED,
+                    leader + " cannot be reached from " + self + ": start it, or choose another member");
+        }
+        MemberReport report = peers.report(leader);
+        String impediment = report == null ? null : PeerProbe.impediment(report);
+        if (impediment != null) {
+            return answer(Progress.REFUSED, leader + " " + impediment + ": choose another member");
+        }
+        String lacking = lacking(leader);
+        if (lacking != null) {
+            return answer(Progress.NOT_YET, lacking);
+        }
+        return tryTransfer(leader)
                 ? answer(Progress.NOT_YET, leader + " does not lead yet")
                 : answer(Progress.NOT_YET, leader + " cannot take over from " + self);
     }

@@ -13,6 +13,8 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -62,21 +64,29 @@ final class PeerWatch {
     void ask(boolean all) {
         for (String peer : members.met()) {
             if (transport.connected(peer) && (all || diskIdentity.eager(peer) || time.awaitsConfirmation())) {
-                ask(peer);
+                CompletableFuture<Boolean> unused = refresh(peer);
             }
         }
     }
 
-    private void ask(String peer) {
-        MemberQuery.Builder query = diskIdentity.query().setAddress(String.valueOf(members.address(self)));
+    /** Requests a report, and completes with whether {@link #report} has a new one. */
+    CompletableFuture<Boolean> refresh(String peer) {
+        if (!transport.connected(peer)) {
+            return CompletableFuture.completedFuture(false);
+        }
+        CompletableFuture<Boolean> refreshed = new CompletableFuture<>();
+        MemberQuery.Builder query = members.describe(diskIdentity.query());
         announcements.ask(peer, query);
         ByteString payload = query.build().toByteString();
         long requestedAt = time.requestTime();
         transport.call(peer, MemberCall.REPORT, payload, PERIOD, (answer, failure) -> {
+            Heard before = reports.get(peer);
             if (answer != null && incompatible.refusal(peer) == null) {
                 heard(peer, answer, requestedAt);
             }
+            refreshed.complete(!Objects.equals(before, reports.get(peer)));
         });
+        return refreshed;
     }
 
     private void heard(String peer, ByteString answer, long requestedAt) {
@@ -135,6 +145,12 @@ final class PeerWatch {
     @Nullable MemberReport report(String peer) {
         Heard heard = reports.get(peer);
         return heard == null ? null : heard.report;
+    }
+
+    /** The last known {@link DiskIdentity#instance} of a member; empty if there is none. */
+    String instance(String nodeId) {
+        MemberReport report = report(nodeId);
+        return report != null ? report.getInstance() : diskIdentity.diskOf(nodeId);
     }
 
     /** Who could lead in place of this member: connected, not parked, with room; the one with the longest log first. */

@@ -22,7 +22,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -74,6 +73,8 @@ final class RunningMember implements Replica, PeerRules {
     private final Members members;
     private final DiskIdentity diskIdentity;
     private final PeerWatch peers;
+    private final ApplyBacklog backlog;
+    private final LogRetention retention;
     private final LostMajority lostMajority;
     private final Pending pending;
     private final Calls calls;
@@ -120,15 +121,9 @@ final class RunningMember implements Replica, PeerRules {
         this.parking = new Parking(self, settings.electionTimeout(), listeners::parked);
         this.members = new Members(settings, store, transport, this::membersChanged);
         this.room = new DiskRoom(settings, members::now, store, this::peersShortOfRoom);
-        this.applier = new Applier(
-                self,
-                stateMachine,
-                applied,
-                failStop,
-                parking,
-                room,
-                new SnapshotSchedule(
-                        settings.snapshotEntries(), settings.snapshotBytes(), settings.snapshotInterval(), room));
+        SnapshotSchedule schedule = new SnapshotSchedule(
+                settings.snapshotEntries(), settings.snapshotBytes(), settings.snapshotInterval(), room);
+        this.applier = new Applier(self, stateMachine, applied, failStop, parking, room, schedule);
         this.consensus = parts.engines()
                 .create(new Consensus.Parts(settings, store, transport, snapshotDirectory.path(), this, this));
         this.snapshots = new Snapshots(consensus, applier, room, disk, clock);
@@ -139,6 +134,8 @@ final class RunningMember implements Replica, PeerRules {
         this.keys = new KeyRetentionWatch(self, applier.state()::keys, time::millis);
         this.incompatible = new IncompatiblePeers(self);
         this.peers = new PeerWatch(self, members, transport, diskIdentity, announcements, time, incompatible);
+        this.backlog = new ApplyBacklog(self, peers);
+        this.retention = new LogRetention(peers, schedule);
         this.lostMajority = new LostMajority(self, settings.noMajorityTimeout());
         this.pending = new Pending(clock);
         this.calls = new Calls(
@@ -163,13 +160,15 @@ final class RunningMember implements Replica, PeerRules {
                 asking,
                 lostMajority,
                 pending);
-        this.transfer = new LeadershipTransfer(self, consensus, peers, settings.electionTimeout());
+        PeerProbe probe = new PeerProbe(settings, peers, consensus, () -> Math.max(engineApplied(), applied.known()));
+        this.transfer = new LeadershipTransfer(self, consensus, peers, probe, settings.electionTimeout());
         this.newCluster = new NewCluster(settings, diskIdentity, consensus);
         this.founder = new FounderGuard(settings, store.diskId(), diskIdentity, newCluster, members::now, failStop);
         this.changes = new MembershipChanges(
                 self,
                 members,
                 peers,
+                probe,
                 consensus,
                 transport,
                 transfer,
@@ -307,6 +306,9 @@ final class RunningMember implements Replica, PeerRules {
             if (room.isBetterElsewhere()) {
                 transfer.leadNoMore("short of room on its disk");
             }
+            Consensus.State state = consensus.state();
+            backlog.check(state);
+            retention.check(consensus.role() == Role.LEADER, state, applier.snapshotIndex());
             snapshots.look();
             if (withFiles && !snapshotDirectory.temporary()) {
                 checkFiles();
@@ -416,7 +418,7 @@ final class RunningMember implements Replica, PeerRules {
 
     /** What this member tells the others of itself. */
     private MemberReport.Builder report(String peer, MemberQuery query) {
-        members.tell(Map.of(peer, query.getAddress()));
+        members.queried(peer, query);
         NodeStatus status = status();
         MemberReport.Builder report = MemberReport.newBuilder()
                 .setRole(PeerWatch.wire(status.role()))
@@ -427,6 +429,8 @@ final class RunningMember implements Replica, PeerRules {
                 .setDiskFull(status.storage().full() != null)
                 .putAllMembers(members.addresses())
                 .addAllLearners(members.now().learners())
+                .setInstance(diskIdentity.instance())
+                .setReentering(diskIdentity.reentering())
                 .setCluster(diskIdentity.cluster());
         String parked = status.parked();
         if (parked != null) {
@@ -560,7 +564,7 @@ final class RunningMember implements Replica, PeerRules {
                 applier.snapshotFailures(),
                 applier.snapshotFailure(),
                 listeners.elections(),
-                caughtUp && !diskIdentity.reentering(),
+                caughtUp && !diskIdentity.reentering() && !backlog.isBehind(),
                 peers.peers(log.commitIndex()),
                 store.status().withFull(room.refusal()),
                 failure,
@@ -616,6 +620,7 @@ final class RunningMember implements Replica, PeerRules {
 
     @Override
     public @Nullable String refusalOfIncoming(String peer, PeerMessage request) {
+        retention.received(peer, request);
         String refusal = newCluster.refusal();
         refusal = refusal != null ? refusal : members.refusalOfIncoming(peer, request);
         refusal = refusal != null ? refusal : diskIdentity.refusalOfIncoming(peer, request);
@@ -627,6 +632,7 @@ final class RunningMember implements Replica, PeerRules {
     public @Nullable String refusalOfOutgoing(String peer, PeerMessage request) {
         String refusal = newCluster.refusal();
         refusal = refusal != null ? refusal : incompatible.refusal(peer);
+        refusal = refusal != null ? refusal : backlog.refusalOfOutgoing(request);
         refusal = refusal != null ? refusal : diskIdentity.refusalOfOutgoing(peer, request);
         refusal = refusal != null ? refusal : parking.refusalOfOutgoing(request);
         return refusal != null ? refusal : room.refusalOfOutgoing(request);

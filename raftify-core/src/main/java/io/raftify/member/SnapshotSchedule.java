@@ -19,6 +19,9 @@ final class SnapshotSchedule {
 
     private static final long PAUSE_AFTER_FAILURE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    /** A postponed snapshot is due once the log since the last one is this large, and twice as large as that snapshot. */
+    private static final long RETAINED_BYTES = 64 << 20;
+
     /** What the disk has to say. */
     interface Room {
 
@@ -46,6 +49,7 @@ final class SnapshotSchedule {
     private volatile Position applied = new Position(0, 0);
     private volatile Snapshot last = new Snapshot(applied, 0);
     private volatile long notBefore = System.nanoTime();
+    private volatile boolean postponed;
 
     /**
      * @param leastEntries applied since the last snapshot that make one due; 0 if their number does not
@@ -78,6 +82,11 @@ final class SnapshotSchedule {
         last = new Snapshot(applied, size);
     }
 
+    /** See {@link LogRetention}. A shortage of disk space overrides it. */
+    void postpone(boolean postpone) {
+        postponed = postpone;
+    }
+
     void failed() {
         notBefore = System.nanoTime() + PAUSE_AFTER_FAILURE_NANOS;
     }
@@ -93,7 +102,9 @@ final class SnapshotSchedule {
         boolean enough = leastEntries > 0 && entries >= leastEntries || leastBytes > 0 && bytes >= leastBytes;
         boolean asLarge = Math.max(bytes, entries * LEAST_COST_OF_AN_ENTRY) >= before.size;
         boolean old = intervalNanos > 0 && entries > 0 && System.nanoTime() - before.writtenAt >= intervalNanos;
-        return enough && asLarge || old || fillsTheDisk(bytes, before.size) || room.isTakenByLog();
+        boolean retained = postponed
+                && Math.max(bytes, entries * LEAST_COST_OF_AN_ENTRY) < Math.max(RETAINED_BYTES, 2 * before.size);
+        return (!retained && ((enough && asLarge) || old)) || fillsTheDisk(bytes, before.size) || room.isTakenByLog();
     }
 
     /**

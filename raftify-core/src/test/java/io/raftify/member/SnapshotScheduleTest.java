@@ -34,6 +34,19 @@ class SnapshotScheduleTest {
     }
 
     @Test
+    void a_postponed_one_is_due_when_the_log_reaches_its_limit_or_the_disk_fills() {
+        SnapshotSchedule schedule = new SnapshotSchedule(1, 0, Duration.ZERO, disk);
+        schedule.postpone(true);
+        apply(schedule, 63, MEBIBYTE);
+        assertThat(schedule.isDue()).isFalse();
+        disk.left = 100L * MEBIBYTE;
+        assertThat(schedule.isDue()).isTrue();
+        disk.left = Long.MAX_VALUE;
+        apply(schedule, 1, MEBIBYTE);
+        assertThat(schedule.isDue()).isTrue();
+    }
+
+    @Test
     void one_is_due_after_so_many_entries_or_after_so_many_bytes() {
         SnapshotSchedule schedule = new SnapshotSchedule(100, 10 * MEBIBYTE, Duration.ZERO, disk);
         apply(schedule, 99, 10);

@@ -9,6 +9,9 @@ public final class SimulatedTime {
         return Simulation.current().now();
     }
 
+    /** Returns at once, as parking may: no simulated time passes within a task. */
+    public static void parkNanos(long nanos) {}
+
     public static long currentTimeMillis() {
         return Simulation.current().wallMillis();
     }

@@ -24,14 +24,22 @@ public final class SimulatedWorld extends ClassLoader {
     private static final Remapper NAMES = new SimpleRemapper(
             Opcodes.ASM9,
             Map.of(
-                    "java/lang/System", name(SimulatedTime.class),
-                    "java/security/SecureRandom", name(SimulatedChance.class),
-                    "java/util/concurrent/ThreadLocalRandom", name(SimulatedChance.class),
-                    "java/util/concurrent/ConcurrentHashMap", name(OrderedMap.class),
+                    "java/lang/System",
+                    name(SimulatedTime.class),
+                    "java/util/concurrent/locks/LockSupport",
+                    name(SimulatedTime.class),
+                    "java/security/SecureRandom",
+                    name(SimulatedChance.class),
+                    "java/util/concurrent/ThreadLocalRandom",
+                    name(SimulatedChance.class),
+                    "java/util/concurrent/ConcurrentHashMap",
+                    name(OrderedMap.class),
                     "java/util/concurrent/ConcurrentHashMap.newKeySet()Ljava/util/concurrent/ConcurrentHashMap$KeySetView;",
-                            "newSet",
-                    "java/util/concurrent/ConcurrentHashMap$KeySetView", "java/util/concurrent/CopyOnWriteArraySet",
-                    "io/raftify/member/MemberThreads", name(SimulatedThreads.class)));
+                    "newSet",
+                    "java/util/concurrent/ConcurrentHashMap$KeySetView",
+                    "java/util/concurrent/CopyOnWriteArraySet",
+                    "io/raftify/member/MemberThreads",
+                    name(SimulatedThreads.class)));
 
     private SimulatedWorld() {
         super(SimulatedWorld.class.getClassLoader());
