@@ -5,8 +5,8 @@ import io.raftify.chaos.round.Await;
 import io.raftify.chaos.round.Leaders;
 import io.raftify.chaos.round.MemberFaults;
 import io.raftify.chaos.round.ObjectStore;
+import io.raftify.chaos.round.OperatorRound;
 import io.raftify.chaos.round.Reply;
-import io.raftify.chaos.round.Subject;
 import io.raftify.member.FreePorts;
 import io.raftify.node.ClusterChange;
 import io.raftify.node.NodeStatus;
@@ -26,13 +26,14 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import org.apache.commons.io.FileUtils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Rig (a): real members in this JVM, with real files and real gRPC, and a network and disks that can be made worse. */
-public final class JvmCluster implements Subject, MemberFaults.Cluster, AutoCloseable {
+public final class JvmCluster implements OperatorRound.Cluster, AutoCloseable {
 
     private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(400);
     private static final int SNAPSHOT_ENTRIES = 300;
@@ -119,6 +120,34 @@ public final class JvmCluster implements Subject, MemberFaults.Cluster, AutoClos
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    @Override
+    public Duration electionTimeout() {
+        return ELECTION_TIMEOUT;
+    }
+
+    @Override
+    public void shutDown(String name) {
+        find(name).ifPresent(member -> member.node().handOverLeadership(Duration.ofSeconds(5)));
+        stop(name);
+    }
+
+    @Override
+    public boolean snapshot(String name) {
+        return find(name).filter(member -> succeeds(member.node().snapshot())).isPresent();
+    }
+
+    @Override
+    public boolean forceRecovery(String name) {
+        return find(name).filter(member -> succeeds(member.node().recover())).isPresent();
+    }
+
+    private static boolean succeeds(CompletableFuture<?> operation) {
+        return operation
+                .handle((result, failure) -> failure == null)
+                .orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                .join();
     }
 
     Optional<JvmMember> find(String name) {

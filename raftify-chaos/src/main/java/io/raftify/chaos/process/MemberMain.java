@@ -150,6 +150,8 @@ public final class MemberMain implements SmartLifecycle {
         switch (request.kind()) {
             case CALL -> answer(number, call(request, Objects.requireNonNull(request.action())), channel);
             case RESET -> answer(number, whetherDone(objects.reset(request.id(), null)), channel);
+            case SNAPSHOT -> answer(number, whetherDone(node.snapshot()), channel);
+            case RECOVER -> answer(number, whetherDone(node.recover()), channel);
             case CHANGE ->
                 answer(
                         number,

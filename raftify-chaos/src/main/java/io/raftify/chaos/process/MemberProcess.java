@@ -118,6 +118,15 @@ final class MemberProcess {
         }
     }
 
+    /** {@code SIGTERM}, and waits until it is gone. */
+    synchronized void terminate() {
+        Process current = process;
+        if (current != null) {
+            current.destroy();
+        }
+        awaitEnd();
+    }
+
     synchronized void awaitEnd() {
         Process current = process;
         try {

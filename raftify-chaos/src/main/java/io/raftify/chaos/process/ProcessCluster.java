@@ -9,8 +9,8 @@ import io.raftify.chaos.process.Wire.Request;
 import io.raftify.chaos.round.Await;
 import io.raftify.chaos.round.Leaders;
 import io.raftify.chaos.round.MemberFaults;
+import io.raftify.chaos.round.OperatorRound;
 import io.raftify.chaos.round.Reply;
-import io.raftify.chaos.round.Subject;
 import io.raftify.node.ClusterChange;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** Members in processes of their own, as the workload and the judge see them; what runs them is the hosts' matter. */
-public final class ProcessCluster implements Subject, MemberFaults.Cluster, AutoCloseable {
+public final class ProcessCluster implements OperatorRound.Cluster, AutoCloseable {
 
     private static final Duration PATIENCE = Duration.ofSeconds(300);
     private static final Duration LOOK = Duration.ofSeconds(3);
@@ -135,6 +135,32 @@ public final class ProcessCluster implements Subject, MemberFaults.Cluster, Auto
     @Override
     public void start(String member) {
         process(member).start();
+    }
+
+    /** The default, which these members keep. */
+    @Override
+    public Duration electionTimeout() {
+        return Duration.ofSeconds(1);
+    }
+
+    @Override
+    public void shutDown(String member) {
+        process(member).terminate();
+    }
+
+    @Override
+    public boolean snapshot(String member) {
+        return succeeds(member, Kind.SNAPSHOT);
+    }
+
+    @Override
+    public boolean forceRecovery(String member) {
+        return succeeds(member, Kind.RECOVER);
+    }
+
+    private boolean succeeds(String member, Kind kind) {
+        Answer answer = ask(member, number -> new Request(number, kind, 0, null, 0));
+        return answer != null && answer.fate() == Fate.RETURNED;
     }
 
     /** Counts as the loss of a disk, since that is what it may come to. */

@@ -20,6 +20,8 @@ final class Wire {
         CALL,
         RESET,
         CHANGE,
+        SNAPSHOT,
+        RECOVER,
         LOOK,
         DIGESTS,
         APPLIED,

@@ -12,6 +12,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Clients that call members at random, each with bursts of calls that do not wait for one another, so that reads are
@@ -29,6 +30,7 @@ final class Clients {
     private final long begin = System.nanoTime();
     private final List<Thread> threads = new ArrayList<>();
     private volatile boolean stopping;
+    private volatile @Nullable Availability availability;
 
     private final Workload workload;
 
@@ -48,6 +50,14 @@ final class Clients {
             threads.add(thread);
             thread.start();
         }
+    }
+
+    /** Keeps two clients on each member, so that one that does not answer cannot hold up all of them. */
+    Availability startOnEachMember(int callsPerSecond, SplittableRandom random) {
+        Availability measured = new Availability();
+        availability = measured;
+        start(2 * subject.members().size(), callsPerSecond, random);
+        return measured;
     }
 
     History stop() {
@@ -77,6 +87,9 @@ final class Clients {
             // Mostly the same member, as a caller inside an application would.
             if (random.nextInt(4) == 0) {
                 member = members.get(random.nextInt(members.size()));
+            }
+            if (availability != null) {
+                member = members.get(client % members.size());
             }
             int burst = 1 + random.nextInt(LONGEST_BURST);
             List<CompletableFuture<?>> ends = new ArrayList<>();
@@ -112,6 +125,15 @@ final class Clients {
     private CompletableFuture<?> call(int client, String member, Workload.Numbered numbered) {
         long invoked = System.nanoTime();
         return subject.call(member, numbered.id(), numbered.action(), deadline)
+                .whenComplete((reply, offence) -> {
+                    Availability measured = availability;
+                    if (measured != null
+                            && reply != null
+                            && reply.result() != null
+                            && !numbered.action().verb().isRead()) {
+                        measured.endOutage();
+                    }
+                })
                 .whenComplete((reply, offence) -> history.add(
                         numbered.ended(client, member, invoked - begin, System.nanoTime() - begin, reply, offence)));
     }
