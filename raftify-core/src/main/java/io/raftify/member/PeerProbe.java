@@ -19,6 +19,9 @@ final class PeerProbe {
 
     private static final Duration POLL = Duration.ofMillis(10);
 
+    /** After the first few, so that a long catch-up is not flooded with requests. */
+    private static final int POLLS_PER_REQUEST = 5;
+
     /**
      * The outcome of a probe.
      *
@@ -105,7 +108,7 @@ final class PeerProbe {
                 if (report != null && test.test(report)) {
                     passed.add(peer);
                     requests.remove(peer);
-                } else {
+                } else if (poll < POLLS_PER_REQUEST || poll % POLLS_PER_REQUEST == 0) {
                     requests.put(peer, peers.refresh(peer));
                 }
             }
