@@ -43,6 +43,7 @@ public final class JvmCluster implements OperatorRound.Cluster, AutoCloseable {
 
     private final Path directory;
     private final long seed;
+    private final Duration electionTimeout;
     private final Leaders leaders;
     private final Map<String, PeerAddress> peers = new TreeMap<>();
     private volatile boolean localReads;
@@ -50,6 +51,11 @@ public final class JvmCluster implements OperatorRound.Cluster, AutoCloseable {
     private final Set<String> replaced = ConcurrentHashMap.newKeySet();
 
     public JvmCluster(int size, Path directory, long seed, Leaders leaders) {
+        this(size, directory, seed, leaders, ELECTION_TIMEOUT);
+    }
+
+    public JvmCluster(int size, Path directory, long seed, Leaders leaders, Duration electionTimeout) {
+        this.electionTimeout = electionTimeout;
         this.directory = directory;
         this.seed = seed;
         this.leaders = leaders;
@@ -80,7 +86,7 @@ public final class JvmCluster implements OperatorRound.Cluster, AutoCloseable {
                     .dataDir(directory.resolve(name))
                     .peers(peers)
                     .join(replaced.contains(name))
-                    .electionTimeout(ELECTION_TIMEOUT)
+                    .electionTimeout(electionTimeout)
                     .snapshotEntries(SNAPSHOT_ENTRIES)
                     .build();
             running.put(name, new JvmMember(settings, seed, leaders));
@@ -124,7 +130,7 @@ public final class JvmCluster implements OperatorRound.Cluster, AutoCloseable {
 
     @Override
     public Duration electionTimeout() {
-        return ELECTION_TIMEOUT;
+        return electionTimeout;
     }
 
     @Override

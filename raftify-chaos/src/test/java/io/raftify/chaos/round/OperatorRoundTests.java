@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 class OperatorRoundTests {
 
     private static final Duration DEADLINE = Duration.ofSeconds(2);
+    private static final Duration DEFAULT_ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
     @TempDir
     Path directory;
@@ -86,7 +87,11 @@ class OperatorRoundTests {
     private Round.Outcome playInThisJvm(long seed) {
         Leaders leaders = new Leaders();
         try (JvmCluster cluster = new JvmCluster(
-                seed % 4 == 0 ? 5 : 3, directory.resolve(UUID.randomUUID().toString()), seed, leaders)) {
+                seed % 4 == 0 ? 5 : 3,
+                directory.resolve(UUID.randomUUID().toString()),
+                seed,
+                leaders,
+                DEFAULT_ELECTION_TIMEOUT)) {
             return new OperatorRound(cluster, seed).play(leaders, DEADLINE);
         }
     }
