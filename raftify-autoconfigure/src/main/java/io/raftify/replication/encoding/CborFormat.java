@@ -88,6 +88,7 @@ public final class CborFormat {
         return new CborFormat(
                 createMapper(OWN, MAX_DEPTH)
                         .rebuild()
+                        .addModule(new SimpleModule("raftify-numbers").setDeserializerModifier(new ExactNumbers()))
                         .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
                         .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
                         .build(),
