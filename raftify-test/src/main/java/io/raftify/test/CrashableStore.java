@@ -68,6 +68,11 @@ final class CrashableStore implements MemberStore {
     }
 
     @Override
+    public void activate() {
+        real.activate();
+    }
+
+    @Override
     public void close() {
         real.close();
     }
