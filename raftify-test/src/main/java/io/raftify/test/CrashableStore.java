@@ -73,6 +73,11 @@ final class CrashableStore implements MemberStore {
     }
 
     @Override
+    public long reusableBytes() {
+        return real.reusableBytes();
+    }
+
+    @Override
     public void close() {
         real.close();
     }
