@@ -1,20 +1,21 @@
 package io.raftify.client;
 
+import com.google.common.util.concurrent.Futures;
 import io.grpc.ChannelCredentials;
 import io.grpc.Grpc;
-import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
-import io.raftify.client.CallFailedException.Fate;
 import io.raftify.client.wire.CallRequest;
 import io.raftify.client.wire.RaftServiceGrpc;
 import io.raftify.client.wire.RaftServiceGrpc.RaftServiceBlockingStub;
 import java.time.Duration;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -28,19 +29,11 @@ import java.util.function.Function;
  */
 public final class RaftClient implements AutoCloseable {
 
-    private static final long PAUSE_MILLIS = 100;
-
-    private static final Set<Code> ANOTHER_MAY_TELL = EnumSet.of(
-            Code.ABORTED, Code.UNAVAILABLE, Code.DEADLINE_EXCEEDED, Code.CANCELLED, Code.INTERNAL, Code.UNKNOWN);
-
-    private static final Set<Code> NOTHING_DONE = EnumSet.of(
-            Code.ABORTED, Code.INVALID_ARGUMENT, Code.PERMISSION_DENIED, Code.UNAUTHENTICATED, Code.UNIMPLEMENTED);
-
-    private final List<ManagedChannel> members;
+    private final List<Connection> members;
     private final Duration timeout;
 
     /** The member that is asked first: the last one that answered. */
-    private volatile int first;
+    private final AtomicInteger first = new AtomicInteger();
 
     /**
      * Connects with the first call.
@@ -51,11 +44,28 @@ public final class RaftClient implements AutoCloseable {
      * @param timeout by which a call ends, whatever became of it
      */
     public RaftClient(List<String> members, ChannelCredentials credentials, Duration timeout) {
+        this(members, credentials, timeout, channel -> {});
+    }
+
+    /**
+     * Like {@link #RaftClient(List, ChannelCredentials, Duration)}, with channel options.
+     *
+     * @param customizer configures each member's channel, for example with {@code maxInboundMessageSize} or {@code keepAliveTime}
+     */
+    public RaftClient(
+            List<String> members,
+            ChannelCredentials credentials,
+            Duration timeout,
+            Consumer<ManagedChannelBuilder<?>> customizer) {
         if (members.isEmpty()) {
             throw new IllegalArgumentException("Name at least one member, as host:port");
         }
         this.members = members.stream()
-                .map(each -> Grpc.newChannelBuilder(each, credentials).build())
+                .map(each -> {
+                    ManagedChannelBuilder<?> channel = Grpc.newChannelBuilder(each, credentials);
+                    customizer.accept(channel);
+                    return new Connection(channel.build());
+                })
                 .toList();
         this.timeout = timeout;
     }
@@ -82,9 +92,12 @@ public final class RaftClient implements AutoCloseable {
         CallRequest request = CallRequest.newBuilder()
                 .setName(command)
                 .setArguments(arguments)
-                .setKey(key)
+                .setKey(key.isEmpty() ? UUID.randomUUID().toString() : key) // Each retry without a key would apply.
                 .build();
-        return ask(member -> member.call(request)).getResult();
+        return send((member, nanosLeft) -> RaftServiceGrpc.newFutureStub(member)
+                        .withDeadlineAfter(nanosLeft, TimeUnit.NANOSECONDS)
+                        .call(request))
+                .getResult();
     }
 
     /**
@@ -98,7 +111,10 @@ public final class RaftClient implements AutoCloseable {
     public String query(String query, String arguments) {
         CallRequest request =
                 CallRequest.newBuilder().setName(query).setArguments(arguments).build();
-        return ask(member -> member.query(request)).getResult();
+        return send((member, nanosLeft) -> RaftServiceGrpc.newFutureStub(member)
+                        .withDeadlineAfter(nanosLeft, TimeUnit.NANOSECONDS)
+                        .query(request))
+                .getResult();
     }
 
     /**
@@ -108,51 +124,29 @@ public final class RaftClient implements AutoCloseable {
      * @throws CallFailedException if no member answered it
      */
     public <T> T ask(Function<RaftServiceBlockingStub, T> request) {
-        long end = System.nanoTime() + timeout.toNanos();
-        boolean maybeDone = false;
-        while (true) {
-            int asked = first;
-            ManagedChannel member = members.get(asked);
-            long begun = System.nanoTime();
-            // A member that is silent must not use up the time of the others.
-            long patience = Math.min(end - begun, timeout.toNanos() / members.size());
+        // Blocking attempts cannot overlap, so each one that times out doubles the time of the next.
+        AtomicLong limit = new AtomicLong(timeout.toNanos() / members.size());
+        return send((member, nanosLeft) -> {
+            long nanos = Math.min(nanosLeft, limit.get());
             try {
-                return request.apply(
-                        RaftServiceGrpc.newBlockingStub(member).withDeadlineAfter(patience, TimeUnit.NANOSECONDS));
+                return Futures.immediateFuture(request.apply(
+                        RaftServiceGrpc.newBlockingStub(member).withDeadlineAfter(nanos, TimeUnit.NANOSECONDS)));
             } catch (StatusRuntimeException failed) {
-                Code code = failed.getStatus().getCode();
-                if (code == Code.FAILED_PRECONDITION) {
-                    throw new CallFailedException(
-                            Fate.THROWN, String.valueOf(failed.getStatus().getDescription()), failed);
+                if (failed.getStatus().getCode() == Code.DEADLINE_EXCEEDED) {
+                    limit.set(2 * nanos);
                 }
-                maybeDone |= !NOTHING_DONE.contains(code);
-                // A refusal says more than another request that is cut short.
-                long least = maybeDone ? 0 : System.nanoTime() - begun;
-                if (!ANOTHER_MAY_TELL.contains(code) || !isPaused() || end - System.nanoTime() <= least) {
-                    throw new CallFailedException(
-                            maybeDone ? Fate.UNKNOWN : Fate.NOT_DONE,
-                            member.authority() + " answered " + failed.getMessage(),
-                            failed);
-                }
-                first = (asked + 1) % members.size();
+                return Futures.immediateFailedFuture(failed);
             }
-        }
+        });
     }
 
-    /** So that members that refuse are not asked without end. */
-    private static boolean isPaused() {
-        try {
-            TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
-            return true;
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            return false;
-        }
+    private <T> T send(Failover.Request<T> request) {
+        return new Failover<>(members, first, timeout, request).run();
     }
 
     /** Ends the connections, and calls that are under way. */
     @Override
     public void close() {
-        members.forEach(ManagedChannel::shutdownNow);
+        members.forEach(member -> member.channel().shutdownNow());
     }
 }
