@@ -115,6 +115,7 @@ final class JRaftConsensus implements Consensus {
     @Override
     public void start() {
         try {
+            UnpackedBackup.checkStart(settings.dataDir(), parts.store().log());
             takeTermOfBackup(StartupCheck.run(parts.snapshots(), parts.store().log()));
             if (settings.dataDir() != null) {
                 DataDirectory.sync(settings.dataDir()); // The snapshot directory may be new.
@@ -154,7 +155,8 @@ final class JRaftConsensus implements Consensus {
     /** A backup is of a term that a new disk has not heard of; what is written next must not seem to be older. */
     private void takeTermOfBackup(long snapshotTerm) {
         if (meta.getTerm() == 0 && snapshotTerm > 0) {
-            meta.setTermAndVotedFor(snapshotTerm, PeerId.emptyPeer()); // If this fails, so does TermAndVote.init.
+            long term = RecoveryTerm.atLeast(snapshotTerm);
+            meta.setTermAndVotedFor(term, PeerId.emptyPeer()); // If this fails, so does TermAndVote.init.
         }
     }
 
@@ -267,6 +269,7 @@ final class JRaftConsensus implements Consensus {
 
     @Override
     public void lead() {
+        Elections.raiseTerm(node, RecoveryTerm.atLeast(storedTerm()));
         Configuration alone = new Configuration(List.of(self));
         long lastIndex = state().lastIndex();
         boolean changes = !state().members().equals(EngineNames.membership(alone));

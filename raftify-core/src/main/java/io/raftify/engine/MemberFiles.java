@@ -225,6 +225,7 @@ public record MemberFiles(Path dataDir) {
         long first = 1;
         try (StoreReader log = store()) {
             first = log.bounds().first();
+            UnpackedBackup.requireUnmixed(dataDir, first, log.bounds().last());
         } catch (NodeStartException found) {
             damage.add(String.valueOf(found.getMessage()));
         } catch (NoSuchFileException none) {

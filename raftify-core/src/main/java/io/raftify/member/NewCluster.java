@@ -1,8 +1,10 @@
 package io.raftify.member;
 
 import io.raftify.node.NodeStartException;
+import io.raftify.node.PeerStatus;
 import io.raftify.node.ProposalRejectedException;
 import io.raftify.node.RaftNodeSettings;
+import io.raftify.node.Role;
 import io.raftify.storage.DataDirectory;
 import io.raftify.storage.DurableFiles;
 import java.io.IOException;
@@ -57,6 +59,16 @@ final class NewCluster {
         return restored ? self + " has its state from a backup, and waits to begin a new cluster" : null;
     }
 
+    /** Rejects recovery from a backup beside the old cluster, or beside another member that was restored and recovered. */
+    void requireNoOtherCluster(List<PeerStatus> peers) {
+        boolean leaderElsewhere = peers.stream().anyMatch(peer -> peer.connected() && peer.role() == Role.LEADER);
+        if (restored && (leaderElsewhere || diskIdentity.reentering())) {
+            throw new ProposalRejectedException("Recovery rejected: " + self + " has met a running cluster, and would"
+                    + " begin a second one. To join that cluster, start with an empty data directory. To replace it, stop"
+                    + " all its members and restore the backup again, on one member only.");
+        }
+    }
+
     /**
      * Blocks on the disk.
      *
@@ -66,6 +78,11 @@ final class NewCluster {
         if (diskIdentity.reentering()) {
             throw new ProposalRejectedException(
                     "Not begun: " + self + " has lost its own disk, and has nothing to begin with.");
+        }
+        if (!restored && consensus.state().lastIndex() == 0 && consensus.state().appliedIndex() == 0) {
+            throw new ProposalRejectedException(
+                    "Recovery rejected: " + self + " has no data. Recover a member that has, or"
+                            + " stop this one and run 'raftify restore FILE DIR' with its raftify.data-dir.");
         }
         // Empty members that still heard of themselves as voters would elect one of themselves.
         restored = true;

@@ -512,6 +512,7 @@ final class RunningMember implements Replica, PeerRules {
                             "Not begun: this member still reaches a majority of the cluster. Stop the"
                                     + " other members first, or mend them.");
                 }
+                newCluster.requireNoOtherCluster(status().peers());
                 newCluster.begin(() -> members.are(consensus.state().members()));
                 begun.complete(null);
             } catch (IOException | RuntimeException notBegun) {

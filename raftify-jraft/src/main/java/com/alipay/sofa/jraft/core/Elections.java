@@ -32,6 +32,11 @@ public final class Elections {
         node.increaseTermTo(node.getCurrentTerm(), new Status());
     }
 
+    /** Stores the term and becomes a follower in it. Does nothing if the current term is higher. */
+    public static void raiseTerm(NodeImpl node, long term) {
+        node.increaseTermTo(term, new Status());
+    }
+
     /**
      * Lets a follower that has never heard of a leader ask at once whether it would get votes. The engine counts its own start as if it had
      * heard one then.
