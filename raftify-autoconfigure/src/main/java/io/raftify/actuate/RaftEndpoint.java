@@ -1,5 +1,6 @@
 package io.raftify.actuate;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.raftify.actuate.RaftDescriptor.CommandDescriptor;
 import io.raftify.actuate.RaftDescriptor.EntryDescriptor;
 import io.raftify.node.ClusterChange;
@@ -47,6 +48,7 @@ public final class RaftEndpoint {
     private final Supplier<List<CommandDescriptor>> commands;
     private final Function<CommittedCommand, String> commandName;
     private final ApplicationEventPublisher events;
+    private final OperatorCheck operators;
 
     /** @param commandName the name of a command that the log holds */
     public RaftEndpoint(
@@ -54,6 +56,17 @@ public final class RaftEndpoint {
             Supplier<List<CommandDescriptor>> commands,
             Function<CommittedCommand, String> commandName,
             ApplicationEventPublisher events) {
+        this(node, commands, commandName, events, OperatorCheck.NONE);
+    }
+
+    /** Creates an endpoint whose write operations check the caller. */
+    public RaftEndpoint(
+            RaftNode node,
+            Supplier<List<CommandDescriptor>> commands,
+            Function<CommittedCommand, String> commandName,
+            ApplicationEventPublisher events,
+            OperatorCheck operators) {
+        this.operators = operators;
         this.node = node;
         this.commands = commands;
         this.commandName = commandName;
@@ -110,8 +123,13 @@ public final class RaftEndpoint {
         /** Writes a snapshot of this member's state. */
         SNAPSHOT,
         /** Begins a new cluster of this member alone, which has to be named; what only the others have is lost. */
-        RECOVER
+        RECOVER,
+        /** Replaces this member's damaged or diverged data with that of the others. */
+        REPAIR
     }
+
+    /** The status, with {@code "changed": false}. */
+    record Unchanged(@JsonUnwrapped RaftDescriptor status, boolean changed) {}
 
     /**
      * Does it, and shows what is then there; each request is an audit event.
@@ -128,6 +146,10 @@ public final class RaftEndpoint {
             @Nullable String nodeId,
             @Nullable String address,
             @Nullable Boolean learner) {
+        String rejection = operators.rejection(caller);
+        if (rejection != null) {
+            return new WebEndpointResponse<>(Map.of("detail", rejection), 403);
+        }
         CompletableFuture<?> done = begin(action, nodeId, address, Boolean.TRUE.equals(learner));
         Map<String, Object> details = new TreeMap<>(Map.of("action", action));
         if (nodeId != null) {
@@ -135,8 +157,8 @@ public final class RaftEndpoint {
         }
         WebEndpointResponse<Object> response;
         try {
-            done.join();
-            response = new WebEndpointResponse<>(raft());
+            boolean changed = !Boolean.FALSE.equals(done.join());
+            response = new WebEndpointResponse<>(changed ? raft() : new Unchanged(raft(), false));
         } catch (CompletionException failed) {
             Throwable why = failed.getCause();
             boolean open = why instanceof OutcomeUnknownException;
@@ -166,14 +188,15 @@ public final class RaftEndpoint {
                 case TRANSFER -> nodeId == null ? handOver() : change(ClusterChange.lead(nodeId));
                 case SNAPSHOT -> node.snapshot();
                 case RECOVER -> recover(given("nodeId", nodeId));
+                case REPAIR -> repair(nodeId);
             };
         } catch (IllegalArgumentException | InvalidSettingException malformed) {
             throw invalid(String.valueOf(malformed.getMessage()));
         }
     }
 
-    private CompletableFuture<Void> change(ClusterChange change) {
-        return node.change(change, PATIENCE);
+    private CompletableFuture<Boolean> change(ClusterChange change) {
+        return node.changeIfNeeded(change, PATIENCE);
     }
 
     private CompletableFuture<Void> handOver() {
@@ -183,11 +206,22 @@ public final class RaftEndpoint {
     }
 
     private CompletableFuture<Void> recover(String nodeId) {
+        requireSelf(nodeId);
+        return node.recover();
+    }
+
+    private CompletableFuture<Boolean> repair(@Nullable String nodeId) {
+        if (nodeId != null) {
+            requireSelf(nodeId);
+        }
+        return node.repair(PATIENCE);
+    }
+
+    private void requireSelf(String nodeId) {
         String self = node.status().nodeId();
         if (!nodeId.equals(self)) {
             throw invalid("this member is " + self + ", not " + nodeId);
         }
-        return node.recover();
     }
 
     private static String given(String name, @Nullable String value) {

@@ -1,5 +1,6 @@
 package io.raftify.autoconfigure;
 
+import io.raftify.actuate.OperatorCheck;
 import io.raftify.actuate.RaftBackupEndpoint;
 import io.raftify.actuate.RaftDescriptor.CommandDescriptor;
 import io.raftify.actuate.RaftEndpoint;
@@ -14,7 +15,7 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 
 /** Auto-configuration for the {@link RaftEndpoint}. */
@@ -26,22 +27,22 @@ public final class RaftifyEndpointAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
     @ConditionalOnAvailableEndpoint
-    RaftEndpoint raftEndpoint(
-            RaftNode node, ReplicatedBeans beans, HoldBack holdBack, ApplicationEventPublisher events) {
+    RaftEndpoint raftEndpoint(RaftNode node, ReplicatedBeans beans, HoldBack holdBack, ApplicationContext context) {
         return new RaftEndpoint(
                 node,
                 () -> beans.commands().stream()
                         .map(method -> describe(method, holdBack))
                         .toList(),
                 ReplicatedStateMachine::commandName,
-                events);
+                context,
+                OperatorCheck.of(context));
     }
 
     @Bean
     @ConditionalOnMissingBean
     @ConditionalOnAvailableEndpoint
-    RaftBackupEndpoint raftBackupEndpoint(RaftNode node) {
-        return new RaftBackupEndpoint(node);
+    RaftBackupEndpoint raftBackupEndpoint(RaftNode node, ApplicationContext context) {
+        return new RaftBackupEndpoint(node, OperatorCheck.of(context));
     }
 
     private static CommandDescriptor describe(ReplicatedMethod method, HoldBack holdBack) {

@@ -121,14 +121,16 @@ public final class JsonCalls {
         ReflectionUtils.makeAccessible(callable);
         try {
             Object value = callable.invoke(bean, read);
+            CallProgress.markStarted(); // Asynchronous advice may proceed on another thread.
             ReactiveResult reactive = ResultForm.of(method, beanClass).reactive();
             if (reactive != null && value != null) {
                 value = reactive.toFuture(value);
             }
-            return json.writeValueAsString(
-                    value instanceof CompletionStage<?> promise
-                            ? promise.toCompletableFuture().get()
-                            : value);
+            Object result = value instanceof CompletionStage<?> promise
+                    ? promise.toCompletableFuture().get()
+                    : value;
+            CallProgress.markSucceeded();
+            return json.writeValueAsString(result);
         } catch (InvocationTargetException | ExecutionException thrown) {
             ReflectionUtils.rethrowException(thrown.getCause());
             throw thrown;

@@ -33,6 +33,9 @@ final class ReplicatedMethodInterceptor implements MethodInterceptor {
     public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
         ReplicatedBeans known = beans.obtain();
         ReplicatedBeans.Call call = known.call(invocation.getThis(), invocation.getMethod());
+        if (call.command() != null) {
+            CallProgress.markStarted();
+        }
         if (call.form().isPromise()) {
             ReactiveResult reactive = call.form().reactive();
             return reactive != null

@@ -10,17 +10,22 @@ import io.raftify.node.IdempotencyKeyReusedException;
 import io.raftify.node.OutcomeUnknownException;
 import io.raftify.node.ProposalTooLargeException;
 import io.raftify.node.RaftException;
+import io.raftify.replication.CallProgress;
 import io.raftify.replication.JsonCalls;
 import io.raftify.replication.RemoteCommandException;
 import io.raftify.replication.UnsupportedArgumentException;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.ClassUtils;
 
 /** Calls of replicated beans. What each status means stands in {@code raft_service.proto}. */
 class BeanService extends RaftServiceGrpc.RaftServiceImplBase {
 
     /** Of a status, which travels among the headers: these have 8 KiB, and a character may take 9 bytes. */
     private static final int LONGEST_MESSAGE = 500;
+
+    static final boolean SECURED = ClassUtils.isPresent(
+            "org.springframework.security.core.context.SecurityContextHolder", BeanService.class.getClassLoader());
 
     private final JsonCalls calls;
 
@@ -30,16 +35,32 @@ class BeanService extends RaftServiceGrpc.RaftServiceImplBase {
 
     @Override
     public void call(CallRequest request, StreamObserver<CallResponse> caller) {
-        answer(caller, () -> response(calls.command(request.getName(), request.getArguments(), request.getKey())));
+        answer(
+                caller,
+                () -> response(true, () -> calls.command(request.getName(), request.getArguments(), request.getKey())));
     }
 
     @Override
     public void query(CallRequest request, StreamObserver<CallResponse> caller) {
-        answer(caller, () -> response(calls.query(request.getName(), request.getArguments())));
+        answer(caller, () -> response(false, () -> calls.query(request.getName(), request.getArguments())));
     }
 
-    private static CallResponse response(String result) {
-        return CallResponse.newBuilder().setResult(result).build();
+    private static CallResponse response(boolean command, Callable<String> call) throws Exception {
+        CallProgress progress = CallProgress.track();
+        try (progress) {
+            return CallResponse.newBuilder().setResult(call.call()).build();
+        } catch (RuntimeException failed) {
+            if (progress.succeeded()) {
+                throw described(
+                                Status.DATA_LOSS,
+                                (command ? "The command was applied" : "The query succeeded")
+                                        + ", but its result cannot be converted to JSON: " + failed)
+                        .asRuntimeException();
+            }
+            // These statuses mean "not applied", which is false after @PostAuthorize or a denial inside the command.
+            Status denied = SECURED && !(command && progress.started()) ? SecurityStatus.of(failed) : null;
+            throw denied == null ? failed : described(denied, failed.toString()).asRuntimeException();
+        }
     }
 
     final <T> void answer(StreamObserver<T> caller, Callable<T> work) {

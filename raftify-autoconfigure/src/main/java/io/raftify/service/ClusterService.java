@@ -5,6 +5,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import io.raftify.actuate.OperatorCheck;
 import io.raftify.actuate.RaftEndpoint;
 import io.raftify.client.wire.ChangeRequest;
 import io.raftify.client.wire.LogRequest;
@@ -16,13 +17,13 @@ import java.security.Principal;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.InvalidEndpointRequestException;
 import org.springframework.boot.actuate.endpoint.SecurityContext;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.security.core.context.SecurityContextHolder;
-import org.springframework.util.ClassUtils;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Another door to the actuator's {@link RaftEndpoint}, which shows, does, refuses and audits the same here as over HTTP. */
@@ -30,27 +31,35 @@ final class ClusterService extends BeanService {
 
     private static final JsonMapper JSON = new JsonMapper();
 
-    private static final boolean SECURED = ClassUtils.isPresent(
-            "org.springframework.security.core.context.SecurityContextHolder", ClusterService.class.getClassLoader());
-
     private final RaftEndpoint endpoint;
     private final boolean open;
+    private final OperatorCheck operators;
 
     /** @param access what the endpoint allows */
-    ClusterService(JsonCalls calls, RaftEndpoint endpoint, Access access) {
+    ClusterService(JsonCalls calls, RaftEndpoint endpoint, Access access, OperatorCheck operators) {
         super(calls);
         this.endpoint = endpoint;
         this.open = access == Access.UNRESTRICTED;
+        this.operators = operators;
+    }
+
+    private <T> void answerOperator(StreamObserver<T> caller, Callable<T> work) {
+        String rejection = operators.rejection(new Caller());
+        if (rejection == null) {
+            answer(caller, work);
+        } else {
+            caller.onError(Status.UNAUTHENTICATED.withDescription(rejection).asRuntimeException());
+        }
     }
 
     @Override
     public void status(StatusRequest request, StreamObserver<StatusResponse> caller) {
-        answer(caller, this::show);
+        answerOperator(caller, this::show);
     }
 
     @Override
     public void log(LogRequest request, StreamObserver<LogResponse> caller) {
-        answer(caller, () -> {
+        answerOperator(caller, () -> {
             List<?> entries = endpoint.look(
                     RaftEndpoint.View.LOG,
                     request.getFrom() == 0 ? null : request.getFrom(),
@@ -61,7 +70,7 @@ final class ClusterService extends BeanService {
 
     @Override
     public void change(ChangeRequest request, StreamObserver<StatusResponse> caller) {
-        answer(caller, () -> {
+        answerOperator(caller, () -> {
             if (!open) {
                 throw Status.PERMISSION_DENIED
                         .withDescription("Only if management.endpoint.raft.access is unrestricted")

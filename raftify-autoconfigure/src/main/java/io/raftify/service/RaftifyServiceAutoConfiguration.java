@@ -1,5 +1,6 @@
 package io.raftify.service;
 
+import io.raftify.actuate.OperatorCheck;
 import io.raftify.actuate.RaftEndpoint;
 import io.raftify.autoconfigure.RaftifyAutoConfiguration;
 import io.raftify.autoconfigure.RaftifyEndpointAutoConfiguration;
@@ -17,6 +18,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
 import org.springframework.boot.diagnostics.FailureAnalyzedException;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import tools.jackson.databind.json.JsonMapper;
@@ -46,8 +48,13 @@ public final class RaftifyServiceAutoConfiguration {
     static class WithActuator {
 
         @Bean
-        ClusterService raftifyService(JsonCalls calls, RaftEndpoint endpoint, EndpointAccessResolver access) {
-            return new ClusterService(calls, endpoint, access.accessFor(EndpointId.of("raft"), Access.READ_ONLY));
+        ClusterService raftifyService(
+                JsonCalls calls, RaftEndpoint endpoint, EndpointAccessResolver access, ApplicationContext context) {
+            return new ClusterService(
+                    calls,
+                    endpoint,
+                    access.accessFor(EndpointId.of("raft"), Access.READ_ONLY),
+                    OperatorCheck.of(context));
         }
     }
 

@@ -7,14 +7,18 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
+import io.grpc.InsecureServerCredentials;
 import io.grpc.ManagedChannel;
+import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.stub.StreamObserver;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.client.RaftClient;
 import io.raftify.client.wire.CallRequest;
+import io.raftify.client.wire.CallResponse;
 import io.raftify.client.wire.RaftServiceGrpc;
 import io.raftify.member.FreePorts;
 import io.raftify.testnode.OtherJvm;
@@ -27,6 +31,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -145,6 +150,7 @@ class OtherProgramsTests {
                 "raftify/v1/raft_service.proto");
 
         assertPrintsFive(python, "program.py");
+        assertRetriesAnUnansweredCall(python, "program.py");
     }
 
     @Test
@@ -156,6 +162,7 @@ class OtherProgramsTests {
         write("program.js", snippet("javascript"));
 
         assertPrintsFive("node", "program.js");
+        assertRetriesAnUnansweredCall("node", "program.js");
     }
 
     /** Also when a member is gone, which the program does not know. */
@@ -163,6 +170,37 @@ class OtherProgramsTests {
         assertThat(run(command)).isEqualTo("5");
         members.stop("n1");
         assertThat(run(command)).isEqualTo("10");
+    }
+
+    /** Replaces the members with a server that keeps its connection open but never answers the first call. */
+    private void assertRetriesAnUnansweredCall(String... command) throws Exception {
+        members.stop("n2");
+        members.stop("n3");
+        List<String> keys = new CopyOnWriteArrayList<>();
+        Server server = Grpc.newServerBuilderForPort(ports.get(0), InsecureServerCredentials.create())
+                .addService(new RaftServiceGrpc.RaftServiceImplBase() {
+                    @Override
+                    public void call(CallRequest request, StreamObserver<CallResponse> caller) {
+                        keys.add(request.getKey());
+                        if (keys.size() > 1) {
+                            query(request, caller);
+                        }
+                    }
+
+                    @Override
+                    public void query(CallRequest request, StreamObserver<CallResponse> caller) {
+                        caller.onNext(CallResponse.newBuilder().setResult("7").build());
+                        caller.onCompleted();
+                    }
+                })
+                .build()
+                .start();
+        try {
+            assertThat(run(command)).isEqualTo("7");
+            assertThat(keys).hasSizeGreaterThan(1).containsOnly(keys.get(0));
+        } finally {
+            server.shutdownNow();
+        }
     }
 
     private String snippet(String language) throws IOException {

@@ -6,6 +6,8 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodySubscribers;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -14,6 +16,10 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
@@ -77,30 +83,54 @@ final class Member {
                 .POST(HttpRequest.BodyPublishers.ofString(JSON.writeValueAsString(arguments))));
     }
 
-    /** @param other which endpoint beside this, by what comes after "raft" in its name */
-    void download(String other, Path file) {
-        HttpResponse<InputStream> response = exchange(
-                HttpRequest.newBuilder(URI.create(endpoint + other)), HttpResponse.BodyHandlers.ofInputStream());
-        try (InputStream body = response.body()) {
+    /** Writes a backup into an existing file. Gives up when no data arrives within the timeout. */
+    void downloadBackup(boolean stale, Path file, Duration timeout) throws IOException {
+        URI uri = URI.create(endpoint + "backup" + (stale ? "?stale=true" : ""));
+        CompletableFuture<HttpResponse<String>> download = http.sendAsync(
+                authorized(HttpRequest.newBuilder(uri)),
+                head -> head.statusCode() == 200
+                        ? BodySubscribers.mapping(BodySubscribers.ofFile(file), written -> "")
+                        : BodySubscribers.ofString(StandardCharsets.UTF_8));
+        try {
+            HttpResponse<String> response = whileGrowing(download, file, timeout);
             if (response.statusCode() != 200) {
-                throw new Failure(
-                        Failure.NO_ANSWER,
-                        endpoint + other + " answered " + response.statusCode()
-                                + ". Expose it (management.endpoints.web.exposure.include) and open it"
-                                + " (management.endpoint.raft" + other + ".access=read-only)");
+                throw new Failure(Failure.NO_ANSWER, explain(response, "raftbackup", "read-only"));
             }
-            Files.copy(body, file);
-        } catch (IOException notWritten) {
-            throw new Failure(Failure.REFUSED, file + " could not be written, or is not whole: " + notWritten);
+        } catch (TimeoutException stalled) {
+            throw new Failure(
+                    Failure.NO_ANSWER,
+                    uri + " sent no data for " + timeout.toSeconds() + " s. Try again, or raise --timeout.");
+        } catch (ExecutionException failed) {
+            throw new Failure(Failure.NO_ANSWER, "The download from " + uri + " failed: " + failed.getCause());
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new Failure(Failure.NO_ANSWER, "Interrupted");
+        } finally {
+            download.cancel(true);
         }
     }
 
-    private <T> HttpResponse<T> exchange(HttpRequest.Builder request, HttpResponse.BodyHandler<T> body) {
-        if (authorization != null) {
-            request.header("Authorization", authorization);
+    private static <T> T whileGrowing(CompletableFuture<T> download, Path file, Duration timeout)
+            throws IOException, InterruptedException, ExecutionException, TimeoutException {
+        while (true) {
+            long size = Files.size(file);
+            try {
+                return download.get(timeout.toSeconds(), TimeUnit.SECONDS);
+            } catch (TimeoutException slow) {
+                if (Files.size(file) == size) {
+                    throw slow;
+                }
+            }
         }
+    }
+
+    private HttpRequest authorized(HttpRequest.Builder request) {
+        return (authorization == null ? request : request.header("Authorization", authorization)).build();
+    }
+
+    private HttpResponse<String> exchange(HttpRequest.Builder request) {
         try {
-            return http.send(request.timeout(PATIENCE).build(), body);
+            return http.send(authorized(request.timeout(PATIENCE)), HttpResponse.BodyHandlers.ofString());
         } catch (IOException unreachable) {
             throw new Failure(Failure.NO_ANSWER, "No answer from " + endpoint + ": " + unreachable);
         } catch (InterruptedException interrupted) {
@@ -110,25 +140,55 @@ final class Member {
     }
 
     private JsonNode send(HttpRequest.Builder request) {
-        HttpResponse<String> response = exchange(request, HttpResponse.BodyHandlers.ofString());
+        HttpResponse<String> response = exchange(request);
         return switch (response.statusCode()) {
             case 200 -> parse(response.body());
             case 400, 409 -> throw new Failure(Failure.REFUSED, reason(response));
             case 503 -> throw new Failure(Failure.NOT_YET, reason(response));
-            case 401, 403 ->
-                throw new Failure(
-                        Failure.NO_ANSWER,
-                        endpoint + " wants to know who asks, or does not let them: use --user or --token");
-            case 404, 405 ->
-                throw new Failure(
-                        Failure.NO_ANSWER,
-                        "There is no such operation at " + endpoint
-                                + ". Expose the endpoint (management.endpoints.web.exposure.include=raft)"
-                                + " and, to change something, open it (management.endpoint.raft.access=unrestricted)");
-            default ->
-                throw new Failure(
-                        Failure.NO_ANSWER, endpoint + " answered " + response.statusCode() + ": " + response.body());
+            default -> throw new Failure(Failure.NO_ANSWER, explain(response, "raft", "unrestricted"));
         };
+    }
+
+    private String explain(HttpResponse<String> response, String endpointId, String access) {
+        String detail = detail(response);
+        String answered = response.uri() + " answered " + response.statusCode() + ": ";
+        return switch (response.statusCode()) {
+            case 302, 401, 403 -> answered + (detail.contains("raftify.security") ? detail : denial(response));
+            case 404, 405 ->
+                "There is no such operation at " + response.uri()
+                        + ". Expose the endpoint (management.endpoints.web.exposure.include=" + endpointId
+                        + ") and open it (management.endpoint." + endpointId + ".access=" + access + ")";
+            default -> answered + detail;
+        };
+    }
+
+    /** Spring Security reports a missing CSRF token like a failed login. A GET needs no token, and so tells them apart. */
+    private String denial(HttpResponse<String> response) {
+        boolean post = response.request().method().equals("POST");
+        int status = (post ? exchange(HttpRequest.newBuilder(endpoint)) : response).statusCode();
+        if (status == 200) {
+            return "reading is allowed, but this POST is not. The usual cause is Spring Security's CSRF protection: disable it"
+                    + " in a filter chain for the raft endpoint. Otherwise use --user or --token with permission to write.";
+        }
+        if (status == 302) {
+            return "it redirects to "
+                    + response.headers().firstValue("Location").orElse("another page")
+                    + ". Check --at. If that is a login page, enable basic or bearer authentication, and use --user or --token.";
+        }
+        if (authorization == null) {
+            return "authentication is required. Use --user or --token.";
+        }
+        return status == 403
+                ? "this user lacks permission. Check --user or --token."
+                : "the application rejected the credentials, or this user lacks permission. Check --user or --token.";
+    }
+
+    private static String detail(HttpResponse<String> response) {
+        try {
+            return reason(response);
+        } catch (Failure notJson) {
+            return response.body();
+        }
     }
 
     private static String reason(HttpResponse<String> response) {

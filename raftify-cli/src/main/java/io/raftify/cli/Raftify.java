@@ -5,16 +5,17 @@ import io.grpc.ChannelCredentials;
 import io.grpc.CompositeChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.Metadata;
+import io.grpc.Status;
 import io.grpc.TlsChannelCredentials;
 import io.raftify.client.CallFailedException;
 import io.raftify.client.CallFailedException.Fate;
 import io.raftify.client.RaftClient;
-import io.raftify.engine.MemberFiles;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,6 +29,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import picocli.AutoComplete.GenerateCompletion;
 import picocli.CommandLine;
@@ -44,10 +46,16 @@ import tools.jackson.databind.JsonNode;
         name = "raftify",
         mixinStandardHelpOptions = true,
         version = "raftify 0.1.0",
-        subcommands = {Describe.class, Migrate.class, CommandLine.HelpCommand.class, GenerateCompletion.class},
+        subcommands = {
+            Backup.class,
+            Describe.class,
+            Migrate.class,
+            CommandLine.HelpCommand.class,
+            GenerateCompletion.class
+        },
         description = {
             "Shows and changes a cluster through the actuator of any member.",
-            "'describe', 'verify' and 'migrate' read a data directory, and need no member."
+            "'describe', 'verify', 'migrate' and 'restore' work on files, and need no member."
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
@@ -64,6 +72,8 @@ public final class Raftify {
     private static final Duration PATIENCE_WITH_CALLS = Duration.ofSeconds(30);
 
     private static final int ENTRIES_AT_ONCE = 1_000;
+
+    private static final int LARGEST_RESULT = 256 << 20;
 
     @Spec
     private @Nullable CommandSpec spec;
@@ -104,7 +114,7 @@ public final class Raftify {
             scope = ScopeType.INHERIT,
             paramLabel = "SECONDS",
             defaultValue = "600",
-            description = "How long to go on with a change that takes its time. Default: ${DEFAULT-VALUE}")
+            description = "How long to go on with a change, or to wait for data of a backup. Default: ${DEFAULT-VALUE}")
     private long timeout = 600;
 
     private Raftify() {}
@@ -128,7 +138,11 @@ public final class Raftify {
         return line;
     }
 
-    private Member member() {
+    Duration timeout() {
+        return Duration.ofSeconds(timeout);
+    }
+
+    Member member() {
         return new Member(at, authorization(), authority);
     }
 
@@ -269,10 +283,18 @@ public final class Raftify {
                 () -> out().println("A snapshot covers all entries up to " + text(status, "snapshotIndex") + "."));
     }
 
-    @Command(description = "Writes the state of the cluster into a file, which a new cluster can begin with.")
-    void backup(@Parameters(paramLabel = "FILE", description = "A zip file that does not exist yet.") Path file) {
-        member().download("backup", file);
-        out().println(file + " has everything that was acknowledged until now.");
+    @Command(description = "Verifies a backup and unpacks it as the data directory of one stopped member.")
+    void restore(
+            @Parameters(paramLabel = "FILE", description = "Written by 'raftify backup'.") Path file,
+            @Parameters(paramLabel = "DIR", description = "A new or empty directory.") Path directory) {
+        try {
+            long index = new BackupArchive(file).restore(directory);
+            out().println("Restored the state up to entry " + index + " in " + directory
+                    + ". Restore no other member.");
+        } catch (IOException failed) {
+            throw new Failure(Failure.REFUSED, file + " was not restored in " + directory + ": " + failed);
+        }
+        out().println("Next: stop all old members, start this one, run 'raftify recover', and add empty members.");
         out().flush();
     }
 
@@ -311,9 +333,19 @@ public final class Raftify {
         return answers.hasNextLine() ? answers.nextLine().strip() : "";
     }
 
-    @Command(description = "Reads everything in a data directory, and says what is damaged and what to do.")
+    @Command(description = "Reads a data directory or a backup file, and says what is damaged and what to do.")
     int verify(@Parameters(paramLabel = "DIR") Path directory) {
-        JsonNode damage = Describe.look(directory, MemberFiles::damage);
+        JsonNode damage = Describe.look(directory, files -> {
+            if (!Files.isRegularFile(directory)) {
+                return files.damage();
+            }
+            try {
+                new BackupArchive(directory).verify();
+                return List.of();
+            } catch (Failure damaged) {
+                return List.of(String.valueOf(damaged.getMessage()));
+            }
+        });
         print(damage, () -> {
             damage.forEach(each -> out().println(each.asString()));
             if (damage.isEmpty()) {
@@ -323,14 +355,36 @@ public final class Raftify {
         return damage.isEmpty() ? CommandLine.ExitCode.OK : Failure.REFUSED;
     }
 
-    /** Goes on until it is done: one request of a member that is being filled can take longer than a proxy waits. */
+    @Command(description = "Replaces the damaged or diverged data of the member that is asked with that of the others.")
+    void repair() {
+        untilDone(
+                "repair",
+                Map.of(),
+                (status, retried) -> out().println(
+                                status.path("changed").asBoolean(true)
+                                        ? "Repaired. The old files are in repair/ in the member's data directory."
+                                        : "The member's data is intact; there is nothing left to repair."));
+    }
+
     private void change(String action, Map<String, ?> arguments) {
+        untilDone(action, arguments, (status, retried) -> {
+            // After a retry, the earlier request may have made the change.
+            if (!retried && !status.path("changed").asBoolean(true)) {
+                out().println("Nothing changed: the cluster was already as requested.");
+            }
+            showMembers(status);
+        });
+    }
+
+    /** Goes on until it is done: one request of a member that is being filled can take longer than a proxy waits. */
+    private void untilDone(String action, Map<String, ?> arguments, BiConsumer<JsonNode, Boolean> show) {
         long deadline = System.nanoTime() + Duration.ofSeconds(timeout).toNanos();
         String told = "";
         while (true) {
             try {
                 JsonNode status = member().post(action, new TreeMap<>(arguments));
-                print(status, () -> showMembers(status));
+                boolean retried = !told.isEmpty();
+                print(status, () -> show.accept(status, retried));
                 return;
             } catch (Failure notYet) {
                 if (notYet.exitCode() != Failure.NOT_YET || System.nanoTime() - deadline > 0) {
@@ -370,11 +424,19 @@ public final class Raftify {
                             description = "Where a member's gRPC server is; https for TLS. Default: ${DEFAULT-VALUE}")
                     URI service) {
         String used = key != null ? key : UUID.randomUUID().toString();
-        try (RaftClient beans =
-                new RaftClient(List.of(service.getAuthority()), credentials(service), PATIENCE_WITH_CALLS)) {
+        try (RaftClient beans = new RaftClient(
+                List.of(service.getAuthority()),
+                credentials(service),
+                PATIENCE_WITH_CALLS,
+                channel -> channel.maxInboundMessageSize(LARGEST_RESULT))) {
             out().println(query ? beans.query(name, arguments) : beans.call(name, arguments, used));
             out().flush();
         } catch (CallFailedException failed) {
+            Status.Code code = Status.fromThrowable(failed).getCode();
+            boolean denied = code == Status.Code.UNAUTHENTICATED || code == Status.Code.PERMISSION_DENIED;
+            if (code == Status.Code.DATA_LOSS || (denied && failed.fate() == Fate.NOT_DONE)) {
+                throw new Failure(Failure.NO_ANSWER, String.valueOf(failed.getMessage()));
+            }
             throw failed.fate() == Fate.UNKNOWN && !query
                     ? new Failure(
                             Failure.NOT_YET,

@@ -200,6 +200,14 @@ class RaftifyTests {
     }
 
     @Test
+    void anOperationThatChangesNothingSaysSo() {
+        n1.getBean(Names.class).add("ann");
+
+        assertThat(run("promote", "n1").out()).contains("Nothing changed").containsPattern("n1 +leader");
+        assertThat(run("repair").toString()).contains("exitCode=0", "nothing left to repair");
+    }
+
+    @Test
     void theExitCodeSaysWhyItWasNotDone() {
         assertThat(run("leave")).satisfies(refused -> {
             assertThat(refused.exitCode()).isEqualTo(Failure.REFUSED);

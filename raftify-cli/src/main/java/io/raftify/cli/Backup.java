@@ -1,0 +1,66 @@
+package io.raftify.cli;
+
+import io.raftify.storage.DataDirectory;
+import io.raftify.storage.DurableFiles;
+import io.raftify.storage.OwnerOnly;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** Downloads a backup. The file gets its name only when it is complete and synced. */
+@Command(name = "backup", description = "Saves the state of the cluster in a file, from which a new cluster can begin.")
+final class Backup implements Runnable {
+
+    @ParentCommand
+    private @Nullable Raftify parent;
+
+    @Parameters(paramLabel = "FILE", description = "A zip file that does not exist yet.")
+    private @Nullable Path target;
+
+    @Option(names = "--stale", description = "Saves what this member has applied, without needing a quorum.")
+    private boolean stale;
+
+    @Override
+    public void run() {
+        Raftify cli = Objects.requireNonNull(parent);
+        Path file = Objects.requireNonNull(target);
+        if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+            throw new Failure(Failure.REFUSED, file + " already exists. Choose another name.");
+        }
+        try {
+            long index = download(cli, file);
+            cli.out()
+                    .println(
+                            stale
+                                    ? file + " has this member's state up to entry " + index
+                                            + ". It may lack acknowledged commands."
+                                    : file + " has everything that was acknowledged until now.");
+            cli.out().flush();
+        } catch (IOException failed) {
+            throw new Failure(Failure.REFUSED, file + " could not be written: " + failed);
+        }
+    }
+
+    private long download(Raftify cli, Path file) throws IOException {
+        Path directory = file.toAbsolutePath().resolveSibling(".");
+        Path partial = Files.createTempFile(directory, ".raftify-", ".partial", OwnerOnly.file(directory));
+        partial.toFile().deleteOnExit(); // Covers Ctrl-C.
+        try {
+            cli.member().downloadBackup(stale, partial, cli.timeout());
+            long index = new BackupArchive(partial, "The download").check();
+            DurableFiles.sync(partial);
+            Files.move(partial, file);
+            DataDirectory.sync(directory);
+            return index;
+        } finally {
+            Files.deleteIfExists(partial);
+        }
+    }
+}

@@ -1,0 +1,171 @@
+package io.raftify.cli;
+
+import io.raftify.engine.MemberFiles;
+import io.raftify.node.NodeStartException;
+import io.raftify.storage.DataDirectory;
+import io.raftify.storage.DurableFiles;
+import io.raftify.storage.OwnerOnly;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.zip.CRC32;
+import java.util.zip.CheckedInputStream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipException;
+import java.util.zip.ZipFile;
+
+/** A backup file: a zip archive of a note and one snapshot. */
+final class BackupArchive {
+
+    private static final String NOTE = "restored.txt";
+    private static final String SNAPSHOTS = "snapshots";
+    private static final Pattern SNAPSHOT_FILE = Pattern.compile("snapshots/snapshot_(\\d{1,18})/\\w+");
+
+    private final Path file;
+    private final String name;
+
+    BackupArchive(Path file) {
+        this(file, file.toString());
+    }
+
+    BackupArchive(Path file, String name) {
+        this.file = file;
+        this.name = name;
+    }
+
+    /** Checks the archive's layout and checksums, and returns the last log index that it covers. */
+    long check() throws IOException {
+        try (ZipFile zip = new ZipFile(file.toFile())) {
+            Set<Long> indexes = new HashSet<>();
+            for (ZipEntry entry : files(zip)) {
+                Matcher snapshot = SNAPSHOT_FILE.matcher(entry.getName());
+                if (snapshot.matches()) {
+                    indexes.add(Long.parseLong(snapshot.group(1)));
+                }
+                copy(zip, entry, OutputStream.nullOutputStream());
+            }
+            if (indexes.size() != 1 || zip.getEntry(NOTE) == null) {
+                throw rejected("it must hold " + NOTE + " and one snapshot");
+            }
+            return indexes.iterator().next();
+        } catch (ZipException | EOFException | IllegalArgumentException damaged) {
+            throw rejected(damaged.toString());
+        }
+    }
+
+    /** Restores into a temporary directory, which is then deleted. */
+    void verify() throws IOException {
+        Path scratch = Files.createTempDirectory("raftify-verify-");
+        try {
+            restore(scratch);
+        } finally {
+            delete(scratch);
+        }
+    }
+
+    /** Fills a new or empty directory, which may be a mount point, and returns the last log index restored. A failure undoes it. */
+    long restore(Path directory) throws IOException {
+        long index = check();
+        boolean existed = DurableFiles.exists(directory);
+        if (!existed) {
+            Files.createDirectories(directory, OwnerOnly.directory(directory));
+        } else if (!DurableFiles.list(directory).stream().allMatch(entry -> entry.endsWith("lost+found"))) {
+            throw new Failure(
+                    Failure.REFUSED,
+                    "Not restored: " + directory + " is not empty. Stop its member and move the contents aside.");
+        }
+        // A member rejects a note without a snapshot, so the note comes first and the verified snapshot last.
+        Path note = Files.createFile(directory.resolve(NOTE), OwnerOnly.file(directory));
+        Path staging = directory.resolve("restore.partial");
+        try {
+            DataDirectory.sync(directory);
+            extract(staging, index);
+            Files.move(staging.resolve(NOTE), note, StandardCopyOption.ATOMIC_MOVE);
+            Files.move(staging.resolve(SNAPSHOTS), directory.resolve(SNAPSHOTS), StandardCopyOption.ATOMIC_MOVE);
+            Files.delete(staging);
+            DataDirectory.sync(directory);
+            if (!existed) {
+                DataDirectory.sync(directory.resolve(".."));
+            }
+            return index;
+        } catch (IOException | RuntimeException failed) {
+            delete(staging);
+            delete(directory.resolve(SNAPSHOTS));
+            Files.delete(note);
+            if (!existed) {
+                Files.delete(directory);
+            }
+            throw failed;
+        }
+    }
+
+    private void extract(Path staging, long index) throws IOException {
+        Path snapshot = staging.resolve(SNAPSHOTS).resolve("snapshot_" + index);
+        Files.createDirectories(snapshot, OwnerOnly.directory(staging));
+        try (ZipFile zip = new ZipFile(file.toFile())) {
+            for (ZipEntry entry : files(zip)) {
+                Path target = Files.createFile(staging.resolve(entry.getName()), OwnerOnly.file(staging));
+                try (OutputStream out = Files.newOutputStream(target)) {
+                    copy(zip, entry, out);
+                }
+                DurableFiles.sync(target);
+            }
+        }
+        try {
+            MemberFiles.Snapshot found = new MemberFiles(staging).verifiedSnapshot();
+            if (found == null || found.index() != index) {
+                throw rejected("its snapshot does not end at entry " + index);
+            }
+        } catch (NodeStartException damaged) {
+            throw rejected(String.valueOf(damaged.getCause()));
+        }
+        DataDirectory.sync(snapshot);
+        DataDirectory.sync(staging.resolve(SNAPSHOTS));
+    }
+
+    private List<? extends ZipEntry> files(ZipFile zip) {
+        List<? extends ZipEntry> files =
+                zip.stream().filter(entry -> !entry.isDirectory()).toList();
+        for (ZipEntry entry : files) {
+            if (!entry.getName().equals(NOTE)
+                    && !SNAPSHOT_FILE.matcher(entry.getName()).matches()) {
+                throw rejected("unexpected entry '" + entry.getName() + "'");
+            }
+        }
+        return files;
+    }
+
+    /** {@link ZipFile} does not verify checksums itself. */
+    private void copy(ZipFile zip, ZipEntry entry, OutputStream out) throws IOException {
+        try (CheckedInputStream in = new CheckedInputStream(zip.getInputStream(entry), new CRC32())) {
+            in.transferTo(out);
+            if (in.getChecksum().getValue() != entry.getCrc()) {
+                throw rejected("wrong checksum of " + entry.getName());
+            }
+        }
+    }
+
+    private Failure rejected(String cause) {
+        return new Failure(
+                Failure.REFUSED,
+                name + " is not a complete raftify backup (" + cause + "). Download or copy it again.");
+    }
+
+    private static void delete(Path path) throws IOException {
+        if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+            for (Path entry : DurableFiles.list(path)) {
+                delete(entry);
+            }
+        }
+        Files.deleteIfExists(path);
+    }
+}
