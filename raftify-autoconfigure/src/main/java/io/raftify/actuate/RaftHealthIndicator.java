@@ -2,6 +2,8 @@ package io.raftify.actuate;
 
 import io.raftify.node.NodeStatus;
 import io.raftify.node.RaftNode;
+import io.raftify.node.RepairEvent;
+import java.util.Locale;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
@@ -21,6 +23,7 @@ public final class RaftHealthIndicator extends AbstractHealthIndicator implement
     private final RaftNode node;
     private final Supplier<@Nullable String> refusal;
     private final Supplier<@Nullable String> applying;
+    private final Supplier<@Nullable String> heapWarning;
 
     /**
      * Makes one.
@@ -29,10 +32,20 @@ public final class RaftHealthIndicator extends AbstractHealthIndicator implement
      * @param applying the command that is being applied now, in words; null if there is none
      */
     public RaftHealthIndicator(RaftNode node, Supplier<@Nullable String> refusal, Supplier<@Nullable String> applying) {
+        this(node, refusal, applying, () -> null);
+    }
+
+    /** Creates one that also shows a warning about the heap, while the supplier returns one. */
+    public RaftHealthIndicator(
+            RaftNode node,
+            Supplier<@Nullable String> refusal,
+            Supplier<@Nullable String> applying,
+            Supplier<@Nullable String> heapWarning) {
         super("The member's status cannot be read");
         this.node = node;
         this.refusal = refusal;
         this.applying = applying;
+        this.heapWarning = heapWarning;
     }
 
     @Override
@@ -62,6 +75,14 @@ public final class RaftHealthIndicator extends AbstractHealthIndicator implement
         if (noSnapshot != null) {
             // What this member answers is right, and on the others it may fail as well: taken out, nobody would answer.
             builder.withDetail("snapshotFailure", noSnapshot);
+        }
+        RepairEvent repair = node.pendingRepair();
+        if (repair != null) {
+            builder.withDetail("repair", repair.stage().name().toLowerCase(Locale.ROOT) + ": " + repair.detail());
+        }
+        String heap = heapWarning.get();
+        if (heap != null) {
+            builder.withDetail("heapWarning", heap);
         }
         String command = applying.get();
         if (command != null) {

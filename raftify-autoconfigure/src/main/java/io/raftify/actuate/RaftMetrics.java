@@ -6,10 +6,16 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.raftify.node.RaftNode;
+import io.raftify.node.RaftNodeListener;
+import io.raftify.node.RepairEvent;
 import io.raftify.node.Role;
 import java.time.Duration;
+import java.util.EnumMap;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * room, else 0</td></tr>
  * <tr><td>{@value #SNAPSHOT_FAILURES}</td><td>counter</td><td></td><td>snapshots this member could not write since it
  * started</td></tr>
+ * <tr><td>{@value #REPAIRS}</td><td>counter</td><td>{@code stage}</td><td>see {@link RepairEvent}</td></tr>
  * <tr><td>{@value #ELECTIONS}</td><td>counter</td><td></td><td>elections this member began since it started</td></tr>
  * <tr><td>{@value #CLOCK_SKEW}</td><td>time gauge</td><td></td><td>{@link RaftNode#clockSkew()}; NaN while unknown</td></tr>
  * <tr><td>{@value #CLOCK_LEAD}</td><td>time gauge</td><td></td><td>{@link RaftNode#clusterTimeLead()}; NaN while unknown</td></tr>
@@ -54,11 +61,22 @@ public final class RaftMetrics implements MeterBinder {
     public static final String KEYS = "raftify.idempotency.keys";
     public static final String OLDEST_KEY_AGE = "raftify.idempotency.oldest.age";
     public static final String KEY_EVICTIONS = "raftify.idempotency.evictions";
+    public static final String REPAIRS = "raftify.repairs";
 
     private final RaftNode node;
+    private final Map<RepairEvent.Stage, AtomicLong> repairs = new EnumMap<>(RepairEvent.Stage.class);
 
     public RaftMetrics(RaftNode node) {
         this.node = node;
+        for (RepairEvent.Stage stage : RepairEvent.Stage.values()) {
+            repairs.put(stage, new AtomicLong());
+        }
+        node.addListener(new RaftNodeListener() {
+            @Override
+            public void repairChanged(RepairEvent event) {
+                Objects.requireNonNull(repairs.get(event.stage())).incrementAndGet();
+            }
+        });
     }
 
     @Override
@@ -87,6 +105,10 @@ public final class RaftMetrics implements MeterBinder {
         FunctionCounter.builder(SNAPSHOT_FAILURES, node, each -> each.status().snapshotFailures())
                 .description("Snapshots this member could not write since it started")
                 .register(registry);
+        repairs.forEach((stage, count) -> FunctionCounter.builder(REPAIRS, count, AtomicLong::doubleValue)
+                .description("Repairs of this member that reached a stage")
+                .tag("stage", stage.name().toLowerCase(Locale.ROOT))
+                .register(registry));
         FunctionCounter.builder(ELECTIONS, node, each -> each.status().elections())
                 .description("Elections this member began since it started")
                 .register(registry);

@@ -2,18 +2,27 @@ package io.raftify.autoconfigure;
 
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeSettings;
+import io.raftify.node.RepairEvent;
+import io.raftify.node.RepairSettings;
 import io.raftify.node.StateMachine;
 import io.raftify.replication.HistoryGuard;
 import io.raftify.replication.HistorySettings;
 import io.raftify.replication.ReplicatedBeans;
 import io.raftify.replication.ReplicatedStateMachine;
 import java.nio.file.Path;
+import java.util.Map;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.actuate.audit.AuditEvent;
+import org.springframework.boot.actuate.audit.listener.AuditApplicationEvent;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.ssl.SslBundles;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.DependsOn;
@@ -52,10 +61,45 @@ class MemberConfiguration {
                 properties.snapshot().shutdownTimeout());
     }
 
+    @Bean(initMethod = "start")
+    HeapWatch raftHeapWatch(RaftNode node) {
+        return new HeapWatch(node);
+    }
+
     @Bean
     @DependsOn(ReplicatedBeans.BEAN_NAME)
     MemberLifecycle raftMemberLifecycle(
-            RaftNode node, RaftNodeSettings settings, HistoryGuard history, ConfigurableApplicationContext context) {
+            RaftNode node,
+            RaftNodeSettings settings,
+            HistoryGuard history,
+            RaftifyProperties properties,
+            ConfigurableApplicationContext context) {
+        RaftifyProperties.Repair repair = properties.repair();
+        RepairSettings configured = new RepairSettings(repair.automatic(), repair.maxAttempts(), repair.scanInterval());
+        if (configured.automatic()) {
+            node.configureRepair(configured);
+        }
         return new MemberLifecycle(node, settings, history, context);
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(AuditEvent.class)
+    static class RepairAuditConfiguration {
+
+        @Bean
+        ApplicationListener<PayloadApplicationEvent<RepairEvent>> raftRepairAudit(ApplicationEventPublisher events) {
+            return ApplicationListener.forPayload(repair -> events.publishEvent(new AuditApplicationEvent(
+                    "raftify",
+                    "RAFT_REPAIR",
+                    Map.of(
+                            "stage",
+                            repair.stage(),
+                            "automatic",
+                            repair.automatic(),
+                            "cause",
+                            repair.cause(),
+                            "detail",
+                            repair.detail()))));
+        }
     }
 }

@@ -8,6 +8,7 @@ import io.raftify.node.PeerStatus;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeListener;
 import io.raftify.node.RaftNodeSettings;
+import io.raftify.node.RepairEvent;
 import io.raftify.replication.HistoryGuard;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -93,6 +94,11 @@ final class MemberLifecycle
         @Override
         public void membersChanged(Set<String> voters, Set<String> learners) {
             context.publishEvent(new MembersChanged(voters, learners));
+        }
+
+        @Override
+        public void repairChanged(RepairEvent event) {
+            context.publishEvent(event);
         }
     }
 

@@ -46,7 +46,7 @@ final class NodeStartFailureAnalyzer extends AbstractFailureAnalyzer<NodeStartEx
             case CORRUPT ->
                 "Keep a copy of " + dataDir + " and check the disk. Begin with an empty directory only when"
                         + " every other member is up and none of them lags, as /actuator/raft on the leader shows: they"
-                        + " fill it again.";
+                        + " fill it again. With 'raftify.repair.automatic=true', a damaged member does that itself.";
             case ADDRESS_UNAVAILABLE ->
                 "Stop what listens on the port, or change the port in " + address
                         + " in every member's configuration; if the host is not an address of this machine, set"

@@ -5,6 +5,7 @@ import io.raftify.actuate.ReadinessGroupPostProcessor;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.CommandInProgress;
 import io.raftify.replication.ReplicatedStateMachine;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -31,11 +32,15 @@ public final class RaftifyHealthContributorAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean(name = "raftHealthIndicator")
-    RaftHealthIndicator raftHealthIndicator(RaftNode node, ObjectProvider<ReplicatedStateMachine> beans) {
+    RaftHealthIndicator raftHealthIndicator(
+            RaftNode node, ObjectProvider<ReplicatedStateMachine> beans, ObjectProvider<HeapWatch> heap) {
+        HeapWatch watch = heap.getIfAvailable();
+        Supplier<@Nullable String> heapWarning = () -> watch == null ? null : watch.warning();
         ReplicatedStateMachine stateMachine = beans.getIfAvailable();
         return stateMachine == null
-                ? new RaftHealthIndicator(node, () -> null, () -> null)
-                : new RaftHealthIndicator(node, stateMachine::refusal, () -> describe(stateMachine.inProgress()));
+                ? new RaftHealthIndicator(node, () -> null, () -> null, heapWarning)
+                : new RaftHealthIndicator(
+                        node, stateMachine::refusal, () -> describe(stateMachine.inProgress()), heapWarning);
     }
 
     private static @Nullable String describe(@Nullable CommandInProgress command) {

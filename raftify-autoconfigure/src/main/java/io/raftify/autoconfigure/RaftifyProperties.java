@@ -27,6 +27,7 @@ record RaftifyProperties(
         @DefaultValue Read read,
         @DefaultValue Determinism determinism,
         @DefaultValue Replay replay,
+        @DefaultValue Repair repair,
         @DefaultValue State state,
         @DefaultValue Snapshot snapshot,
         @DefaultValue Storage storage,
@@ -83,6 +84,18 @@ record RaftifyProperties(
      *     the index that a parked member reports, and remove it afterwards.
      */
     record Replay(@DefaultValue("0") long acceptThrough) {}
+
+    /**
+     * Self-repair of a damaged or diverged member.
+     *
+     * @param automatic Whether this member replaces damaged or diverged data with that of the others without an operator.
+     * @param maxAttempts Automatic repairs stop while the data directory holds the evidence of this many repairs.
+     * @param scanInterval Shortest pause between two scans of log and snapshot for damage, if repair is automatic; 0 for no scans.
+     */
+    record Repair(
+            @DefaultValue("false") boolean automatic,
+            @DefaultValue("3") int maxAttempts,
+            @DefaultValue("1m") Duration scanInterval) {}
 
     /**
      * @param discard Removed fields whose stored data is to be deleted: 'bean.field', 'Class.field' for a field of a value, or

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftify.node.CommittedCommand;
 import io.raftify.node.MigratedKeys;
+import io.raftify.node.StateAgreement;
 import io.raftify.node.StateMachine;
 import io.raftify.node.StateSnapshot;
 import io.raftify.node.StoredSnapshot;
@@ -46,6 +47,9 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
 
     /** Whether the state is one of a snapshot, which may be older than the first command. */
     private boolean restored;
+
+    /** Whether a repair has discarded the state on disk, so that every further snapshot comes from another member. */
+    private boolean invalidated;
 
     private final ReplicatedBeans beans;
     private final CommandApplication application;
@@ -99,6 +103,21 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
     @Override
     public boolean isSnapshotOfOtherCode() {
         return origin.isSnapshotOfOtherCode();
+    }
+
+    @Override
+    public StateAgreement agreement() {
+        return beans.divergence().agreement();
+    }
+
+    @Override
+    public synchronized void invalidate(String reason) {
+        invalidated = true;
+        beans.gate().condemn(reason);
+        checkpoints.withdraw();
+        if (history != null) {
+            history.restored();
+        }
     }
 
     /** Why this member's state must not be served, as a clause; null if it may. Any thread may ask. */
@@ -231,7 +250,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
             }
             throw unsupported;
         }
-        boolean another = beans.state().isBegun();
+        boolean another = invalidated || beans.state().isBegun();
         beans.gate().alone(() -> replace(state));
         restored = true;
         if (history != null) {

@@ -83,6 +83,12 @@ final class Applier {
             // To the engine it counts as applied, or its queue of committed entries would fill, and hold up appends.
             return Outcome.of(Outcome.Kind.UNKNOWN, parked);
         }
+        if (failStop.awaitsSnapshot()) {
+            String reason =
+                    "The leader sent log entries instead of a snapshot. Restart this member to complete its repair.";
+            failStop.fail(reason);
+            throw new Replica.MemberFailedException(reason);
+        }
         int size = entry.remaining();
         applied.giving(index);
         Outcome outcome;
@@ -137,6 +143,9 @@ final class Applier {
         if (parked != null) {
             // The engine would note it down as one that covers what was passed over, and cut the log behind it.
             throw new IOException(parked);
+        }
+        if (failStop.awaitsSnapshot()) {
+            throw new IOException("this member is being repaired");
         }
         SnapshotSchedule.Position upTo = schedule.position();
         StateSnapshot fixed;
@@ -198,6 +207,7 @@ final class Applier {
         try {
             applied.giving(index);
             state.restore(SnapshotFile.read(file));
+            failStop.awaitsSnapshot(false);
             snapshotIndex = index;
             schedule.restored(index, Files.size(file));
             applied.reached(index);

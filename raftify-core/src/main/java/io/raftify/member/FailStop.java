@@ -17,6 +17,16 @@ class FailStop {
     private final AtomicReference<@Nullable String> failure = new AtomicReference<>();
     private volatile @Nullable MemberStore store;
     private volatile boolean open;
+    private volatile boolean awaitsSnapshot;
+
+    /** Whether the state machine holds a state that a repair discarded. Applying a command to it is a failure. */
+    boolean awaitsSnapshot() {
+        return awaitsSnapshot;
+    }
+
+    void awaitsSnapshot(boolean awaits) {
+        awaitsSnapshot = awaits;
+    }
 
     void watch(MemberStore store) {
         this.store = store;

@@ -7,18 +7,21 @@ import io.raftify.node.KeyRetention;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.NodeStoppedException;
 import io.raftify.node.OutcomeUnknownException;
+import io.raftify.node.ProposalRejectedException;
 import io.raftify.node.RaftException;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeListener;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.ReadBound;
 import io.raftify.node.ReadUnavailableException;
+import io.raftify.node.RepairEvent;
+import io.raftify.node.RepairSettings;
 import io.raftify.node.Role;
 import io.raftify.node.StateMachine;
 import io.raftify.node.StorageStatus;
-import io.raftify.storage.MemberStore;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -41,16 +44,17 @@ final class Member implements RaftNode {
 
     private final RaftNodeSettings settings;
     private final StateMachine stateMachine;
-    private final MemberParts parts;
-    private final MemberClock clock;
-    private final FailStop failStop;
+    private final MemberRuns runs;
     private final Listeners listeners;
     private final Announcements announcements;
 
     /** Whether it was started or closed; nothing of it is used again then, also after a failed start. */
     private boolean used;
 
-    private volatile @Nullable RunningMember running;
+    private RepairSettings repairSettings = RepairSettings.MANUAL;
+
+    /** Null before the start, and without a data directory. */
+    private volatile @Nullable SelfRepair repair;
 
     Member(RaftNodeSettings settings, StateMachine stateMachine, MemberParts parts, FailStop failStop) {
         this(settings, stateMachine, parts, failStop, MemberClock.SYSTEM);
@@ -62,13 +66,17 @@ final class Member implements RaftNode {
             MemberParts parts,
             FailStop failStop,
             MemberClock clock) {
-        this.clock = clock;
         this.settings = settings;
         this.stateMachine = stateMachine;
-        this.parts = parts;
-        this.failStop = failStop;
         this.listeners = new Listeners(settings.nodeId());
         this.announcements = new Announcements(listeners::announced);
+        this.runs = new MemberRuns(
+                settings,
+                stateMachine,
+                parts,
+                failStop,
+                (store, ofRun) -> new RunningMember(
+                        settings, stateMachine, store, parts, ofRun, listeners, announcements, clock));
     }
 
     @Override
@@ -77,17 +85,38 @@ final class Member implements RaftNode {
             throw new IllegalStateException("A member is started once, and never after it was closed");
         }
         used = true;
-        MemberStore store = parts.stores().apply(settings);
-        try {
-            failStop.watch(store);
-            RunningMember member =
-                    new RunningMember(settings, stateMachine, store, parts, failStop, listeners, announcements, clock);
-            member.start();
-            this.running = member;
-        } catch (RuntimeException notStarted) {
-            store.close();
-            throw notStarted;
+        Path dataDir = settings.dataDir();
+        if (dataDir == null) {
+            runs.start();
+        } else {
+            SelfRepair supervisor = new SelfRepair(settings, dataDir, stateMachine, runs, listeners, repairSettings);
+            supervisor.start();
+            repair = supervisor;
         }
+    }
+
+    @Override
+    public synchronized void configureRepair(RepairSettings repairSettings) {
+        if (used) {
+            throw new IllegalStateException("Configure repair before the member starts");
+        }
+        this.repairSettings = repairSettings;
+    }
+
+    @Override
+    public CompletableFuture<Boolean> repair(Duration timeout) {
+        Duration patience = bounded(timeout);
+        SelfRepair supervisor = repair;
+        return supervisor != null
+                ? supervisor.request(patience)
+                : CompletableFuture.failedFuture(new ProposalRejectedException(
+                        "Not repaired: this member is not running or has no data directory. Restart it."));
+    }
+
+    @Override
+    public @Nullable RepairEvent pendingRepair() {
+        SelfRepair supervisor = repair;
+        return supervisor == null ? null : supervisor.pending();
     }
 
     @Override
@@ -139,7 +168,7 @@ final class Member implements RaftNode {
     private <T> CompletableFuture<T> serve(
             Function<RunningMember, CompletableFuture<T>> call, Function<String, RaftException> failure) {
         int unused = descend(STACK_NEEDED);
-        RunningMember member = running;
+        RunningMember member = runs.running();
         String absent = member == null ? "this member is not running" : member.absence();
         return member != null && absent == null
                 ? call.apply(member)
@@ -156,19 +185,19 @@ final class Member implements RaftNode {
 
     @Override
     public List<CommittedCommand> commands(long from, int entries) {
-        RunningMember member = running;
+        RunningMember member = runs.running();
         return member == null ? List.of() : member.commands(from, entries);
     }
 
     @Override
     public long applyingIndex() {
-        RunningMember member = running;
+        RunningMember member = runs.running();
         return member != null ? member.applyingIndex() : 0;
     }
 
     @Override
     public Instant clusterTime() {
-        RunningMember member = running;
+        RunningMember member = runs.running();
         if (member == null) {
             throw new ReadUnavailableException("Cluster time is not available: this member is not running.");
         }
@@ -177,19 +206,19 @@ final class Member implements RaftNode {
 
     @Override
     public @Nullable Duration clockSkew() {
-        RunningMember member = running;
+        RunningMember member = runs.running();
         return member == null ? null : member.time().skew();
     }
 
     @Override
     public @Nullable Duration clusterTimeLead() {
-        RunningMember member = running;
+        RunningMember member = runs.running();
         return member == null ? null : member.time().lead();
     }
 
     @Override
     public KeyRetention keyRetention() {
-        RunningMember member = running;
+        RunningMember member = runs.running();
         return member == null ? KeyRetention.NONE : member.keyRetention();
     }
 
@@ -203,11 +232,13 @@ final class Member implements RaftNode {
 
     @Override
     public NodeStatus status() {
-        RunningMember member = running;
+        RunningMember member = runs.running();
         return member != null ? member.status() : stopped();
     }
 
     private NodeStatus stopped() {
+        SelfRepair supervisor = repair;
+        String damage = supervisor == null ? null : supervisor.stoppedFor();
         StorageStatus storage = new StorageStatus(
                 settings.storageType(),
                 "unknown",
@@ -218,7 +249,7 @@ final class Member implements RaftNode {
         return new NodeStatus(
                 settings.nodeId(),
                 settings.clusterName(),
-                Role.STOPPED,
+                damage != null ? Role.FAILED : Role.STOPPED,
                 0,
                 null,
                 0,
@@ -232,7 +263,7 @@ final class Member implements RaftNode {
                 false,
                 List.of(),
                 storage,
-                failStop.reason(),
+                damage != null ? damage : runs.failure(),
                 null);
     }
 
@@ -253,7 +284,7 @@ final class Member implements RaftNode {
 
     @Override
     public boolean handOverLeadership(Duration timeout) {
-        RunningMember member = running;
+        RunningMember member = runs.running();
         return member == null || member.handOverLeadership(timeout);
     }
 
@@ -280,7 +311,7 @@ final class Member implements RaftNode {
 
     @Override
     public void backUp(OutputStream out) throws IOException {
-        RunningMember member = running;
+        RunningMember member = runs.running();
         if (member == null) {
             throw new NodeStoppedException("No backup: this member is not running.");
         }
@@ -295,10 +326,8 @@ final class Member implements RaftNode {
     @Override
     public synchronized void close() {
         used = true;
-        RunningMember member = running;
-        running = null;
-        if (member != null) {
-            member.close();
+        SelfRepair supervisor = repair;
+        if (supervisor != null ? supervisor.close() : runs.close()) {
             log.info("Member {} of cluster '{}' has stopped", settings.nodeId(), settings.clusterName());
         }
         listeners.close();

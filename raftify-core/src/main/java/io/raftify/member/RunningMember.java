@@ -336,7 +336,7 @@ final class RunningMember implements Replica, PeerRules {
             if (failure == null) {
                 caughtUp = true;
                 log.debug("Member {} has caught up with index {}", self, index);
-            } else if (failStop.refusal() == null) {
+            } else if (failStop.reason() == null) {
                 try {
                     clock.schedule(this::catchUp, TICK_MILLIS, TimeUnit.MILLISECONDS);
                 } catch (RejectedExecutionException closing) {

@@ -150,7 +150,7 @@ public final class DataDirectory implements AutoCloseable {
         return identity.field(field);
     }
 
-    private static DataDirectory lock(Path path, @Nullable String type, String clusterName, String nodeId) {
+    static DataDirectory lock(Path path, @Nullable String type, String clusterName, String nodeId) {
         requireNoLinks(path);
         Path realPath = createAndResolve(path);
         String owner = "pid " + ProcessHandle.current().pid() + ", member '" + nodeId + "' of cluster '" + clusterName

@@ -134,6 +134,12 @@ public final class Checkpoints implements LibraryState {
                 DigestReport.newBuilder().addAllCheckpoints(byIndex.values()).build());
     }
 
+    /** Withdraws the announced digests, because their state is discarded. */
+    public synchronized void withdraw() {
+        forget();
+        divergence.withdraw();
+    }
+
     private synchronized void forget() {
         // Of the state that was replaced; nobody takes the ones of this state again.
         newest.clear();

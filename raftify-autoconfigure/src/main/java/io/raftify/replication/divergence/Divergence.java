@@ -1,5 +1,6 @@
 package io.raftify.replication.divergence;
 
+import io.raftify.node.StateAgreement;
 import io.raftify.replication.wire.Checkpoint;
 import io.raftify.replication.wire.DigestReport;
 import java.io.IOException;
@@ -22,6 +23,11 @@ public final class Divergence {
     /** While this file is there, the member does not serve. */
     static final String NOTE = "not-serving.txt";
 
+    /** Phrases of a reason, which is all that a restart remembers, that rule out an automatic repair. */
+    static final String DIFFERENT_CODE = "the members run different code";
+
+    static final String NO_MAJORITY = "every majority of the members";
+
     private static final Logger log = LoggerFactory.getLogger(Divergence.class);
 
     private final Consumer<String> condemn;
@@ -29,6 +35,7 @@ public final class Divergence {
     private volatile @Nullable String reason;
     private volatile DigestReport digests = DigestReport.getDefaultInstance();
     private volatile Runnable listener = () -> {};
+    private volatile boolean undecided;
 
     /** Null if nothing is kept on disk. */
     private @Nullable Path note;
@@ -113,6 +120,30 @@ public final class Divergence {
                 channel.force(true);
             }
         }
+    }
+
+    /** Waits for a note that is being written; no further one follows for the current state. */
+    synchronized void withdraw() {
+        taken(DigestReport.getDefaultInstance());
+    }
+
+    void undecided(boolean now) {
+        undecided = now;
+    }
+
+    /** The result of the latest comparison with the other members. */
+    public StateAgreement agreement() {
+        String why = reason;
+        if (why != null) {
+            boolean doubtful = why.contains(DIFFERENT_CODE) || why.contains(NO_MAJORITY);
+            return new StateAgreement(
+                    doubtful ? StateAgreement.Kind.NEEDS_OPERATOR : StateAgreement.Kind.DIVERGED, why);
+        }
+        return undecided
+                ? new StateAgreement(
+                        StateAgreement.Kind.UNDECIDED,
+                        "its state differs from another member's, and no majority has decided")
+                : StateAgreement.NO_DIFFERENCE;
     }
 
     private void refuse(String why) {

@@ -159,6 +159,7 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
                 .retainAll(own.getCheckpointsList().stream()
                         .map(Checkpoint::getIndex)
                         .toList());
+        boolean disputed = false;
         for (Checkpoint mine : own.getCheckpointsList()) {
             Map<String, Checkpoint> taken = new TreeMap<>();
             taken.put(status.nodeId(), mine);
@@ -166,6 +167,10 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
                     .filter(theirs -> theirs.getIndex() == mine.getIndex())
                     .forEach(theirs -> taken.put(peer, theirs)));
             DigestVote vote = vote(taken, status);
+            if (vote.undecided() || taken.size() > (status.peers().size() + 1) / 2) {
+                // Oldest first, so a later decision overrides it.
+                disputed = vote.undecided();
+            }
             if (told.containsValue(vote)) {
                 told.put(mine.getIndex(), vote);
             } else if (vote.undecided() && !patienceIsOver) {
@@ -174,6 +179,7 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
                 tell(status.nodeId(), mine, taken.keySet(), vote);
             }
         }
+        divergence.undecided(disputed);
     }
 
     /** All members vote on the fields they share. If they agree, those of this version vote on all of its fields. */
@@ -198,7 +204,7 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
                 members.stream().filter(id -> runsOtherVersion(self, id)).toList();
         return others.isEmpty()
                 ? "a command is not deterministic or was edited without a new version, or a class in the state got a field with an initializer"
-                : "the members run different code (" + self + " differs from " + String.join(", ", others)
+                : Divergence.DIFFERENT_CODE + " (" + self + " differs from " + String.join(", ", others)
                         + "), and a command probably changed its behavior without a new version";
     }
 
@@ -283,7 +289,7 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
     /** @return false if the state that was judged is not there any more */
     private boolean stopServing(String self, Checkpoint mine, boolean nobodyIsRight, DigestVote vote, String cause) {
         String where = "the state of member " + self + " differs from that of "
-                + (nobodyIsRight ? "every majority of the members" : "the majority") + " after entry " + mine.getIndex()
+                + (nobodyIsRight ? Divergence.NO_MAJORITY : "the majority") + " after entry " + mine.getIndex()
                 + " in " + vote.fields() + ": " + cause;
         if (!divergence.found(where, mine)) {
             return false;
@@ -296,7 +302,7 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
                         ? "choose the member whose state is to be kept and remove '" + Divergence.NOTE
                                 + "' from there before it is started, and start the others with empty data directories,"
                                 + " one after the other"
-                        : "start this member with an empty data directory: the others fill it");
+                        : "run 'raftify repair' or start this member with an empty data directory: the others fill it");
         if (!member.handOverLeadership(HAND_OVER_WAIT)) {
             // It parks at the next entry and hands over then.
             log.debug("Member {} leads until the next entry: nobody took over", self);

@@ -1,0 +1,128 @@
+package io.raftify.autoconfigure;
+
+import com.sun.management.GarbageCollectorMXBean;
+import com.sun.management.GcInfo;
+import io.raftify.node.NodeStatus;
+import io.raftify.node.RaftNode;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.lang.management.MemoryType;
+import java.lang.management.MemoryUsage;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.util.ClassUtils;
+
+/** Warns while the state still fits the heap, but the second copy that installing a snapshot builds may not. */
+final class HeapWatch implements AutoCloseable {
+
+    private static final Logger log = LoggerFactory.getLogger(HeapWatch.class);
+
+    private static final double USED_SHARE = 0.45;
+
+    /** Below this serialized size, the state is not what fills the heap. */
+    private static final double STATE_SHARE = 0.02;
+
+    private static final int CONSECUTIVE_CHECKS = 3;
+    private static final Duration LOG_INTERVAL = Duration.ofMinutes(10);
+    private static final boolean HAS_GC_INFO = ClassUtils.isPresent("com.sun.management.GcInfo", null);
+
+    private final RaftNode node;
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
+        Thread thread = new Thread(task, "raftify-heap-watch");
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    private volatile @Nullable String warning;
+    private long checks;
+    private long nextLogAt = System.nanoTime();
+
+    HeapWatch(RaftNode node) {
+        this.node = node;
+    }
+
+    void start() {
+        var unused = timer.scheduleWithFixedDelay(
+                () -> {
+                    try {
+                        check(usedAfterCollection(), Runtime.getRuntime().maxMemory());
+                    } catch (IOException | RuntimeException failure) {
+                        log.debug("The heap check is skipped once", failure);
+                    }
+                },
+                2,
+                2,
+                TimeUnit.SECONDS);
+    }
+
+    @Nullable String warning() {
+        return warning;
+    }
+
+    void check(long used, long max) throws IOException {
+        checks = used >= max * USED_SHARE && stateBytes() >= max * STATE_SHARE ? checks + 1 : 0;
+        warning = checks < CONSECUTIVE_CHECKS
+                ? null
+                : (used >> 20) + " of " + (max >> 20)
+                        + " MB of heap are in use after garbage collection. Installing a snapshot builds a second"
+                        + " copy of the replicated state and may run out of memory. Increase the maximum heap size or reduce the state.";
+        if (warning != null && System.nanoTime() - nextLogAt >= 0) {
+            nextLogAt = System.nanoTime() + LOG_INTERVAL.toNanos();
+            log.warn("Member {}: {}", node.status().nodeId(), warning);
+        }
+    }
+
+    /** The size of the snapshot files, or of the log before the first snapshot. */
+    private long stateBytes() throws IOException {
+        NodeStatus status = node.status();
+        String directory = status.storage().directory();
+        if (directory == null || status.snapshotIndex() == 0) {
+            return status.storage().sizeBytes();
+        }
+        try (Stream<Path> files = Files.walk(Path.of(directory, "snapshots"))) {
+            return files.mapToLong(file -> file.toFile().length()).sum();
+        }
+    }
+
+    /** The pools' own figures are only the fallback: G1 does not update that of the old generation in young collections. */
+    static long usedAfterCollection() {
+        Map<String, MemoryUsage> latest = HAS_GC_INFO ? afterLatestCollection() : Map.of();
+        long used = 0;
+        for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
+            MemoryUsage usage = latest.getOrDefault(pool.getName(), pool.getCollectionUsage());
+            if (pool.getType() == MemoryType.HEAP && usage != null) {
+                used += usage.getUsed();
+            }
+        }
+        return used;
+    }
+
+    private static Map<String, MemoryUsage> afterLatestCollection() {
+        GcInfo latest = null;
+        for (GarbageCollectorMXBean collector : ManagementFactory.getPlatformMXBeans(GarbageCollectorMXBean.class)) {
+            GcInfo info = collector.getLastGcInfo();
+            // Concurrent collectors report their pauses without any usage.
+            if (info != null
+                    && info.getMemoryUsageAfterGc().values().stream().anyMatch(usage -> usage.getUsed() > 0)
+                    && (latest == null || info.getEndTime() >= latest.getEndTime())) {
+                latest = info;
+            }
+        }
+        return latest == null ? Map.of() : latest.getMemoryUsageAfterGc();
+    }
+
+    @Override
+    public void close() {
+        timer.shutdownNow();
+    }
+}

@@ -1,0 +1,48 @@
+package io.raftify.member;
+
+import io.raftify.node.FormatVersion;
+import io.raftify.node.NodeStartException;
+import io.raftify.storage.DurableFiles;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Tells damaged files from the other causes of a rejected start, which a repair would not fix. */
+final class StartupDamage {
+
+    private StartupDamage() {}
+
+    static boolean caused(NodeStartException rejected, Path dataDir) throws IOException {
+        if (DurableFiles.exists(dataDir.resolve("restored.txt"))
+                || rejected.getCause() instanceof AccessDeniedException) {
+            return false;
+        }
+        return switch (rejected.reason()) {
+            case CORRUPT -> true;
+            case STATE_NOT_RESTORED -> isStateDamaged(dataDir);
+            default -> false;
+        };
+    }
+
+    private static boolean isStateDamaged(Path dataDir) throws IOException {
+        Path newest = SnapshotFile.newest(dataDir.resolve("snapshots"));
+        if (newest == null) {
+            return false;
+        }
+        Path state = newest.resolve("state");
+        try (DataInputStream header = new DataInputStream(Files.newInputStream(state))) {
+            header.skipNBytes(Long.BYTES);
+            // The version has no checksum. The next one means a downgrade; any other unknown one is taken as damage.
+            if (header.readInt() != FormatVersion.WRITTEN + 1) {
+                SnapshotFile.verify(state);
+            }
+            return false;
+        } catch (AccessDeniedException wrongOwner) {
+            return false;
+        } catch (IOException damaged) {
+            return true;
+        }
+    }
+}

@@ -1,0 +1,145 @@
+package io.raftify.storage;
+
+import io.raftify.node.NodeStartException;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The files that repairs moved aside, in numbered directories under {@code repair/}. They stay inside the data directory,
+ * which may be a mount point, and are never deleted. Internal to raftify.
+ *
+ * <p>The log is moved first and {@code member.id} last. Every release rejects a directory that has {@code member.id} but no
+ * log, so after a crash a member starts with all of its old data or with none.
+ */
+public final class RepairEvidence {
+
+    private static final List<String> MOVED = List.of("log", "snapshots", "replay", "diverged", StoreIdentity.FILE);
+
+    private final Path dataDir;
+    private final String clusterName;
+    private final String nodeId;
+
+    public RepairEvidence(Path dataDir, String clusterName, String nodeId) {
+        this.dataDir = dataDir.toAbsolutePath().normalize();
+        this.clusterName = clusterName;
+        this.nodeId = nodeId;
+    }
+
+    public Path root() {
+        return dataDir.resolve("repair");
+    }
+
+    /** The disk ID in {@code member.id}; null unless that file names this member, this cluster and a known format. */
+    public @Nullable String diskId() throws IOException {
+        try {
+            StoreIdentity identity = new StoreIdentity(
+                    new String(Files.readAllBytes(dataDir.resolve(StoreIdentity.FILE)), StandardCharsets.UTF_8));
+            identity.requireOf(dataDir, clusterName, nodeId);
+            return identity.diskId();
+        } catch (NoSuchFileException | DamagedException | NodeStartException | NumberFormatException notOurs) {
+            return null;
+        }
+    }
+
+    /** The number of repairs whose evidence is kept. */
+    public int attempts() throws IOException {
+        return directories().size();
+    }
+
+    /** Whether a repair has moved the log, but not yet everything else. */
+    public boolean isInterrupted() throws IOException {
+        Path unfinished = unfinished();
+        return unfinished != null && DurableFiles.exists(unfinished.resolve("log"));
+    }
+
+    public long freeBytes() throws IOException {
+        return Files.getFileStore(dataDir).getUsableSpace();
+    }
+
+    /** Throws if {@link #moveAside} is bound to fail, so that the member need not stop for it. */
+    public void checkMovable() throws IOException {
+        Files.createDirectories(root(), OwnerOnly.directory(dataDir));
+        for (String name : MOVED) {
+            Path source = dataDir.resolve(name);
+            if (DurableFiles.exists(source) && !Files.getFileStore(source).equals(Files.getFileStore(root()))) {
+                throw new IOException(source + " and " + root() + " are on different file systems");
+            }
+        }
+    }
+
+    /**
+     * Moves the files of a stopped member aside, or continues an interrupted move.
+     *
+     * @param diskId the disk that the other members agreed to replace
+     * @return the directory that now holds the files
+     */
+    public Path moveAside(String diskId, String cause) throws IOException {
+        try (DataDirectory locked = DataDirectory.lock(dataDir, null, clusterName, nodeId)) {
+            if (!diskId.equals(diskId())) {
+                throw new IOException(locked.path() + " was replaced after the repair had begun");
+            }
+            Path target = Objects.requireNonNullElse(unfinished(), next());
+            Files.createDirectories(target, OwnerOnly.directory(dataDir));
+            Files.writeString(
+                    target.resolve("cause.txt"),
+                    Instant.now() + " " + cause + "\n",
+                    StandardOpenOption.CREATE,
+                    StandardOpenOption.APPEND,
+                    StandardOpenOption.SYNC);
+            DataDirectory.sync(root());
+            DataDirectory.sync(dataDir);
+            for (String name : MOVED) {
+                if (DurableFiles.exists(dataDir.resolve(name))) {
+                    Files.move(dataDir.resolve(name), target.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+                    DataDirectory.sync(target);
+                    DataDirectory.sync(dataDir);
+                }
+            }
+            return target;
+        }
+    }
+
+    /** The newest directory, if the remaining files fit into it without replacing any. */
+    private @Nullable Path unfinished() throws IOException {
+        NavigableMap<Integer, Path> all = directories();
+        if (all.isEmpty()) {
+            return null;
+        }
+        Path newest = all.lastEntry().getValue();
+        for (String name : MOVED) {
+            if (DurableFiles.exists(newest.resolve(name)) && DurableFiles.exists(dataDir.resolve(name))) {
+                return null;
+            }
+        }
+        return newest;
+    }
+
+    private Path next() throws IOException {
+        NavigableMap<Integer, Path> all = directories();
+        return root().resolve(Integer.toString(all.isEmpty() ? 1 : all.lastKey() + 1));
+    }
+
+    private NavigableMap<Integer, Path> directories() throws IOException {
+        NavigableMap<Integer, Path> all = new TreeMap<>();
+        if (DurableFiles.exists(root())) {
+            for (Path entry : DurableFiles.list(root())) {
+                String name = String.valueOf(entry.getFileName());
+                if (name.matches("[1-9][0-9]{0,5}")) {
+                    all.put(Integer.valueOf(name), entry);
+                }
+            }
+        }
+        return all;
+    }
+}
