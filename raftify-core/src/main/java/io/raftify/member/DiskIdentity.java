@@ -165,12 +165,14 @@ final class DiskIdentity {
         if (own == null || isSettled()) {
             return;
         }
+        // First: a report that arrives in between must not count as heard without its cluster being seen.
+        boolean decides = decides();
         String known = heard.values().stream()
                 .map(MemberReport::getCluster)
                 .filter(cluster -> !cluster.isEmpty())
                 .findFirst()
                 .orElse("");
-        if (!known.isEmpty() || decides()) {
+        if (!known.isEmpty() || decides) {
             keep(disks.toBuilder().setCluster(known.isEmpty() ? own : known));
         }
     }

@@ -409,6 +409,10 @@ final class MembershipChanges implements AutoCloseable {
         // What they say now decides about the step after this one.
         peers.ask(true);
         Membership now = consensus.state().members();
+        String impossible = impossible(now, change);
+        if (impossible != null) {
+            return answer(Progress.REFUSED, impossible);
+        }
         List<String> filled = new ArrayList<>();
         TreeMap<String, Part> leaving = new TreeMap<>();
         for (Map.Entry<String, Target> target : change.members().entrySet()) {
@@ -431,8 +435,21 @@ final class MembershipChanges implements AutoCloseable {
             return promote(now, filled.get(0), leaving);
         }
         return leaving.isEmpty()
-                ? handOver(now, change.leader())
+                ? handOver(change.leader())
                 : shrink(now, leaving.firstKey(), leaving.firstEntry().getValue());
+    }
+
+    /** Why the result of a change cannot work, so that none of its steps is taken; null if it can. */
+    private static @Nullable String impossible(Membership now, ClusterChange change) {
+        Membership result = now;
+        for (Map.Entry<String, Target> target : change.members().entrySet()) {
+            result = result.with(target.getKey(), target.getValue().part());
+        }
+        if (result.voters().isEmpty() && now.voters().size() > 1) {
+            return "no voter would remain";
+        }
+        String leader = change.leader();
+        return leader == null || result.voters().contains(leader) ? null : leader + " is no voter of the cluster";
     }
 
     /** As a learner first: however long it takes to fill it, commands and leadership do not wait for it. */
@@ -568,13 +585,11 @@ final class MembershipChanges implements AutoCloseable {
         }
     }
 
-    private ChangeAnswer handOver(Membership now, @Nullable String leader) throws InterruptedException {
+    private ChangeAnswer handOver(@Nullable String leader) throws InterruptedException {
         if (leader == null || leader.equals(self)) {
             return confirmed();
         }
-        if (!now.voters().contains(leader)) {
-            return answer(Progress.REFUSED, leader + " is no voter of the cluster");
-        }
+
         // One that has only just started connects within the probe.
         if (probe.freshReport(leader) == null && !peers.isHeard(leader)) {
             return answer(

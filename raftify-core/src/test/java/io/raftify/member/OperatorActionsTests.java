@@ -264,6 +264,19 @@ class OperatorActionsTests {
         assertThat(learner.write("second")).isEqualTo(2);
     }
 
+    @Tag("slow")
+    @Test
+    void impossibleChangeIsRejectedBeforeItsFirstStep() {
+        Member leader = start(2);
+        String follower = cluster.follower().name;
+        for (ClusterChange mistake : List.of(ClusterChange.lead(follower), ClusterChange.remove(leader.name))) {
+            assertThatThrownBy(
+                            () -> change(leader, ClusterChange.remove(follower).and(mistake)))
+                    .hasCauseInstanceOf(ProposalRejectedException.class);
+            stays(follower, Part.VOTER);
+        }
+    }
+
     private Member start(int voters) {
         cluster = TestCluster.of(
                 voters,
