@@ -14,13 +14,14 @@ import org.springframework.boot.health.contributor.HealthIndicator;
  * Tells whether this member can serve. Belongs to readiness and never to liveness: restarting a member does not bring a
  * lost quorum back, it only takes one more voter away.
  *
- * <p>{@code UP}: caught up and a leader is known. {@code OUT_OF_SERVICE}: not yet, or not any more; also while the member is
+ * <p>{@code UP}: caught up and a leader is known or being elected. {@code OUT_OF_SERVICE}: not yet, or not any more; also while the member is
  * parked and waits for a newer build of the application. {@code DOWN}: the member stopped taking part after a failure and
  * needs a person.
  */
 public final class RaftHealthIndicator extends AbstractHealthIndicator implements HealthIndicator {
 
     private final RaftNode node;
+    private final ElectionGrace grace = new ElectionGrace(System::nanoTime);
     private final Supplier<@Nullable String> refusal;
     private final Supplier<@Nullable String> applying;
     private final Supplier<@Nullable String> heapWarning;
@@ -43,6 +44,7 @@ public final class RaftHealthIndicator extends AbstractHealthIndicator implement
             Supplier<@Nullable String> heapWarning) {
         super("The member's status cannot be read");
         this.node = node;
+        node.addListener(grace);
         this.refusal = refusal;
         this.applying = applying;
         this.heapWarning = heapWarning;
@@ -52,7 +54,7 @@ public final class RaftHealthIndicator extends AbstractHealthIndicator implement
     protected void doHealthCheck(Health.Builder builder) {
         NodeStatus status = node.status();
         String refused = refusal.get();
-        Readiness readiness = refused != null ? new Readiness(false, refused) : Readiness.of(status);
+        Readiness readiness = refused != null ? new Readiness(false, refused) : grace.readiness(status);
         if (status.failure() != null || refused != null) {
             builder.down();
         } else if (readiness.ready()) {
