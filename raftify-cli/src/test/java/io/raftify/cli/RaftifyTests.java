@@ -204,6 +204,7 @@ class RaftifyTests {
         n1.getBean(Names.class).add("ann");
 
         assertThat(run("promote", "n1").out()).contains("Nothing changed").containsPattern("n1 +leader");
+        assertThat(run("repair").toString()).contains("exitCode=0", "nothing left to repair");
     }
 
     @Test
