@@ -54,16 +54,17 @@ class RepairedMemberTests {
             members.bean(odd.get(0), Notes.class).add("kept");
             members.bean(odd.get(0), Notes.class).addOnlyOn(odd);
 
+            await().atMost(TIMEOUT).until(() -> Audit.ALL.contains("COMPLETED"));
             for (String id : odd) {
-                awaitRepaired(members, id);
+                awaitUp(members, id);
                 assertThat(members.bean(id, Notes.class).local()).containsExactly("kept");
-                assertThat(directory.resolve(id).resolve("repair/1/diverged/not-serving.txt"))
-                        .exists();
-                assertThat(directory.resolve(id).resolve("diverged")).doesNotExist();
+                assertThat(directory.resolve(id).resolve("diverged/not-serving.txt"))
+                        .doesNotExist();
             }
-            assertThat(Audit.ALL)
-                    .filteredOn(stage -> !stage.equals("BLOCKED"))
-                    .containsExactly("STARTED", "COMPLETED", "STARTED", "COMPLETED");
+            // The second needs no repair if it falls behind and receives a snapshot anyway.
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(String.join("", Audit.ALL).replace("BLOCKED", ""))
+                            .matches("(STARTEDCOMPLETED){1,2}"));
         }
     }
 
@@ -75,6 +76,9 @@ class RepairedMemberTests {
             members.bean(members.leader(), Notes.class).addOnlyOn(List.of(odd));
             await().atMost(TIMEOUT)
                     .until(() -> Files.exists(directory.resolve(odd).resolve("diverged/not-serving.txt")));
+            await().atMost(TIMEOUT)
+                    .until(() ->
+                            members.status(members.leader()).peers().stream().anyMatch(peer -> peer.parked() != null));
             members.stop(odd);
             members.start(odd);
             assertThat(directory.resolve(odd).resolve("repair")).doesNotExist();
@@ -82,6 +86,8 @@ class RepairedMemberTests {
             assertThat(members.bean(odd, RaftNode.class).repair(TIMEOUT).get()).isTrue();
 
             awaitRepaired(members, odd);
+            assertThat(directory.resolve(odd).resolve("repair/1/diverged/not-serving.txt"))
+                    .exists();
             members.bean(odd, Notes.class).add("after");
             assertThat(members.bean(odd, Notes.class).all()).containsExactly("after");
             members.stop(odd);

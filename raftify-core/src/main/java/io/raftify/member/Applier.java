@@ -1,5 +1,6 @@
 package io.raftify.member;
 
+import io.raftify.node.StateAgreement;
 import io.raftify.node.StateMachine;
 import io.raftify.node.StateSnapshot;
 import io.raftify.node.UnsupportedEntryException;
@@ -129,6 +130,15 @@ final class Applier {
         log.debug("Member {} parks after index {}", self, lastApplied, unknown);
         parking.park(lastApplied, reason);
         return reason;
+    }
+
+    /** Why the state is known to be wrong; null if it is not. */
+    @Nullable String divergence() {
+        StateAgreement agreement = state.stateMachine().agreement();
+        return switch (agreement.kind()) {
+            case DIVERGED, NEEDS_OPERATOR -> agreement.detail();
+            case NO_DIFFERENCE, UNDECIDED -> null;
+        };
     }
 
     boolean isSnapshotDue() {

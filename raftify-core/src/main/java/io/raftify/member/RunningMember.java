@@ -432,7 +432,8 @@ final class RunningMember implements Replica, PeerRules {
                 .setInstance(diskIdentity.instance())
                 .setReentering(diskIdentity.reentering())
                 .setCluster(diskIdentity.cluster());
-        String parked = status.parked();
+        // A diverged member parks only at the next command, but is no successor even before that.
+        String parked = status.parked() != null ? status.parked() : applier.divergence();
         if (parked != null) {
             report.setParked(parked.substring(0, Math.min(parked.length(), LONGEST_REASON)));
         }

@@ -232,6 +232,11 @@ final class SelfRepair {
         try {
             if (run != null) {
                 run.failStop().end();
+                Role role = run.member().status().role();
+                if (role == Role.LEADER || role == Role.CANDIDATE || role == Role.TRANSFERRING) {
+                    // A paused leader would stop the cluster until the next election.
+                    throw new RepairBlockedException("the leadership has moved to this member");
+                }
                 // Again, so that the snapshot is not older than the state that it replaces.
                 survey.requireConsent(prepare);
             }
