@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -61,11 +62,12 @@ public final class RaftBackupEndpoint {
     /**
      * Responds with a backup, or with status 403, 500 or 503 and the cause.
      *
+     * @param caller always supplied by Spring Boot, which lists the endpoint's cache property only if all parameters are nullable
      * @param stale whether to save what this member has applied, which needs no quorum and may lack acknowledged commands
      */
     @ReadOperation
-    public WebEndpointResponse<Resource> download(SecurityContext caller, @Nullable Boolean stale) {
-        String rejection = operators.rejection(caller);
+    public WebEndpointResponse<Resource> download(@Nullable SecurityContext caller, @Nullable Boolean stale) {
+        String rejection = operators.rejection(Objects.requireNonNull(caller));
         if (rejection != null) {
             return problem(403, rejection);
         }
