@@ -60,10 +60,9 @@ final class RollbackPolicy {
     void commandThrew(ReplicatedMethod method) {
         if (!method.atomic() && noticeDue.compareAndSet(true, false)) {
             log.info(
-                    "The {} threw an exception and is not atomic, so any changes it had made are kept."
+                    "A command threw an exception and is not atomic, so any changes it had made are kept."
                             + " For a rollback, declare it atomic = true or set {}=true."
                             + " This is logged once; set the property to false to suppress it.",
-                    method,
                     PROPERTY);
         }
     }
