@@ -9,8 +9,11 @@ import io.raftify.replication.HistoryGuard;
 import io.raftify.replication.HistorySettings;
 import io.raftify.replication.ReplicatedBeans;
 import io.raftify.replication.ReplicatedStateMachine;
+import java.io.File;
 import java.nio.file.Path;
 import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.audit.AuditEvent;
 import org.springframework.boot.actuate.audit.listener.AuditApplicationEvent;
@@ -32,10 +35,20 @@ import org.springframework.context.annotation.DependsOn;
 @ConditionalOnBooleanProperty(name = "raftify.enabled", matchIfMissing = true)
 class MemberConfiguration {
 
+    private static final Logger log = LoggerFactory.getLogger(MemberConfiguration.class);
+
     @Bean
     @ConditionalOnMissingBean
     RaftNodeSettings raftNodeSettings(RaftifyProperties properties, ObjectProvider<SslBundles> bundles) {
-        return new MemberSettings(properties, bundles.getIfAvailable(DefaultSslBundleRegistry::new)).settings();
+        RaftNodeSettings settings =
+                new MemberSettings(properties, bundles.getIfAvailable(DefaultSslBundleRegistry::new)).settings();
+        String dataDir = properties.dataDir();
+        if (settings.dataDir() == null && dataDir != null && new File(dataDir, "member.id").exists()) {
+            log.warn(
+                    "raftify.storage.type is 'memory', so this member ignores the data in {}, starts empty and loses every write when it stops. Remove the property to use that data.",
+                    dataDir);
+        }
+        return settings;
     }
 
     @Bean

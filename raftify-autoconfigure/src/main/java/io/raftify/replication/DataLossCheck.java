@@ -25,11 +25,9 @@ final class DataLossCheck {
                                 || beans.appliedCommands().snapshotUses(data.name())));
     }
 
-    /** Checks the initial state in the first entry, whose fields can only be lost in part: whole ones have initializers. */
-    void initialState(long index, StateImage.Replacement state) {
-        require(
-                "Entry " + index,
-                state.unclaimed().stream().filter(data -> data.kind() == UnclaimedData.Kind.VALUE_FIELD));
+    /** Checks only the values in an image, for one whose bean fields are rebuilt by the replay. */
+    void values(String source, StateImage.Replacement state) {
+        require(source, state.unclaimed().stream().filter(data -> data.kind() == UnclaimedData.Kind.VALUE_FIELD));
     }
 
     /** Deserializes the arguments of an entry and checks them. */

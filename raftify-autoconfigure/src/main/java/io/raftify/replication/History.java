@@ -4,6 +4,7 @@ import io.raftify.node.CommittedCommand;
 import io.raftify.node.UnsupportedEntryException;
 import io.raftify.replication.bytecode.CodeFingerprint;
 import io.raftify.replication.divergence.Checkpoints;
+import io.raftify.replication.divergence.CpuBudget;
 import io.raftify.replication.divergence.DigestSampler;
 import io.raftify.replication.replay.ReplayCheck;
 import io.raftify.replication.replay.ReplayRecord;
@@ -34,6 +35,9 @@ final class History {
     private final Checkpoints checkpoints;
     private final CodeVersion version;
     private final DigestSampler sampler;
+    private final StateCopies copies;
+    private final CpuBudget copying = new CpuBudget();
+    private long copiedIndex;
     private final long startedAt = System.currentTimeMillis();
 
     /** Null without a data directory, and until the first entry: only then does this process hold the directory's lock. */
@@ -47,6 +51,7 @@ final class History {
         this.settings = beans.historySettings();
         this.digests = digests;
         this.checkpoints = checkpoints;
+        this.copies = new StateCopies(beans, digests);
         this.version = new CodeVersion(
                 CodeFingerprint.of(beans.beans().stream()
                         .<Class<?>>map(ReplicatedBean::type)
@@ -80,7 +85,7 @@ final class History {
     private void open(Path directory, CommittedCommand first) {
         try {
             ReplayRecord opened = new ReplayRecord(directory, version);
-            ReplayCheck replay = new ReplayCheck(opened, first.index(), version, digests, settings.discard());
+            ReplayCheck replay = new ReplayCheck(opened, first.index(), version, digests, copies, settings.discard());
             if (replay.lastIndex() >= first.index()) {
                 check = replay;
                 beans.gate().holdStaleQueries();
@@ -174,13 +179,24 @@ final class History {
     void idle(long index) {
         if (check == null) {
             sampler.announce(index);
+            if (index != copiedIndex && copying.isAvailable()) {
+                copying.spend(() -> copy(index));
+            }
         }
     }
 
-    /** The member has stopped after the command at this index. */
+    /** The record ends with the command at this index. */
     void closing(long index) {
         if (check == null && record != null) {
             sampler.closing(index);
+            copy(index);
+        }
+    }
+
+    private void copy(long index) {
+        copiedIndex = index;
+        if (sampler.isSmall()) {
+            record().ifPresent(open -> copies.copy(index, open));
         }
     }
 

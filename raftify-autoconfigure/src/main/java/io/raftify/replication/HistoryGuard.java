@@ -60,8 +60,8 @@ public final class HistoryGuard implements AutoCloseable {
         context.getBeanProvider(DivergenceWatch.class)
                 .ifAvailable(watch -> watch.versions().announce(started.version()));
         context.getBeanProvider(RaftNode.class).ifAvailable(node -> {
-            shutdownSnapshot =
-                    new ShutdownSnapshot(node, machine, context.getBean(HoldBack.class), beans.historySettings());
+            shutdownSnapshot = new ShutdownSnapshot(
+                    node, machine, context.getBean(HoldBack.class), beans.historySettings(), closeRecord);
             var unused = timer.scheduleWithFixedDelay(
                     () -> tick(node, machine, started), TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
         });

@@ -211,7 +211,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         }
         try {
             StateImage.Replacement state = new StateImage(beans.state(), List.of()).read(beginning::newInput);
-            dataLoss.initialState(index, state);
+            dataLoss.values("Entry " + index, state);
             beans.gate().alone(() -> replace(state));
             beans.state().begun(state.added());
         } catch (IOException unreadable) {

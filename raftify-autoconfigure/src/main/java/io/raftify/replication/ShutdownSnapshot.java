@@ -10,8 +10,17 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The snapshot that a member writes when its application shuts down gracefully. */
-record ShutdownSnapshot(RaftNode node, ReplicatedStateMachine machine, HoldBack holdBack, HistorySettings settings)
+/**
+ * The snapshot that a member writes when its application shuts down gracefully.
+ *
+ * @param closeRecord ends the replay record, so that entries which arrive during the snapshot count as new to the next version
+ */
+record ShutdownSnapshot(
+        RaftNode node,
+        ReplicatedStateMachine machine,
+        HoldBack holdBack,
+        HistorySettings settings,
+        Runnable closeRecord)
         implements Runnable {
 
     private static final Logger log = LoggerFactory.getLogger(ShutdownSnapshot.class);
@@ -25,6 +34,7 @@ record ShutdownSnapshot(RaftNode node, ReplicatedStateMachine machine, HoldBack 
         }
         try {
             catchUp();
+            closeRecord.run();
             if (isStateSound() && machine.lastCommand() > node.status().snapshotIndex()) {
                 long index = node.snapshot().get(settings.shutdownTimeout().toMillis(), TimeUnit.MILLISECONDS);
                 log.info("Wrote a snapshot up to entry {} before shutting down", index);

@@ -141,12 +141,34 @@ class EditedBeanTests {
     }
 
     @Test
-    void fieldThatCannotBeComparedIsReported(CapturedOutput output) throws IOException {
-        addPens(start(Original.class));
-        kill();
+    void changedTypeIsVerifiedAgainstTheCopyOfTheState() throws IOException {
+        start(Original.class, "raftify.snapshot.shutdown-timeout=0").set("pen", 500);
+        stop();
 
-        assertThat(start(Sorted.class).available("pen")).isEqualTo(505);
-        assertThat(output).contains("no comparable digest confirms the data in [inventory.stock]");
+        assertThat(parked(Inventories.SortedAndCapping.class)).contains("'inventory.set'", "different data");
+        assertThat(start(Sorted.class).available("pen")).isEqualTo(500);
+    }
+
+    @Test
+    void changedTypeWithoutACopyParks() throws IOException {
+        start(Original.class).set("pen", 500);
+        await().atMost(Duration.ofSeconds(60)).until(() -> Files.exists(directory.resolve("n1/replay/state.v1")));
+        kill();
+        Files.write(directory.resolve("n1/replay/state.v1"), new byte[3]);
+
+        assertThat(parked(Sorted.class)).contains("[inventory.stock] has changed", "cannot be verified");
+    }
+
+    @Test
+    void memoryStoreOverExistingDataWarnsAndLeavesItIntact(CapturedOutput output) {
+        addPens(start(Original.class));
+        stop();
+
+        start(Original.class, "raftify.storage.type=memory");
+        stop();
+
+        assertThat(output).contains("ignores the data in");
+        assertThat(start(Original.class).available("pen")).isEqualTo(505);
     }
 
     @Test

@@ -133,6 +133,13 @@ final class Inventories {
         }
     }
 
+    static class SortedAndCapping extends Sorted {
+        @Override
+        int accepted(int quantity) {
+            return Math.min(quantity, 100);
+        }
+    }
+
     @Configuration(proxyBeanMethods = false)
     @ImportAutoConfiguration({AopAutoConfiguration.class, RaftifyAutoConfiguration.class})
     static class App {

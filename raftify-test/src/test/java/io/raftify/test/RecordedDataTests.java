@@ -9,6 +9,8 @@ import io.raftify.annotation.ReplicatedState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -18,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.test.context.TestComponent;
 import org.springframework.util.FileSystemUtils;
 
+@SuppressWarnings("SameNameButDifferent") // Each Sale is a version of one class.
 class RecordedDataTests {
 
     @TempDir
@@ -59,6 +62,20 @@ class RecordedDataTests {
     }
 
     @Test
+    void typeChangeDoesNotHideAnEdit(@TempDir Path sales) throws IOException {
+        assertThatBean(Shop.class).recordTo(sales, shop -> shop.sell(5_000_000_000L));
+        FileSystemUtils.deleteRecursively(sales.resolve("snapshots"));
+
+        assertThatBean(Grown.class)
+                .replays(sales, shop -> assertThat(shop.sales).hasSize(1));
+        assertThatThrownBy(() -> assertThatBean(GrownAndEdited.class).replays(sales))
+                .hasMessageContaining("different data");
+        assertThatThrownBy(() -> assertThatBean(Narrowed.class).replays(sales)).hasMessageContaining("does not fit");
+        assertThatThrownBy(() -> assertThatBean(RenamedComponent.class).replays(sales))
+                .hasMessageContaining("@Formerly(\"cents\")");
+    }
+
+    @Test
     void backupIsRestored(@TempDir Path backup) throws IOException {
         FileSystemUtils.copyRecursively(recording.resolve("snapshots"), backup.resolve("snapshots"));
 
@@ -85,6 +102,71 @@ class RecordedDataTests {
         try (Stream<Path> files = Files.walk(recording)) {
             return files.collect(
                     Collectors.toMap(file -> file, file -> file.toFile().length()));
+        }
+    }
+
+    @TestComponent("shop")
+    static class Shop {
+        record Sale(long cents) {}
+
+        @ReplicatedState
+        final List<Sale> sales = new ArrayList<>();
+
+        @ReplicatedCommand("shop.sell")
+        public void sell(long cents) {
+            sales.add(new Sale(cents));
+        }
+    }
+
+    @TestComponent("shop")
+    static class Grown {
+        record Sale(long cents, int discount) {}
+
+        @ReplicatedState
+        final List<Sale> sales = new ArrayList<>();
+
+        @ReplicatedCommand("shop.sell")
+        public void sell(long cents) {
+            sales.add(new Sale(cents, 0));
+        }
+    }
+
+    @TestComponent("shop")
+    static class GrownAndEdited {
+        record Sale(long cents, int discount) {}
+
+        @ReplicatedState
+        final List<Sale> sales = new ArrayList<>();
+
+        @ReplicatedCommand("shop.sell")
+        public void sell(long cents) {
+            sales.add(new Sale(2 * cents, 0));
+        }
+    }
+
+    @TestComponent("shop")
+    static class Narrowed {
+        record Sale(int cents) {}
+
+        @ReplicatedState
+        final List<Sale> sales = new ArrayList<>();
+
+        @ReplicatedCommand("shop.sell")
+        public void sell(long cents) {
+            sales.add(new Sale((int) cents));
+        }
+    }
+
+    @TestComponent("shop")
+    static class RenamedComponent {
+        record Sale(long price) {}
+
+        @ReplicatedState
+        final List<Sale> sales = new ArrayList<>();
+
+        @ReplicatedCommand("shop.sell")
+        public void sell(long cents) {
+            sales.add(new Sale(cents));
         }
     }
 

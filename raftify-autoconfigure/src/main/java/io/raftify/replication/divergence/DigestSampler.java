@@ -88,6 +88,11 @@ public final class DigestSampler {
         }
     }
 
+    /** Whether the state was small at the last capture. */
+    public boolean isSmall() {
+        return size <= SMALL_VALUES;
+    }
+
     /** The state was replaced, and its announced digests withdrawn. */
     public void restored() {
         announcedIndex = 0;

@@ -10,8 +10,10 @@ import io.raftify.replication.wire.CommandOutcome;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -47,9 +49,20 @@ public final class ReplayCheck {
     /** The fields that the last digest could not check. */
     private final Set<String> unchecked = new TreeSet<>();
 
+    /** The fields whose last digest differs, but so does their type. */
+    private final Set<String> retyped = new TreeSet<>();
+
+    private final @Nullable RecordedState copy;
+    private final CopyReader copies;
     private long lastIndex;
     private boolean codeChanged;
     private boolean warnedOfResult;
+
+    /** Reads a recorded state into the current types. */
+    @FunctionalInterface
+    public interface CopyReader {
+        Map<String, byte[]> digestsOf(RecordedState copy) throws IOException;
+    }
 
     /**
      * Prepares the check.
@@ -57,8 +70,16 @@ public final class ReplayCheck {
      * @param from the first entry of the replay
      * @param discarded the fields whose data may be dropped
      */
-    public ReplayCheck(ReplayRecord record, long from, CodeVersion version, StateDigests state, Set<String> discarded)
+    public ReplayCheck(
+            ReplayRecord record,
+            long from,
+            CodeVersion version,
+            StateDigests state,
+            CopyReader copies,
+            Set<String> discarded)
             throws IOException {
+        this.copies = copies;
+        this.copy = record.state();
         this.record = record;
         this.version = version;
         this.state = state;
@@ -134,7 +155,35 @@ public final class ReplayCheck {
                         index);
             }
         }
-        return stateDifference(index);
+        String difference = stateDifference(index);
+        return difference != null || retyped.isEmpty() ? difference : retypedDifference(index);
+    }
+
+    private @Nullable String retypedDifference(long index) {
+        if (copy == null || copy.index() != index) {
+            return index < lastIndex
+                    ? null
+                    : "the type of " + retyped + " has changed, so the effect of " + String.join(", ", suspects)
+                            + " cannot be verified";
+        }
+        try {
+            Map<String, byte[]> actual = state.capture().digests();
+            Map<String, byte[]> expected = copies.digestsOf(copy);
+            retyped.removeIf(field -> Arrays.equals(actual.get(field), expected.get(field)));
+        } catch (IOException unfit) {
+            return "the state after entry " + index + " does not fit the new type of " + retyped + " ("
+                    + unfit.getMessage() + ")";
+        }
+        if (!retyped.isEmpty()) {
+            return differentData(retyped, index);
+        }
+        suspects.clear();
+        return null;
+    }
+
+    private String differentData(Set<String> fields, long index) {
+        return "the command " + String.join(" or ", suspects) + " now leaves different data in " + fields
+                + " after entry " + index + " (a renamed enum constant needs @Formerly)";
     }
 
     private @Nullable OutcomeHash recorded(long index) throws IOException {
@@ -164,24 +213,33 @@ public final class ReplayCheck {
         Set<String> different = new TreeSet<>();
         Set<UnclaimedData> lost = new LinkedHashSet<>();
         unchecked.clear();
+        retyped.clear();
+        Set<String> equal = new HashSet<>();
         expected.forEach((field, digest) -> {
             FieldForm now = version.successorOf(field).orElse(null);
             if (now == null) {
                 if (field.layout() != FieldForm.STREAMED && digest != 0 && digest != field.initial()) {
                     lost.add(new UnclaimedData(UnclaimedData.Kind.BEAN_FIELD, field.name()));
                 }
-            } else if (digest == 0 || now.layout() != field.layout() || actual.getOrDefault(now.name(), 0L) == 0) {
+            } else if (digest == 0 || actual.getOrDefault(now.name(), 0L) == 0) {
                 unchecked.add(now.name());
-            } else if (!digest.equals(actual.get(now.name()))) {
-                different.add(now.name());
+            } else if (digest.equals(actual.get(now.name()))
+                    || (now.layout() != field.layout()
+                            && digest == field.initial()
+                            && actual.getOrDefault(now.name(), 0L) == now.initial())) {
+                equal.add(now.name());
+            } else {
+                (now.layout() == field.layout() ? different : retyped).add(now.name());
             }
         });
+        retyped.removeAll(equal);
         UnclaimedData.requireDiscarded("The state after entry " + index, lost, discarded);
         if (!different.isEmpty()) {
-            return "the command " + String.join(" or ", suspects) + " now leaves different data in " + different
-                    + " after entry " + index;
+            return differentData(different, index);
         }
-        suspects.clear();
+        if (retyped.isEmpty()) {
+            suspects.clear();
+        }
         return null;
     }
 
@@ -189,7 +247,7 @@ public final class ReplayCheck {
     public void finish() {
         if (codeChanged && lastIndex > 0 && !(suspects.isEmpty() && unchecked.isEmpty())) {
             log.warn(
-                    "Changed code replayed the log up to entry {} with the recorded results, but no comparable digest confirms {}. If a command changed its behavior, kill this process, start the previous version and stop it gracefully before you deploy again.",
+                    "Changed code replayed the log up to entry {} with the recorded results, but no comparable digest confirms {}. If a command changed its behavior, end this process with kill -9 (a graceful stop would snapshot the result), start the previous version and stop it gracefully before you deploy again.",
                     lastIndex,
                     suspects.isEmpty()
                             ? "the data in " + unchecked

@@ -7,9 +7,12 @@ import io.raftify.replication.state.StateDigests;
 import io.raftify.replication.wire.CommandOutcome;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
@@ -17,6 +20,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -33,6 +37,7 @@ public final class ReplayRecord implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ReplayRecord.class);
 
     private static final Pattern FILE_NAME = Pattern.compile("[0-9]{12}\\.v1");
+    private static final String STATE = "state.v1";
     private static final int BATCH_BYTES = 8_192;
     private static final long RETRY_NANOS = Duration.ofSeconds(10).toNanos();
 
@@ -122,6 +127,25 @@ public final class ReplayRecord implements AutoCloseable {
         flush();
     }
 
+    /** Replaces the copy of the state. It is overwritten in place: a torn copy fails its checksum. */
+    public synchronized void add(RecordedState state) {
+        if (closed) {
+            return;
+        }
+        try (OutputStream file = Channels.newOutputStream(Files.newByteChannel(
+                directory.resolve(STATE),
+                Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
+                permissions("rw-------")))) {
+            file.write(state.toBytes());
+        } catch (IOException failure) {
+            log.debug("The state was not copied to {}; a replay that needs the copy will park", directory, failure);
+        }
+    }
+
+    @Nullable RecordedState state() {
+        return RecordedState.read(directory.resolve(STATE));
+    }
+
     /** Hands the buffered outcomes to the operating system. */
     public synchronized void flush() {
         int length = batch.position();
@@ -197,15 +221,14 @@ public final class ReplayRecord implements AutoCloseable {
                     .toList();
             obsolete.forEach(files::remove);
         }
-        for (long each : obsolete) {
-            try {
-                Files.deleteIfExists(file(each));
-            } catch (IOException failure) {
-                log.warn(
-                        "The obsolete file {} cannot be deleted: {}. Delete it manually.",
-                        file(each),
-                        failure.toString());
-            }
+        obsolete.forEach(each -> delete(file(each)));
+    }
+
+    private static void delete(Path file) {
+        try {
+            Files.deleteIfExists(file);
+        } catch (IOException failure) {
+            log.warn("The obsolete file {} cannot be deleted: {}. Delete it manually.", file, failure.toString());
         }
     }
 
@@ -214,6 +237,7 @@ public final class ReplayRecord implements AutoCloseable {
         batch.clear();
         closeFile();
         deleteBefore(Long.MAX_VALUE);
+        delete(directory.resolve(STATE));
     }
 
     private void closeFile() {

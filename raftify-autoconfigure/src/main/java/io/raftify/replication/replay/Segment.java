@@ -95,7 +95,7 @@ record Segment(CodeVersion version, List<OutcomeHash> outcomes, NavigableMap<Lon
         }
     }
 
-    private static byte[] payload(ByteBuffer file) throws IOException {
+    static byte[] payload(ByteBuffer file) throws IOException {
         int length = file.getInt();
         int checksum = file.getInt();
         if (length <= 0 || length > file.remaining()) {

@@ -88,7 +88,7 @@ final class ImageReader implements GraphReader.Roots {
                         ? what + " cannot be read: " + reason
                         : what + " was written as " + entry.schema() + " and cannot be read as " + field.schema()
                                 + ". Let the field have its former type, and an enum its former constants, and add a field of"
-                                + " another name for the new type. " + reason,
+                                + " another name for the new type. Cause: " + reason,
                 cause != null ? Redacted.cause(cause) : null);
     }
 

@@ -44,6 +44,24 @@ public final class StateImage {
      * @throws UnwritableStateException if a field holds what cannot be read back as it is
      */
     public StateSnapshot capture() {
+        List<Section> sections = sections();
+        return isStreamed() || !state.shapes().mayRefuse()
+                ? out -> ImageFormat.write(sections, out)
+                : out -> writeWhatCanBeRead(sections, out);
+    }
+
+    /** As {@link #capture()}, for an image that no restart depends on: it is not read back. */
+    public StateSnapshot captureUnverified() {
+        List<Section> sections = sections();
+        return out -> ImageFormat.write(sections, out);
+    }
+
+    /** Whether any bean writes state itself. */
+    public boolean isStreamed() {
+        return state.beans().stream().anyMatch(bean -> bean.streamed() != null);
+    }
+
+    private List<Section> sections() {
         List<Section> sections = new ArrayList<>();
         Capture graph = StateField.capture(state.fields());
         sections.add(new Section(new Entry(SectionType.GRAPH, "", ""), out -> write(graph, out)));
@@ -72,10 +90,7 @@ public final class StateImage {
                     new Entry(SectionType.LIBRARY, part.name(), ""),
                     inMemory(out -> part.write(new DataOutputStream(out)))::writeTo));
         }
-        boolean isStreamed = state.beans().stream().anyMatch(bean -> bean.streamed() != null);
-        return isStreamed || !state.shapes().mayRefuse()
-                ? out -> ImageFormat.write(sections, out)
-                : out -> writeWhatCanBeRead(sections, out);
+        return sections;
     }
 
     /** Where the application's own code has a say in what is created, a snapshot that nobody can restore must not replace the log. */

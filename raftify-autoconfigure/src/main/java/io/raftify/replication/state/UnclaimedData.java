@@ -34,7 +34,8 @@ public record UnclaimedData(Kind kind, String name) {
             throw new UnsupportedEntryException(source + " holds data that this version of the application would lose. "
                     + undeclared.stream().map(UnclaimedData::advice).collect(Collectors.joining(" "))
                     + " To delete the data permanently, set raftify.state.discard="
-                    + unclaimed.stream().map(UnclaimedData::name).collect(Collectors.joining(",")) + " and restart.");
+                    + unclaimed.stream().map(UnclaimedData::name).collect(Collectors.joining(","))
+                    + " and keep it until a snapshot has followed the next command.");
         }
     }
 

@@ -1,0 +1,56 @@
+package io.raftify.replication;
+
+import io.raftify.replication.replay.RecordedState;
+import io.raftify.replication.replay.ReplayCheck;
+import io.raftify.replication.replay.ReplayRecord;
+import io.raftify.replication.state.StateDigests;
+import io.raftify.replication.state.StateImage;
+import io.raftify.replication.state.UnwritableStateException;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Takes and reads the {@link RecordedState}. Called while no command runs. */
+final class StateCopies implements ReplayCheck.CopyReader {
+
+    private static final Logger log = LoggerFactory.getLogger(StateCopies.class);
+
+    private final ReplicatedBeans beans;
+    private final StateDigests digests;
+    private final StateImage image;
+
+    StateCopies(ReplicatedBeans beans, StateDigests digests) {
+        this.beans = beans;
+        this.digests = digests;
+        this.image = new StateImage(beans.state(), List.of());
+    }
+
+    /** Copies a small state to the record. Streamed state may have any size, and rules a copy out. */
+    void copy(long index, ReplayRecord record) {
+        try {
+            if (!image.isStreamed()) {
+                RecordedState.of(index, image.captureUnverified()).ifPresent(record::add);
+            }
+        } catch (UnwritableStateException reportedByTheDigests) {
+            log.debug("The state after entry {} is not copied", index, reportedByTheDigests);
+        }
+    }
+
+    /** Puts the copy in place for as long as it takes to hash it. */
+    @Override
+    public Map<String, byte[]> digestsOf(RecordedState copy) throws IOException {
+        StateImage.Replacement recorded = image.read(copy.image()::newInput);
+        new DataLossCheck(beans).values("The state after entry " + copy.index(), recorded);
+        StateImage.Replacement replayed = image.copy();
+        return beans.gate().alone(() -> {
+            try {
+                recorded.putInPlace();
+                return digests.capture().digests();
+            } finally {
+                replayed.putInPlace();
+            }
+        });
+    }
+}
