@@ -21,7 +21,7 @@ public final class OperatorRound {
     private static final int ELECTION_TIMEOUTS = 3;
     private static final int CALLS_PER_SECOND = 120;
     private static final int ACTIONS_PER_PHASE = 2;
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final String UNKNOWN = "typo";
 
     /** Keeps the calls of a repeated seed apart from those of its first run on the same cluster. */
