@@ -39,7 +39,9 @@ record Options(
         double seconds = 0;
         boolean quick = false;
         List<String> skipped = List.of();
-        List<Contender> contenders = List.of(Contender.values());
+        List<Contender> contenders = Arrays.stream(Contender.values())
+                .filter(each -> !each.isBaseline())
+                .toList();
         List<Cell> cells = List.of();
         List<String> left = new ArrayList<>(List.of(arguments));
         while (!left.isEmpty()) {

@@ -23,6 +23,13 @@ public enum Contender {
             "synced",
             "the caller is in the member's JVM; a call keeps its thread"),
     NODE("raftify, RaftNode", "RaftNode.propose and readIndex", "synced", "the caller is in the member's JVM"),
+    NODE_BASELINE(
+            "baseline, RaftNode", "the build in BENCHMARKS_BASELINE", "synced", "the caller is in the member's JVM"),
+    BEAN_BASELINE(
+            "baseline, annotated bean",
+            "the build in BENCHMARKS_BASELINE",
+            "synced",
+            "the caller is in the member's JVM"),
     NODE_LMDB(
             "raftify, RaftNode, log in LMDB",
             "raftify.storage.type=lmdb",
@@ -96,6 +103,11 @@ public enum Contender {
         return remark;
     }
 
+    /** Whether it runs another build of raftify, and so is measured only on request. */
+    public boolean isBaseline() {
+        return this == NODE_BASELINE || this == BEAN_BASELINE;
+    }
+
     /** Also usable on a command line. */
     public String id() {
         return name().toLowerCase(java.util.Locale.ROOT).replace('_', '-');
@@ -118,14 +130,14 @@ public enum Contender {
         Seat seat = new Seat(index, ports, directory);
         return switch (this) {
             case FLOOR -> new Floor(seat);
-            case BEAN -> new BeanMember(seat, Thread::new);
+            case BEAN, BEAN_BASELINE -> new BeanMember(seat, Thread::new);
             case BEAN_VIRTUAL ->
                 new BeanMember(
                         seat,
                         caller -> new VirtualThreadTaskExecutor()
                                 .getVirtualThreadFactory()
                                 .newThread(caller));
-            case NODE -> new NodeMember(seat, NodeMember.Variant.AS_IT_SHIPS);
+            case NODE, NODE_BASELINE -> new NodeMember(seat, NodeMember.Variant.AS_IT_SHIPS);
             case NODE_LMDB -> new NodeMember(seat, NodeMember.Variant.LMDB);
             case NODE_THREADS -> new NodeMember(seat, NodeMember.Variant.THREAD_PER_CALL);
             case NODE_WITHOUT_SNAPSHOTS -> new NodeMember(seat, NodeMember.Variant.WITHOUT_SNAPSHOTS);

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What each contender's processes may load. Our engine and the published one have classes of the same names. */
@@ -25,9 +26,28 @@ public final class ClassPaths {
         return of(Contender.NODE);
     }
 
+    /** Our libraries, with the raftify modules of another built checkout in place of this one's. */
+    private static String baseline(Path libraries) throws IOException {
+        String checkout = System.getenv("BENCHMARKS_BASELINE");
+        if (checkout == null || !Files.isDirectory(Path.of(checkout, "raftify-autoconfigure/target/classes"))) {
+            throw new IOException("There is no baseline build. Set BENCHMARKS_BASELINE to a compiled checkout.");
+        }
+        try (Stream<Path> jars = Files.list(libraries)) {
+            return Stream.concat(
+                            Stream.of("jraft", "core", "client", "autoconfigure")
+                                    .map(name -> Path.of(checkout, "raftify-" + name, "target/classes")),
+                            jars.filter(jar -> !jar.getFileName().toString().startsWith("raftify-")))
+                    .map(Path::toString)
+                    .collect(Collectors.joining(File.pathSeparator));
+        }
+    }
+
     String of(Contender contender) throws IOException {
         Path classes = module.resolve("target/classes");
         Path libraries = module.resolve("target/lib");
+        if (contender.isBaseline()) {
+            return classes + File.pathSeparator + baseline(libraries);
+        }
         if (contender != Contender.SOFAJRAFT) {
             return classes + File.pathSeparator + libraries.resolve("*");
         }

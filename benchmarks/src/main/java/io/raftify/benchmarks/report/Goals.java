@@ -38,6 +38,8 @@ final class Goals {
                 manyWrites(Contender.NODE, Contender.JGROUPS_RAFT, "≥ 1.0"),
                 manyWrites(Contender.NODE, Contender.FLOOR, "≥ 0.35"),
                 manyWrites(Contender.NODE_LMDB, Contender.NODE, "≥ 0.6"),
+                manyWrites(Contender.NODE, Contender.NODE_BASELINE, "≥ 0.95"),
+                manyWrites(Contender.BEAN, Contender.BEAN_BASELINE, "≥ 0.95"),
                 manyWrites(Contender.BEAN, Contender.ZOOKEEPER, "≥ 5"),
                 goal(
                         "linearizable read on the leader, 1 in flight: p50 of RaftNode ÷ round trip",
