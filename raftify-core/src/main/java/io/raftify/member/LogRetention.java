@@ -63,7 +63,7 @@ final class LogRetention {
             postponedAfter = 0;
         } else if (postponedAfter == 0) {
             postponedAfter = snapshotIndex;
-        } else if (own.firstIndex() > postponedAfter + 1) {
+        } else if (snapshotIndex > postponedAfter && own.firstIndex() > postponedAfter + 1) {
             postponedAfter = snapshotIndex;
             log.warn(
                     "The log was compacted before {} caught up, so another snapshot must be sent. The retained log reached its limit,"
