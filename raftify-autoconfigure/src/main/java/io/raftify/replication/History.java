@@ -37,6 +37,7 @@ final class History {
     private final DigestSampler sampler;
     private final StateCopies copies;
     private final CpuBudget copying = new CpuBudget();
+    private final CommandRate rate = new CommandRate();
     private long copiedIndex;
     private final long startedAt = System.currentTimeMillis();
 
@@ -135,7 +136,13 @@ final class History {
             open.add(command, outcome);
         }
         checkpoints.applied(command.index(), this::recordDigests);
-        sampler.applied(command.index(), command.time());
+        // At a high rate, batches fill and checkpoints follow each other within moments.
+        if (!rate.isHighAt(command.time())) {
+            sampler.applied(command.index(), command.time());
+            if (open != null) {
+                open.flushWithinBudget();
+            }
+        }
     }
 
     private void verify(ReplayCheck replay, CommittedCommand command, CommandOutcome outcome) {

@@ -20,7 +20,7 @@ public final class HistoryGuard implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(HistoryGuard.class);
 
-    private static final long TICK_MILLIS = 100;
+    private static final long TICK_MILLIS = CommandRate.WINDOW_MILLIS;
     private static final int TICKS_PER_SYNC = 10;
 
     private final BeanFactory context;
@@ -69,14 +69,18 @@ public final class HistoryGuard implements AutoCloseable {
 
     private void tick(RaftNode node, ReplicatedStateMachine machine, History started) {
         try {
+            long index = machine.lastCommand();
             started.record().ifPresent(record -> {
                 flush(record);
                 if (++ticks % TICKS_PER_SYNC == 0 && !started.isUnverified()) {
-                    record.sync();
+                    // At a high rate, the log needs the disk.
+                    if (index - indexAtLastTick <= CommandRate.HIGH_PER_WINDOW) {
+                        record.sync();
+                    }
                     record.deleteBefore(node.status().firstIndex());
                 }
             });
-            long index = machine.lastCommand();
+
             if (index == indexAtLastTick) {
                 machine.ifIdle(started::idle);
             }

@@ -1,12 +1,11 @@
 package io.raftify.replication.encoding;
 
-import java.util.HashSet;
-import java.util.Set;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -23,8 +22,9 @@ public final class UnknownFields implements AutoCloseable {
     private static final ThreadLocal<@Nullable UnknownFields> CURRENT = new ThreadLocal<>();
 
     private final @Nullable UnknownFields outer = CURRENT.get();
-    private final Set<Name> withData = new HashSet<>();
-    private final Set<Name> withZero = new HashSet<>();
+
+    /** Whether each skipped field held more than zero or false. */
+    private final Map<Name, Boolean> skipped = new HashMap<>();
 
     private record Name(Class<?> owner, String field) {}
 
@@ -41,7 +41,7 @@ public final class UnknownFields implements AutoCloseable {
     public static void skipped(Class<?> owner, String field) {
         UnknownFields current = CURRENT.get();
         if (current != null) {
-            current.withData.add(new Name(owner, field));
+            current.skipped.put(new Name(owner, field), true);
         }
     }
 
@@ -51,13 +51,13 @@ public final class UnknownFields implements AutoCloseable {
         JsonToken token = value.currentToken();
         if (current != null && token != JsonToken.VALUE_NULL) {
             boolean zero = token == JsonToken.VALUE_FALSE || (token.isNumeric() && value.getDoubleValue() == 0);
-            (zero ? current.withZero : current.withData).add(new Name(owner, field));
+            current.skipped.merge(new Name(owner, field), !zero, Boolean::logicalOr);
         }
         value.skipChildren();
     }
 
     public boolean isEmpty() {
-        return withData.isEmpty() && withZero.isEmpty();
+        return skipped.isEmpty();
     }
 
     /**
@@ -66,7 +66,9 @@ public final class UnknownFields implements AutoCloseable {
      * @param zeroIsData whether zero or false in the field of that name means more than "never set"
      */
     public SortedSet<String> lost(Predicate<String> zeroIsData) {
-        return Stream.concat(withData.stream(), withZero.stream().filter(name -> zeroIsData.test(name.field())))
+        return skipped.entrySet().stream()
+                .filter(each -> each.getValue() || zeroIsData.test(each.getKey().field()))
+                .map(Map.Entry::getKey)
                 .map(name -> name.owner().getSimpleName() + "." + name.field())
                 .collect(Collectors.toCollection(TreeSet::new));
     }

@@ -38,7 +38,7 @@ public final class ReplayRecord implements AutoCloseable {
 
     private static final Pattern FILE_NAME = Pattern.compile("[0-9]{12}\\.v1");
     private static final String STATE = "state.v1";
-    private static final int BATCH_BYTES = 8_192;
+    private static final int BATCH_BYTES = 32_768;
     private static final long RETRY_NANOS = Duration.ofSeconds(10).toNanos();
 
     private final Path directory;
@@ -104,13 +104,18 @@ public final class ReplayRecord implements AutoCloseable {
                 .toList();
     }
 
-    /** Records an outcome. It reaches the operating system at once unless the member is busy, and so survives a kill. */
+    /** Buffers an outcome. */
     public synchronized void add(CommittedCommand command, CommandOutcome outcome) {
         Segment.put(OutcomeHash.of(command, outcome), batch);
         lastIndex = command.index();
         if (batch.position() >= BATCH_BYTES) {
             flush();
-        } else if (writes.isAvailable()) {
+        }
+    }
+
+    /** Lets the buffered outcomes survive a kill, unless too much time has gone into that lately. */
+    public synchronized void flushWithinBudget() {
+        if (batch.position() > 0 && writes.isAvailable()) {
             writes.spend(this::flush);
         }
     }

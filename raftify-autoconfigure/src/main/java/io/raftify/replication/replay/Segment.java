@@ -23,7 +23,7 @@ import java.util.zip.CRC32C;
 record Segment(CodeVersion version, List<OutcomeHash> outcomes, NavigableMap<Long, long[]> digests, boolean complete) {
 
     /** A file is closed once it has this size. */
-    static final int FULL_BYTES = 1 << 18;
+    static final int FULL_BYTES = 1 << 20;
 
     private static final int MAX_READ_BYTES = 16 << 20;
     private static final byte OUTCOME = 'O';

@@ -58,16 +58,16 @@ class ReplayRecordTests {
 
     @Test
     void pruningKeepsEveryOutcomeFromTheGivenIndex() throws IOException {
-        write(40_000).deleteBefore(30_000);
+        write(120_000).deleteBefore(90_000);
 
         List<Long> kept = new ArrayList<>();
         for (Path file : new ReplayRecord(directory, VERSION).filesFrom(0)) {
             Segment.read(file).outcomes().forEach(outcome -> kept.add(outcome.index()));
         }
 
-        assertThat(kept.get(0)).isBetween(10_000L, 30_000L);
+        assertThat(kept.get(0)).isBetween(30_000L, 90_000L);
         assertThat(kept)
-                .isEqualTo(LongStream.rangeClosed(kept.get(0), 40_000).boxed().toList());
+                .isEqualTo(LongStream.rangeClosed(kept.get(0), 120_000).boxed().toList());
     }
 
     @Test
@@ -87,6 +87,7 @@ class ReplayRecordTests {
         try (ReplayRecord record = new ReplayRecord(directory, VERSION)) {
             for (int index = 1; index <= commands; index++) {
                 record.add(command(index), CommandOutcome.getDefaultInstance());
+                record.flushWithinBudget();
             }
             record.add(commands, Map.of("bean.field", new byte[16]));
             return record;
