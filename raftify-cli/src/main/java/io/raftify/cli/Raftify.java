@@ -233,13 +233,24 @@ public final class Raftify {
         for (JsonNode peer : status.path("peers")) {
             table.row(
                     text(peer, "nodeId"),
-                    peer.path("connected").asBoolean() ? role(peer) : "unreachable",
+                    peer.path("connected").asBoolean() ? currentRole(peer, status) : "unreachable",
                     peer.path("voter").asBoolean() ? "yes" : "no",
                     text(peer, "appliedIndex"),
                     text(peer, "lag"),
                     text(peer, "address"));
         }
         table.print(out());
+    }
+
+    /** A peer reports its role once a second, so the asked member knows of a new leader sooner. */
+    private static String currentRole(JsonNode peer, JsonNode status) {
+        if (!status.hasNonNull("leaderId")) {
+            return role(peer);
+        }
+        if (text(status, "leaderId").equals(text(peer, "nodeId"))) {
+            return "leader";
+        }
+        return role(peer).equals("leader") ? "follower" : role(peer);
     }
 
     @Command(description = "Adds a member that runs with an empty data directory, and waits until it is filled.")

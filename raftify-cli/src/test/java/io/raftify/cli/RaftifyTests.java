@@ -93,7 +93,9 @@ class RaftifyTests {
         assertThat(added.out()).containsPattern("n2 +\\S+ +no ");
         try (ConfigurableApplicationContext n2 = starting.get(60, TimeUnit.SECONDS)) {
             assertThat(run("promote", "n2").out()).containsPattern("n2 +\\S+ +yes ");
-            assertThat(run("transfer", "n2").exitCode()).isZero();
+            var transferred = run("transfer", "n2");
+            assertThat(transferred.exitCode()).isZero();
+            assertThat(transferred.out()).containsPattern("n2 +leader ");
             assertThat(run("status").out()).contains("leader", "n2, term");
             assertThat(run("remove", "n2").exitCode()).isZero();
             assertThat(n2.isActive()).isTrue();
