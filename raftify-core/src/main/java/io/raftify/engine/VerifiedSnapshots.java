@@ -21,6 +21,7 @@ import io.raftify.storage.OwnerOnly;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -147,7 +148,12 @@ final class VerifiedSnapshots extends LocalSnapshotStorage {
         try {
             SnapshotFile.verify(snapshot.resolve(STATE));
         } catch (IOException damaged) {
-            throw damaged(String.valueOf(damaged.getMessage()), damaged);
+            throw damaged(
+                    damaged instanceof NoSuchFileException
+                            ? "The snapshot in " + snapshot
+                                    + " has no state file. If it is from a backup, use 'raftify restore'."
+                            : String.valueOf(damaged.getMessage()),
+                    damaged);
         }
     }
 

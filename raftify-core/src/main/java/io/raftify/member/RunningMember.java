@@ -75,6 +75,7 @@ final class RunningMember implements Replica, PeerRules {
     private final PeerWatch peers;
     private final ApplyBacklog backlog;
     private final LogRetention retention;
+    private final SnapshotRenewal renewal;
     private final LostMajority lostMajority;
     private final Pending pending;
     private final Calls calls;
@@ -148,6 +149,7 @@ final class RunningMember implements Replica, PeerRules {
                 transport,
                 lostMajority,
                 pending);
+        this.renewal = new SnapshotRenewal(snapshotDirectory.path(), calls, snapshots);
         this.reads = new Reads(
                 settings,
                 consensus,
@@ -309,6 +311,7 @@ final class RunningMember implements Replica, PeerRules {
             Consensus.State state = consensus.state();
             backlog.check(state);
             retention.check(consensus.role() == Role.LEADER, state, applier.snapshotIndex());
+            renewal.check(applier.snapshotIndex(), applier.appliedIndex());
             snapshots.look();
             if (withFiles && !snapshotDirectory.temporary()) {
                 checkFiles();
@@ -632,6 +635,7 @@ final class RunningMember implements Replica, PeerRules {
 
     @Override
     public @Nullable String refusalOfOutgoing(String peer, PeerMessage request) {
+        renewal.sending(request);
         String refusal = newCluster.refusal();
         refusal = refusal != null ? refusal : incompatible.refusal(peer);
         refusal = refusal != null ? refusal : backlog.refusalOfOutgoing(request);
