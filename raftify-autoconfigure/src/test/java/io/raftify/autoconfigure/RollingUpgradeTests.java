@@ -131,7 +131,9 @@ class RollingUpgradeTests {
 
     @Test
     void afterTheFirstNewCommandTheFormerBuildParksAndTheOthersGoOn() {
-        try (Members members = new Members(3, directory, NewBuild.class).start()) {
+        // Without a shutdown snapshot, so that the former build meets the entry itself.
+        try (Members members =
+                new Members(3, directory, NewBuild.class, "raftify.snapshot.shutdown-timeout=0").start()) {
             NewInventory inventory = members.bean("n1", NewInventory.class);
             assertThat(accepted(() -> inventory.add("a", 2, "main"))).isEqualTo(2);
             assertThat(inventory.remove("a", 1)).isEqualTo(1);

@@ -44,7 +44,8 @@ class StateAcrossBuildsTests {
 
     @Test
     void membersBeginFromWhatTheOtherBuildWroteOnUpgradeAndOnTheWayBack(CapturedOutput output) throws Exception {
-        try (Members members = new Members(3, directory, FormerBuild.class).start()) {
+        try (Members members =
+                new Members(3, directory, FormerBuild.class, "raftify.state.discard=house.notes").start()) {
             FormerHouse former = members.bean("n1", FormerHouse.class);
             former.note("swept");
             assertThat(former.sell(1, "ann", 5)).isEqualTo(5);
@@ -55,7 +56,8 @@ class StateAcrossBuildsTests {
                 restart(members, id, LaterBuild.class);
                 LaterHouse later = members.bean(id, LaterHouse.class);
                 assertThat(members.status(id).snapshotIndex())
-                        .isEqualTo(snapshot)
+                        .as("the one before, or the shutdown snapshot")
+                        .isGreaterThanOrEqualTo(snapshot)
                         .isPositive();
                 assertThat(later.places()).containsEntry(1, "ann");
                 assertThat(later.channels()).isEmpty();
