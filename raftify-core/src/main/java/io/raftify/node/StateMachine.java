@@ -42,6 +42,12 @@ public interface StateMachine {
      */
     StateSnapshot snapshot();
 
+    /**
+     * Gives the state machine empty tables for state that need not fit the heap. Called before the first command or
+     * snapshot. They are valid until a {@link #restore} succeeds, which brings {@linkplain StoredSnapshot#tables() its own}.
+     */
+    default void attach(StateTables tables) {}
+
     /** Whether a scheduled snapshot may be taken now; it is postponed while this is false. Called from any thread. */
     default boolean canSnapshot() {
         return true;

@@ -2,6 +2,7 @@ package io.raftify.node;
 
 import java.io.IOException;
 import java.io.InputStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a {@link StateSnapshot} wrote, on this member's disk. It may be read as often as needed, so that a state machine
@@ -12,4 +13,12 @@ public interface StoredSnapshot {
 
     /** The bytes from their beginning. The caller closes the stream. */
     InputStream open() throws IOException;
+
+    /**
+     * The tables as they were at this snapshot. They replace the previous ones if {@link StateMachine#restore} returns
+     * normally, and changes to them are discarded otherwise. Null if the snapshot does not come from a member.
+     */
+    default @Nullable StateTables tables() {
+        return null;
+    }
 }

@@ -1,0 +1,43 @@
+package io.raftify.node;
+
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Sorted tables that a member keeps for its state machine, on disk and at the same log index as its snapshot.
+ *
+ * <p>Tables change only within {@link StateMachine#apply} and {@link StateMachine#restore}. Any number of threads may read a
+ * table while it does not change. An operation that meets damage or an I/O error stops the member and throws {@link
+ * java.io.UncheckedIOException}. Names that begin with {@code raftify.} belong to the member.
+ */
+public interface StateTables {
+
+    /** The table of this name, which is empty until it is written to. */
+    StateTable table(String name);
+
+    /** The names of all tables that have rows, and possibly of empty ones. */
+    Set<String> names();
+
+    /** Deletes a table in constant time. Its {@link StateTable} must not be used again. */
+    void drop(String name);
+
+    /**
+     * Fills an empty table with any number of rows in any order, in bounded memory. Like every change, it becomes durable
+     * with the next snapshot. The iterator may read other tables; if it throws, the table stays empty.
+     *
+     * @return the number of distinct keys
+     */
+    long load(String name, Iterator<Map.Entry<byte[], byte[]>> rows);
+
+    /**
+     * Whether a snapshot taken now includes the tables. If not, as at format level 1, they are kept in the heap, and the state
+     * machine must write their content to its own snapshot.
+     */
+    boolean isDurable();
+
+    /** Tables in the heap that no snapshot includes. */
+    static StateTables inMemory() {
+        return new InMemoryTables();
+    }
+}
