@@ -17,6 +17,7 @@
   </licenses>
 
   <modules>
+    <module>raftify-bom</module>
     <module>raftify-jraft</module>
     <module>raftify-core</module>
     <module>raftify-client</module>
@@ -24,6 +25,7 @@
     <module>raftify-lmdb</module>
     <module>raftify-autoconfigure</module>
     <module>raftify-test</module>
+    <module>raftify-coordination</module>
     <module>raftify-spring-boot-starter</module>
     <module>raftify-cli</module>
     <module>raftify-chaos</module>
@@ -116,6 +118,11 @@
       <dependency>
         <groupId>io.raftify</groupId>
         <artifactId>raftify-spring-boot-starter</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftify</groupId>
+        <artifactId>raftify-coordination</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -348,7 +355,8 @@
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                 <arg>-Xlint:all,-processing,-serial,-try,-classfile,-options</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
+                <!-- errors only: the lint execution checks for warnings -->
+                <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
               </compilerArgs>
               <annotationProcessorPaths combine.children="append">
                 <path>
@@ -425,6 +433,87 @@
         <excluded.tests/>
         <argLine/>
       </properties>
+    </profile>
+    <profile>
+      <!-- Adds sources, Javadoc and the CLI archive, and deploys to a directory. See docs/releasing.md. -->
+      <id>release</id>
+      <properties>
+        <release.directory>${maven.multiModuleProjectDirectory}/target/repository</release.directory>
+        <altDeploymentRepository>directory::file:${release.directory}</altDeploymentRepository>
+        <maven.install.skip>true</maven.install.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-source-plugin</artifactId>
+            <version>3.4.0</version>
+            <executions>
+              <execution>
+                <id>sources</id>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <version>3.12.0</version>
+            <configuration>
+              <doclint>all,-missing</doclint>
+              <quiet>true</quiet>
+              <detectOfflineLinks>false</detectOfflineLinks>
+              <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+              <excludePackageNames>*.wire</excludePackageNames>
+            </configuration>
+            <executions>
+              <execution>
+                <id>javadoc</id>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-resources-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- also gives the starter, which has no classes, the Javadoc jar that repositories require -->
+                <id>license-in-javadoc</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>copy-resources</goal>
+                </goals>
+                <configuration>
+                  <outputDirectory>${project.build.directory}/reports/apidocs/META-INF</outputDirectory>
+                  <resources>
+                    <resource>
+                      <directory>${maven.multiModuleProjectDirectory}</directory>
+                      <includes>
+                        <include>LICENSE</include>
+                        <include>NOTICE</include>
+                      </includes>
+                    </resource>
+                  </resources>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-deploy-plugin</artifactId>
+            <version>3.1.4</version>
+            <configuration>
+              <!-- a failed build deploys nothing -->
+              <deployAtEnd>true</deployAtEnd>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- Measurements take an hour and bring RocksDB, ZooKeeper and others along: never part of a build. -->

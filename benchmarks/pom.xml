@@ -11,6 +11,9 @@
   <description>Measures a cluster of ours, its parts, and what people use today, interleaved in one run</description>
 
   <properties>
+    <maven.deploy.skip>true</maven.deploy.skip>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
+    <maven.source.skip>true</maven.source.skip>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <xchart.version>3.8.8</xchart.version>
     <jmh.version>1.37</jmh.version>
@@ -110,6 +113,21 @@
       <artifactId>snappy-java</artifactId>
       <version>${snappy.version}</version>
       <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.raftify</groupId>
+      <artifactId>raftify-coordination</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.curator</groupId>
+      <artifactId>curator-recipes</artifactId>
+      <version>5.7.1</version>
+      <exclusions>
+        <exclusion>
+          <groupId>org.apache.zookeeper</groupId>
+          <artifactId>zookeeper</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
   </dependencies>
 

@@ -13,6 +13,8 @@
   <properties>
     <allowed.here>org.rocksdb:rocksdbjni</allowed.here>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
+    <maven.source.skip>true</maven.source.skip>
     <maven.install.skip>true</maven.install.skip>
     <!-- a few rounds of each rig in the ordinary build; see docs/fault-injection.md -->
     <chaos.jvm.rounds>2</chaos.jvm.rounds>

@@ -10,6 +10,12 @@
   <name>raftify: the box office sample</name>
   <description>Sells numbered seats on three members and never sells one twice</description>
 
+  <properties>
+    <maven.deploy.skip>true</maven.deploy.skip>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
+    <maven.source.skip>true</maven.source.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.raftify</groupId>
