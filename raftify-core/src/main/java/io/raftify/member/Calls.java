@@ -131,6 +131,11 @@ final class Calls {
         return begin(new Call(id, timeout));
     }
 
+    /** Appends an entry that only raises the format level. Having no command, it always completes exceptionally. */
+    CompletableFuture<byte[]> raiseFormatLevel(int level, Duration timeout) {
+        return begin(new Call(Entry.newBuilder().setFormatLevel(level), 0, timeout));
+    }
+
     /** Puts an entry into the log that changes nothing: it asks for a command that there never was. */
     void appendNothing() {
         CommandId nobodys = new CommandId(new CommandId.Session(applied.getAsLong(), RANDOM.nextLong()), 1);
@@ -243,7 +248,8 @@ final class Calls {
         }
 
         private byte[] named(CallerSession.Begun begun) {
-            return entry.setFormatVersion(FormatVersion.WRITTEN)
+            return entry.setFormatVersion(
+                            entry.getFormatLevel() == 0 ? FormatVersion.WRITTEN : FormatLevel.LEVELED_VERSION)
                     .setProposer(self)
                     .setProposedAtMillis(time.getAsLong())
                     .setSince(begun.id().session().since())

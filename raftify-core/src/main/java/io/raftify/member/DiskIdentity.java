@@ -154,6 +154,11 @@ final class DiskIdentity {
         return disks.getCluster();
     }
 
+    /** False for a disk of an earlier release, whose cluster keeps its format level even if it has no commands yet. */
+    boolean isCreatedWithFormatLevels() {
+        return store.diskId() == null || disks.getCreatedWithFormatLevels();
+    }
+
     /** Whether it is known which cluster this is. One without disks has no name but that in the settings. */
     private boolean isSettled() {
         return store.diskId() == null || !cluster().isEmpty();
@@ -173,7 +178,7 @@ final class DiskIdentity {
                 .findFirst()
                 .orElse("");
         if (!known.isEmpty() || decides) {
-            keep(disks.toBuilder().setCluster(known.isEmpty() ? own : known));
+            keep(disks.toBuilder().setCluster(known.isEmpty() ? own : known).setCreatedWithFormatLevels(true));
         }
     }
 

@@ -26,12 +26,18 @@ import org.jspecify.annotations.Nullable;
 final class ExactlyOnce {
 
     private final StateMachine stateMachine;
+    private final FormatLevel format;
     private volatile LogTime time = new LogTime();
     private Sessions sessions = new Sessions();
     private volatile KeyedOutcomes keyed = new KeyedOutcomes();
 
     ExactlyOnce(StateMachine stateMachine) {
         this.stateMachine = stateMachine;
+        this.format = new FormatLevel(() -> FormatLevel.supportedByThisMember(stateMachine));
+    }
+
+    FormatLevel format() {
+        return format;
     }
 
     /** The time of the last applied entry; 0 if there is none. Callable from any thread. */
@@ -51,6 +57,7 @@ final class ExactlyOnce {
     /** @throws UnsupportedEntryException if this version of the library, or of the application, cannot apply the entry */
     Outcome apply(long index, long term, ByteBuffer bytes) {
         Entry entry = parse(index, bytes);
+        format.apply(index, entry);
         long now = time.advance(entry.getProposer(), entry.getProposedAtMillis());
         sessions.expire(time.agreed());
         keyed.expire(time.agreed());
@@ -101,7 +108,7 @@ final class ExactlyOnce {
             throw new UnsupportedEntryException("Entry " + index + " cannot be read: " + broken.getMessage(), broken);
         }
         String refusal = FormatVersion.refusal(entry.getFormatVersion());
-        if (refusal != null && !MigratedEntries.isMigrated(entry)) {
+        if (refusal != null && !MigratedEntries.isMigrated(entry) && !FormatLevel.isNamedBy(entry)) {
             throw new UnsupportedEntryException(
                     "Entry " + index + ", proposed by '" + entry.getProposer() + "', cannot be read: " + refusal + ".");
         }
@@ -138,17 +145,21 @@ final class ExactlyOnce {
             throw new UncheckedIOException(impossible);
         }
         StateSnapshot fixed = stateMachine.snapshot();
-        return out -> {
+        return format.tag(out -> {
             DataOutputStream data = new DataOutputStream(out);
             data.writeInt(bytes.size());
             bytes.writeTo(data);
             data.flush();
             fixed.writeTo(out);
-        };
+        });
     }
 
     /** Replaces all by what {@link #snapshot} wrote, or changes nothing of it. */
     void restore(StoredSnapshot snapshot) throws IOException {
+        format.restore(snapshot, this::restoreContent);
+    }
+
+    private void restoreContent(StoredSnapshot snapshot) throws IOException {
         try (DataInputStream in = new DataInputStream(snapshot.open())) {
             int length = in.readInt();
             LogTime readTime = LogTime.read(in);

@@ -3,6 +3,7 @@ package io.raftify.member;
 import io.raftify.node.CallKey;
 import io.raftify.node.ClusterChange;
 import io.raftify.node.CommittedCommand;
+import io.raftify.node.FormatStatus;
 import io.raftify.node.KeyRetention;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.NodeStoppedException;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,6 +53,11 @@ final class Member implements RaftNode {
     /** Whether it was started or closed; nothing of it is used again then, also after a failed start. */
     private boolean used;
 
+    /** Of the latest run, which applies entries before it counts as running. */
+    private volatile IntSupplier formatLevel = () -> FormatLevel.BASE;
+
+    private volatile int formatLimit = Integer.MAX_VALUE;
+
     private RepairSettings repairSettings = RepairSettings.MANUAL;
 
     /** Null before the start, and without a data directory. */
@@ -70,13 +77,12 @@ final class Member implements RaftNode {
         this.stateMachine = stateMachine;
         this.listeners = new Listeners(settings.nodeId());
         this.announcements = new Announcements(listeners::announced);
-        this.runs = new MemberRuns(
-                settings,
-                stateMachine,
-                parts,
-                failStop,
-                (store, ofRun) -> new RunningMember(
-                        settings, stateMachine, store, parts, ofRun, listeners, announcements, clock));
+        this.runs = new MemberRuns(settings, stateMachine, parts, failStop, (store, ofRun) -> {
+            RunningMember member = new RunningMember(
+                    settings, stateMachine, store, parts, ofRun, listeners, announcements, clock, formatLimit);
+            formatLevel = member.format()::level;
+            return member;
+        });
     }
 
     @Override
@@ -220,6 +226,36 @@ final class Member implements RaftNode {
     public KeyRetention keyRetention() {
         RunningMember member = runs.running();
         return member == null ? KeyRetention.NONE : member.keyRetention();
+    }
+
+    @Override
+    public int formatLevel() {
+        return formatLevel.getAsInt();
+    }
+
+    @Override
+    public FormatStatus formatStatus() {
+        RunningMember member = runs.running();
+        return member == null ? RaftNode.super.formatStatus() : member.formatStatus();
+    }
+
+    @Override
+    public CompletableFuture<Boolean> upgradeFormat(Duration timeout) {
+        Duration patience = bounded(timeout);
+        return serve(
+                member -> member.format().upgrade(patience),
+                absent -> new NodeStoppedException("Format level not raised: " + absent + "."));
+    }
+
+    @Override
+    public synchronized void limitFormatLevel(int maxLevel) {
+        if (used) {
+            throw new IllegalStateException("Limit the format level before the member starts");
+        }
+        if (maxLevel < FormatLevel.BASE) {
+            throw new IllegalArgumentException("The format level must be at least 1, but is " + maxLevel);
+        }
+        formatLimit = maxLevel;
     }
 
     /** Of what is longer than any clock here can count, as much as it can. */

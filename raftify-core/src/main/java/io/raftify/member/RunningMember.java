@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.raftify.member.wire.MemberQuery;
 import io.raftify.member.wire.MemberReport;
 import io.raftify.node.CommittedCommand;
+import io.raftify.node.FormatStatus;
 import io.raftify.node.KeyRetention;
 import io.raftify.node.NodeStartException;
 import io.raftify.node.NodeStatus;
@@ -88,6 +89,7 @@ final class RunningMember implements Replica, PeerRules {
     private final KeyRetentionWatch keys;
     private final IncompatiblePeers incompatible;
     private final FounderGuard founder;
+    private final FormatUpgrade format;
 
     private volatile MemberTransport.InboundHandler repairCalls =
             (peer, kind, payload, responder) -> responder.refuse("this member is starting");
@@ -106,7 +108,8 @@ final class RunningMember implements Replica, PeerRules {
             FailStop failStop,
             Listeners listeners,
             Announcements announcements,
-            MemberClock memberClock) {
+            MemberClock memberClock,
+            int formatLimit) {
         this.settings = settings;
         this.self = settings.nodeId();
         this.store = store;
@@ -162,6 +165,7 @@ final class RunningMember implements Replica, PeerRules {
                 asking,
                 lostMajority,
                 pending);
+        this.format = new FormatUpgrade(self, formatLimit, applier.state(), members, peers, diskIdentity, calls, reads);
         PeerProbe probe = new PeerProbe(settings, peers, consensus, () -> Math.max(engineApplied(), applied.known()));
         this.transfer = new LeadershipTransfer(self, consensus, peers, probe, settings.electionTimeout());
         this.newCluster = new NewCluster(settings, diskIdentity, consensus);
@@ -267,6 +271,9 @@ final class RunningMember implements Replica, PeerRules {
             clockWarnings.check();
             keys.check();
             founder.checkPeerList();
+            if (caughtUp) {
+                format.logChanges();
+            }
         }
         if (looking.compareAndSet(false, true)) {
             try {
@@ -384,7 +391,12 @@ final class RunningMember implements Replica, PeerRules {
         } else if (!room.fits(entry.length)) {
             ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, "the room on the disk is being measured"));
         } else {
-            consensus.propose(time.stamp(entry), ended);
+            byte[] leveled = format.stamp(entry);
+            if (leveled == null) {
+                ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, "the format level is being determined"));
+            } else {
+                consensus.propose(time.stamp(leveled), ended);
+            }
         }
     }
 
@@ -432,6 +444,7 @@ final class RunningMember implements Replica, PeerRules {
                 .setDiskFull(status.storage().full() != null)
                 .putAllMembers(members.addresses())
                 .addAllLearners(members.now().learners())
+                .setSupportedFormatLevel(format.offered())
                 .setInstance(diskIdentity.instance())
                 .setReentering(diskIdentity.reentering())
                 .setCluster(diskIdentity.cluster());
@@ -443,6 +456,14 @@ final class RunningMember implements Replica, PeerRules {
         announcements.asked(peer, query, report);
         time.describe(report);
         return report;
+    }
+
+    FormatUpgrade format() {
+        return format;
+    }
+
+    FormatStatus formatStatus() {
+        return format.status(caughtUp);
     }
 
     ClusterTime time() {
@@ -596,6 +617,7 @@ final class RunningMember implements Replica, PeerRules {
     @Override
     public void leaderChanged(long term, @Nullable String leaderId) {
         founder.leaderChanged(leaderId);
+        format.leaderChanged(leaderId);
         leaderKnown = leaderId;
         if (leaderId == null) {
             log.info("Member {}: no leader is known any more, term {}", self, term);

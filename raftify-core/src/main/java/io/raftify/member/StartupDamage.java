@@ -1,12 +1,9 @@
 package io.raftify.member;
 
-import io.raftify.node.FormatVersion;
 import io.raftify.node.NodeStartException;
 import io.raftify.storage.DurableFiles;
-import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Tells damaged files from the other causes of a rejected start, which a repair would not fix. */
@@ -32,12 +29,9 @@ final class StartupDamage {
             return false;
         }
         Path state = newest.resolve("state");
-        try (DataInputStream header = new DataInputStream(Files.newInputStream(state))) {
-            header.skipNBytes(Long.BYTES);
-            // The version has no checksum. The next one means a downgrade; any other unknown one is taken as damage.
-            if (header.readInt() != FormatVersion.WRITTEN + 1) {
-                SnapshotFile.verify(state);
-            }
+        try {
+            // An unknown version is damage too: later formats name their level inside the checksummed content.
+            SnapshotFile.verify(state);
             return false;
         } catch (AccessDeniedException wrongOwner) {
             return false;

@@ -6,9 +6,8 @@ import org.jspecify.annotations.Nullable;
  * The number of the library's formats: of log entries, snapshots, stored files and messages between members, which change
  * together.
  *
- * <p>A new format takes two releases. The first one reads it and goes on writing the former one; the second one writes it. So
- * while members are upgraded one by one, a release at a time, each reads what the others write, and nothing has to be agreed upon.
- * Two members that are further apart refuse each other when they connect.
+ * <p>Changes that an earlier release cannot ignore do not change this number. They are enabled by the cluster's
+ * {@linkplain RaftNode#formatLevel() format level}.
  */
 public final class FormatVersion {
 

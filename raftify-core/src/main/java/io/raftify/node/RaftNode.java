@@ -209,6 +209,38 @@ public interface RaftNode extends AutoCloseable {
         return KeyRetention.NONE;
     }
 
+    /**
+     * The cluster's format level at this member's applied index. Inside {@link StateMachine#apply} it is the same on every member.
+     * It is 1 before the member starts, and in a new cluster until the first command, which sets the level. Never blocks.
+     */
+    default int formatLevel() {
+        return 1;
+    }
+
+    /** The format level, and whether an upgrade is pending. No I/O; callable in every state. */
+    default FormatStatus formatStatus() {
+        return new FormatStatus(formatLevel(), formatLevel(), false, List.of());
+    }
+
+    /**
+     * Raises the cluster's format level to the highest that every member supports. <b>This cannot be undone</b>: releases without
+     * that level can no longer run in the cluster.
+     *
+     * @param timeout from now, greater than zero
+     * @return completes with true once the level is raised, or false if no member supports a higher one; or exceptionally with
+     *     {@link ProposalRejectedException} if a member is unreachable or lacks support, or with {@link OutcomeUnknownException}
+     */
+    default CompletableFuture<Boolean> upgradeFormat(Duration timeout) {
+        return CompletableFuture.failedFuture(
+                new ProposalRejectedException("This member does not support format levels."));
+    }
+
+    /**
+     * Keeps the cluster from starting at, or being upgraded to, a higher format level. It never lowers the level, and does not change
+     * how this member applies entries. Call it before {@link #start()}.
+     */
+    default void limitFormatLevel(int maxLevel) {}
+
     /** Registers a listener; its methods run on a thread of the member and must not block. */
     void addListener(RaftNodeListener listener);
 
