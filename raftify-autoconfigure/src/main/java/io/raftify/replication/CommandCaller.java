@@ -42,6 +42,7 @@ final class CommandCaller {
     private final RollbackPolicy rollback;
     private final Duration timeout;
     private final List<CommandListener> listeners;
+    private List<CallObserver> observers = List.of();
     private final KeyedCalls keyed = new KeyedCalls(new CborFormat());
 
     /** {@link SecureRandom} serves one caller after the other, and is asked once here for all commands. */
@@ -68,6 +69,12 @@ final class CommandCaller {
         this.outcomes = outcomes;
         this.listeners = listeners;
         new SecureRandom().nextBytes(secret);
+    }
+
+    /** To be called before the first call. */
+    CommandCaller observedBy(List<CallObserver> observers) {
+        this.observers = observers;
+        return this;
     }
 
     /** Waits for the method's value; throws its exception, or what says which other fate the call had. */
@@ -128,7 +135,7 @@ final class CommandCaller {
 
         private final ReplicatedMethod method;
         private final Duration timeout;
-        private final long start = System.nanoTime();
+        private final ObservedCall observed;
         private final @Nullable SessionToken position = SessionToken.current();
 
         /** Also for a command without a context: it may call one that has it, inline. */
@@ -136,6 +143,7 @@ final class CommandCaller {
 
         Call(ReplicatedMethod method) {
             this.method = method;
+            this.observed = ObservedCall.ofCommand(method.command(), observers);
             Duration own = method.timeout();
             this.timeout = own != null ? own : CommandCaller.this.timeout;
         }
@@ -175,6 +183,8 @@ final class CommandCaller {
             if (!state.isBegun()) {
                 command.setBeginning(UnsafeByteOperations.unsafeWrap(state.beginning()));
             }
+            CallerTrace.attach(command);
+            observed.prepared();
             thrownHere.await(seed);
             return node.propose(command.build().toByteArray(), key, timeout);
         }
@@ -191,10 +201,11 @@ final class CommandCaller {
         }
 
         CommandOutcome parse(byte[] answer) {
+            observed.answered();
             try {
                 return OutcomeReader.parse(answer, position);
             } catch (OutcomeUnknownException unreadable) {
-                ended(Outcome.UNKNOWN);
+                ended(Outcome.UNKNOWN, unreadable);
                 throw unreadable;
             }
         }
@@ -210,7 +221,7 @@ final class CommandCaller {
         }
 
         Duration left() {
-            Duration left = timeout.minusNanos(System.nanoTime() - start);
+            Duration left = timeout.minusNanos(System.nanoTime() - observed.start());
             return left.compareTo(LEAST) > 0 ? left : LEAST;
         }
 
@@ -220,15 +231,20 @@ final class CommandCaller {
                 rollback.commandThrew(method);
             }
             Outcome outcome = Outcome.EXCEPTION;
+            Throwable failure = null;
             try {
                 Object value = reader.value(method, told, thrownHere.take(seed));
                 outcome = Outcome.VALUE;
                 return value;
             } catch (OutcomeUnknownException unreadable) {
                 outcome = Outcome.UNKNOWN;
+                failure = unreadable;
                 throw unreadable;
+            } catch (Exception | Error thrown) {
+                failure = thrown;
+                throw thrown;
             } finally {
-                ended(outcome);
+                ended(outcome, failure);
             }
         }
 
@@ -236,16 +252,17 @@ final class CommandCaller {
         @SuppressWarnings("deprecation")
         RuntimeException failed(RuntimeException why) {
             boolean unknown = why instanceof OutcomeUnknownException;
-            ended(unknown ? Outcome.UNKNOWN : Outcome.REJECTED);
+            ended(unknown ? Outcome.UNKNOWN : Outcome.REJECTED, why);
             return unknown
                     ? outcomes.unknown(method.toString(), (OutcomeUnknownException) why)
                     : IdempotencyKeyReusedException.adapt(why);
         }
 
         /** On the caller's thread, or beside the member's: those have commands to apply. */
-        private void ended(Outcome outcome) {
+        private void ended(Outcome outcome, @Nullable Throwable failure) {
             thrownHere.take(seed);
-            Duration duration = Duration.ofNanos(System.nanoTime() - start);
+            observed.end(outcome, failure);
+            Duration duration = Duration.ofNanos(observed.nanos());
             for (CommandListener listener : listeners) {
                 listener.commandEnded(method.command(), outcome, duration);
             }

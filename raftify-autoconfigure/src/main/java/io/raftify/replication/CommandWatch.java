@@ -20,6 +20,7 @@ final class CommandWatch implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(CommandWatch.class);
 
     private volatile @Nullable Running running;
+    private final Stalls stalls = new Stalls();
 
     private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread thread = new Thread(task, "raftify-command-watchdog");
@@ -56,12 +57,39 @@ final class CommandWatch implements AutoCloseable {
     void begun() {
         Running waited = running;
         if (waited != null) {
-            running = new Running(waited.method, waited.index, System.nanoTime(), waited.thread, false);
+            long now = System.nanoTime();
+            running = new Running(waited.method, waited.index, now, waited.thread, false);
+            noteIfLong(waited, now);
         }
     }
 
     void ended() {
+        Running ran = running;
         running = null;
+        if (ran != null) {
+            noteIfLong(ran, System.nanoTime());
+        }
+    }
+
+    private void noteIfLong(Running ran, long now) {
+        if (now - ran.since >= Stalls.SHORTEST_NANOS) {
+            stalls.add(stall(ran, now));
+        }
+    }
+
+    private static Stalls.Stall stall(Running ran, long now) {
+        return new Stalls.Stall(
+                ran.waits ? "waiting for queries to finish" : "running '" + ran.method.command() + "'", ran.since, now);
+    }
+
+    Stalls stalls() {
+        return stalls;
+    }
+
+    /** What the apply thread is doing now; null between commands. */
+    Stalls.@Nullable Stall currentStall() {
+        Running now = running;
+        return now == null ? null : stall(now, System.nanoTime());
     }
 
     /** Of the command that is being applied; null if there is none. */

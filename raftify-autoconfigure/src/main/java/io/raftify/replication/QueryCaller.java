@@ -4,11 +4,16 @@ import io.raftify.annotation.ReadConsistency;
 import io.raftify.node.RaftNode;
 import io.raftify.node.ReadBound;
 import io.raftify.node.ReadUnavailableException;
+import io.raftify.replication.CommandListener.Outcome;
 import io.raftify.replication.StateGate.Reading;
 import java.lang.reflect.Method;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a query on this member, once its state is as fresh as the query wants it. */
@@ -21,6 +26,9 @@ final class QueryCaller {
     private final HoldBack holdBack;
     private final StateGate gate;
     private final Duration timeout;
+    private List<CallObserver> observers = List.of();
+    private Function<Method, String> naming = Method::getName;
+    private final Map<Method, String> names = new ConcurrentHashMap<>();
 
     /** @param node null if this application runs without a member */
     QueryCaller(@Nullable RaftNode node, HoldBack holdBack, StateGate gate, Duration timeout) {
@@ -30,10 +38,21 @@ final class QueryCaller {
         this.timeout = timeout;
     }
 
+    /** To be called before the first call. */
+    QueryCaller observedBy(List<CallObserver> observers, ReplicatedBeans beans) {
+        this.observers = observers;
+        this.naming = new BeanStatistics(beans)::queryName;
+        return this;
+    }
+
     /** Waits for the state and runs the query on the caller's thread. */
     @Nullable Object call(Freshness wanted, Method method, Reading<Throwable> query) throws Throwable {
         Read read = new Read(wanted, method);
-        Waiting.await(read.fresh(), timeout, ReadUnavailableException::new);
+        try {
+            Waiting.await(read.fresh(), timeout, ReadUnavailableException::new);
+        } catch (RuntimeException unavailable) {
+            throw read.failed(unavailable);
+        }
         return read.run(query);
     }
 
@@ -42,7 +61,7 @@ final class QueryCaller {
         Read read = new Read(wanted, method);
         return Waiting.then(read.fresh(), (fresh, unavailable) -> {
             if (unavailable != null) {
-                throw unavailable;
+                throw read.failed(unavailable);
             }
             return read.run(query);
         });
@@ -54,7 +73,7 @@ final class QueryCaller {
         private final Freshness wanted;
         private final RaftNode member;
         private final @Nullable SessionToken position = SessionToken.current();
-        private final long begin = System.nanoTime();
+        private final ObservedCall observed;
 
         Read(Freshness wanted, Method method) {
             if (node == null) {
@@ -63,6 +82,7 @@ final class QueryCaller {
             }
             this.wanted = wanted;
             this.member = node;
+            this.observed = ObservedCall.ofQuery(names.computeIfAbsent(method, naming), observers);
         }
 
         /** Ends when the state is as fresh as the query wants it. */
@@ -87,11 +107,28 @@ final class QueryCaller {
         }
 
         @Nullable Object run(Reading<Throwable> query) throws Throwable {
+            Object value;
+            try {
+                value = runInGate(query);
+            } catch (Throwable thrown) {
+                throw failed(thrown);
+            }
+            observed.end(Outcome.VALUE, null);
+            return value;
+        }
+
+        Throwable failed(Throwable why) {
+            observed.end(observed.isAnswered() ? Outcome.EXCEPTION : Outcome.REJECTED, why);
+            return why;
+        }
+
+        private @Nullable Object runInGate(Reading<Throwable> query) throws Throwable {
             String different = holdBack.differentStart();
             if (different != null) {
                 throw new ReadUnavailableException("The replicated state cannot be read yet: " + different + ".");
             }
             return gate.query(wanted, left(), () -> {
+                observed.answered();
                 try {
                     return query.run();
                 } finally {
@@ -105,7 +142,7 @@ final class QueryCaller {
 
         /** Of the time that the query as a whole may wait. */
         private Duration left() {
-            Duration left = timeout.minusNanos(System.nanoTime() - begin);
+            Duration left = timeout.minusNanos(System.nanoTime() - observed.start());
             return left.compareTo(LEAST) > 0 ? left : LEAST;
         }
     }

@@ -6,6 +6,7 @@ import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.error.LogEntryCorruptedException;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
+import io.raftify.node.TimingListener;
 import io.raftify.storage.MemberStore;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -27,9 +28,11 @@ final class EngineLog implements LogStorage {
 
     private final MemberStore store;
     private final LogStorage log;
+    private final TimingListener timings;
     private volatile @Nullable String readFailure;
 
-    EngineLog(MemberStore store) {
+    EngineLog(MemberStore store, TimingListener timings) {
+        this.timings = timings;
         this.store = store;
         this.log = store.log();
     }
@@ -89,7 +92,12 @@ final class EngineLog implements LogStorage {
 
     @Override
     public int appendEntries(List<LogEntry> entries) {
-        return log.appendEntries(entries);
+        long start = System.nanoTime();
+        int appended = log.appendEntries(entries);
+        if (appended > 0) {
+            timings.timed(TimingListener.Step.FSYNC, System.nanoTime() - start);
+        }
+        return appended;
     }
 
     @Override

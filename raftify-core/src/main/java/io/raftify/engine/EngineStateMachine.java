@@ -12,6 +12,7 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import io.raftify.member.MemberThreads;
 import io.raftify.member.Outcome;
 import io.raftify.member.Replica;
+import io.raftify.node.TimingListener.Step;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.ExecutorService;
@@ -35,6 +36,9 @@ final class EngineStateMachine extends StateMachineAdapter implements AutoClosea
 
     private boolean threadIsNamed;
 
+    /** A snapshot that is loaded before there was a leader is the local one. */
+    private boolean hasFollowed;
+
     /** A command that outlasts its member is the last one. */
     private volatile boolean closed;
 
@@ -53,12 +57,16 @@ final class EngineStateMachine extends StateMachineAdapter implements AutoClosea
             Thread.currentThread().setName("raftify-" + self + "-apply");
             threadIsNamed = true;
         }
+        if (entries.done() instanceof Proposal oldest) {
+            replica.timed(Step.COMMIT, oldest.ageNanos());
+        }
         while (!closed && entries.hasNext()) {
             String unreadable = storedLog.readFailure();
             if (unreadable != null) {
                 entries.setErrorAndRollback(1, new Status(RaftError.EIO, "%s", unreadable));
                 return;
             }
+            long start = System.nanoTime();
             Outcome outcome;
             Thread.interrupted(); // Of the command before.
             try {
@@ -68,6 +76,9 @@ final class EngineStateMachine extends StateMachineAdapter implements AutoClosea
             } catch (Replica.MemberFailedException failed) {
                 entries.setErrorAndRollback(1, new Status(RaftError.ESTATEMACHINE, "%s", failed.getMessage()));
                 return;
+            }
+            if (outcome.kind() != Outcome.Kind.UNKNOWN) {
+                replica.timed(Step.APPLY, System.nanoTime() - start);
             }
             if (entries.done() instanceof Proposal proposal) {
                 proposal.applied(outcome);
@@ -82,7 +93,9 @@ final class EngineStateMachine extends StateMachineAdapter implements AutoClosea
             if (storedLog.readFailure() != null) {
                 throw new IOException(storedLog.readFailure());
             }
+            long start = System.nanoTime();
             Replica.SnapshotWriter state = replica.snapshotWriter();
+            replica.timed(Step.SNAPSHOT_CAPTURE, System.nanoTime() - start);
             snapshots.execute(() -> write(writer, state, done));
         } catch (IOException none) {
             fail(done, none);
@@ -91,13 +104,15 @@ final class EngineStateMachine extends StateMachineAdapter implements AutoClosea
         }
     }
 
-    private static void write(SnapshotWriter writer, Replica.SnapshotWriter state, Closure done) {
+    private void write(SnapshotWriter writer, Replica.SnapshotWriter state, Closure done) {
+        long start = System.nanoTime();
         try {
             state.write(Path.of(writer.getPath(), VerifiedSnapshots.STATE), () -> commit(writer));
         } catch (IOException notWritten) {
             fail(done, notWritten);
             return;
         }
+        replica.timed(Step.SNAPSHOT_WRITE, System.nanoTime() - start);
         done.run(Status.OK());
     }
 
@@ -116,8 +131,12 @@ final class EngineStateMachine extends StateMachineAdapter implements AutoClosea
 
     @Override
     public boolean onSnapshotLoad(SnapshotReader reader) {
+        long start = System.nanoTime();
         try {
             replica.restore(reader.load().getLastIncludedIndex(), Path.of(reader.getPath(), VerifiedSnapshots.STATE));
+            if (hasFollowed) {
+                replica.timed(Step.SNAPSHOT_INSTALL, System.nanoTime() - start);
+            }
             return true;
         } catch (IOException failed) {
             log.debug("Member {} could not restore a snapshot", self, failed);
@@ -143,6 +162,7 @@ final class EngineStateMachine extends StateMachineAdapter implements AutoClosea
 
     @Override
     public void onStartFollowing(LeaderChangeContext context) {
+        hasFollowed = true;
         replica.leaderChanged(context.getTerm(), EngineNames.nodeId(context.getLeaderId()));
     }
 

@@ -40,7 +40,7 @@ final class MemberServices implements JRaftServiceFactory {
 
     synchronized EngineLog log() {
         if (log == null) {
-            log = new EngineLog(parts.store());
+            log = new EngineLog(parts.store(), parts.replica()::timed);
         }
         return log;
     }

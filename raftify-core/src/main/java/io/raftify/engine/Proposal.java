@@ -15,6 +15,7 @@ final class Proposal implements Closure {
 
     private final Consumer<Outcome> ended;
     private final AtomicBoolean over = new AtomicBoolean();
+    private final long created = System.nanoTime();
 
     private Proposal(Consumer<Outcome> ended) {
         this.ended = ended;
@@ -28,6 +29,10 @@ final class Proposal implements Closure {
             // Some of the engine's ways out run the closure as well, some do not.
             proposal.run(new Status(RaftError.ENODESHUTDOWN, "%s", "the engine is shutting down"));
         }
+    }
+
+    long ageNanos() {
+        return System.nanoTime() - created;
     }
 
     /** Called by the thread that applies, with what the entry came to here. */

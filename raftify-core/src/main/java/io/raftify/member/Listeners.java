@@ -2,6 +2,7 @@ package io.raftify.member;
 
 import io.raftify.node.RaftNodeListener;
 import io.raftify.node.RepairEvent;
+import io.raftify.node.TimingListener;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
@@ -25,6 +26,7 @@ final class Listeners {
     private static final int MOST_UNTOLD = 1_024;
 
     private final List<RaftNodeListener> listeners = new CopyOnWriteArrayList<>();
+    private final List<TimingListener> timings = new CopyOnWriteArrayList<>();
     private final AtomicLong elections = new AtomicLong();
     private final String self;
     private final ExecutorService telling;
@@ -36,6 +38,22 @@ final class Listeners {
 
     void add(RaftNodeListener listener) {
         listeners.add(listener);
+    }
+
+    void addTiming(TimingListener listener) {
+        timings.add(listener);
+    }
+
+    /** Unlike events, timings are delivered on the calling thread. */
+    void timed(TimingListener.Step step, long nanos) {
+        for (TimingListener listener : timings) {
+            try {
+                listener.timed(step, nanos);
+            } catch (RuntimeException | LinkageError | AssertionError thrown) {
+                timings.remove(listener);
+                log.warn("A timing listener of member {} failed and was removed. Fix it and restart.", self, thrown);
+            }
+        }
     }
 
     void leaderChanged(long term, @Nullable String leaderId) {

@@ -28,6 +28,10 @@ final class PendingGate {
         bytes -= size;
     }
 
+    synchronized int count() {
+        return count;
+    }
+
     @Override
     public synchronized String toString() {
         return count + " of at most " + maxCount + ", " + bytes + " bytes of at most " + maxBytes;

@@ -1,5 +1,6 @@
 package io.raftify.member;
 
+import io.raftify.node.TimingListener;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -77,6 +78,9 @@ public interface Replica {
      */
     @Deprecated
     default void electionStarted() {}
+
+    /** See {@link TimingListener#timed}. */
+    default void timed(TimingListener.Step step, long nanos) {}
 
     /** The engine cannot go on. */
     void failed(String reason);

@@ -1,0 +1,32 @@
+package io.raftify.replication;
+
+import java.lang.reflect.Method;
+import java.util.List;
+
+/** What monitoring may know about the replicated beans, once all singletons exist. Takes no lock on the state. Internal to raftify. */
+public final class BeanStatistics {
+
+    private final ReplicatedBeans beans;
+
+    public BeanStatistics(ReplicatedBeans beans) {
+        this.beans = beans;
+    }
+
+    /** The names under which queries are observed. */
+    public List<String> queries() {
+        return beans.beans().stream()
+                .flatMap(bean -> bean.queries().keySet().stream())
+                .map(this::queryName)
+                .distinct()
+                .toList();
+    }
+
+    /** Bean and method; type and method if several beans inherit it. */
+    String queryName(Method method) {
+        Class<?> type = method.getDeclaringClass();
+        List<ReplicatedBean> owners = beans.beans().stream()
+                .filter(bean -> type.isInstance(bean.target()))
+                .toList();
+        return (owners.size() == 1 ? owners.get(0).name() : type.getSimpleName()) + "." + method.getName();
+    }
+}
