@@ -41,6 +41,7 @@ class DocumentedSnippetsTests {
             Path.of("src/test/java/io/raftify/docs"),
             Path.of("../sample-app/src/test/java/io/raftify/docs"),
             Path.of("../raftify-cli/src/test/java"),
+            Path.of("../raftify-coordination/src/test/java"),
             Path.of("../raftify-test/src/test/java"));
     private static final Pattern SNIPPET = Pattern.compile("```java\\R(.*?)```", Pattern.DOTALL);
 
