@@ -94,6 +94,10 @@ final class Calls {
         this.session = newSession();
     }
 
+    int inFlight() {
+        return gate.count();
+    }
+
     private CallerSession newSession() {
         return new CallerSession(new CommandId.Session(applied.getAsLong(), RANDOM.nextLong()));
     }

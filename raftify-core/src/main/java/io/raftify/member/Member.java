@@ -20,6 +20,7 @@ import io.raftify.node.RepairSettings;
 import io.raftify.node.Role;
 import io.raftify.node.StateMachine;
 import io.raftify.node.StorageStatus;
+import io.raftify.node.TimingListener;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -311,6 +312,17 @@ final class Member implements RaftNode {
     @Override
     public byte @Nullable [] announced(String nodeId, String part) {
         return announcements.announced(nodeId, part);
+    }
+
+    @Override
+    public void addTimingListener(TimingListener listener) {
+        listeners.addTiming(listener);
+    }
+
+    @Override
+    public int pendingProposals() {
+        RunningMember member = runs.running();
+        return member == null ? 0 : member.calls().inFlight();
     }
 
     @Override

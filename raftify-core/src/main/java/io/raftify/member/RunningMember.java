@@ -13,6 +13,7 @@ import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.Role;
 import io.raftify.node.StateMachine;
+import io.raftify.node.TimingListener;
 import io.raftify.storage.MemberStore;
 import io.raftify.transport.MemberTransport;
 import java.io.IOException;
@@ -628,6 +629,11 @@ final class RunningMember implements Replica, PeerRules {
             log.info("Member {} follows leader {} in term {}", self, leaderId, term);
         }
         listeners.leaderChanged(term, leaderId);
+    }
+
+    @Override
+    public void timed(TimingListener.Step step, long nanos) {
+        listeners.timed(step, nanos);
     }
 
     @Override

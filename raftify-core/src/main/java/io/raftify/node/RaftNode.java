@@ -244,6 +244,14 @@ public interface RaftNode extends AutoCloseable {
     /** Registers a listener; its methods run on a thread of the member and must not block. */
     void addListener(RaftNodeListener listener);
 
+    /** Registers a listener for durations. The default implementation measures nothing. */
+    default void addTimingListener(TimingListener listener) {}
+
+    /** The proposals in flight on this member, including those that followers forwarded to it. Callable in every state. */
+    default int pendingProposals() {
+        return 0;
+    }
+
     /**
      * If this member leads, asks the member that is furthest ahead to take over and waits until it leads.
      *
