@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +33,7 @@ final class FormatUpgrade {
     private final Members members;
     private final PeerWatch peers;
     private final DiskIdentity identity;
-    private final Calls calls;
+    private final Supplier<Calls> calls;
     private final Reads reads;
 
     private volatile boolean leading;
@@ -50,7 +51,7 @@ final class FormatUpgrade {
             Members members,
             PeerWatch peers,
             DiskIdentity identity,
-            Calls calls,
+            Supplier<Calls> calls,
             Reads reads) {
         this.self = self;
         this.limit = limit;
@@ -196,7 +197,8 @@ final class FormatUpgrade {
             throw rejection(offers, level);
         }
         // The entry has no command and so no result; the read tells whether it was applied.
-        return calls.raiseFormatLevel(target, remaining(deadline))
+        return calls.get()
+                .raiseFormatLevel(target, remaining(deadline))
                 .handle((none, ended) -> ended)
                 .thenCompose(ended -> reads.readIndex(remaining(deadline)).handle((index, unread) -> {
                     if (level() < target) {

@@ -1,12 +1,11 @@
 package io.raftify.member;
 
-import com.google.protobuf.ByteString;
+import static io.raftify.member.ChangeMessages.answer;
+
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftify.member.ChangeMessages.Request;
 import io.raftify.member.wire.ChangeAnswer;
 import io.raftify.member.wire.ChangeAnswer.Progress;
-import io.raftify.member.wire.ChangeRequest;
-import io.raftify.member.wire.Decisions.Decision;
-import io.raftify.member.wire.MemberReport;
 import io.raftify.node.ClusterChange;
 import io.raftify.node.ClusterChange.Part;
 import io.raftify.node.ClusterChange.Target;
@@ -16,13 +15,8 @@ import io.raftify.node.PeerAddress;
 import io.raftify.node.ProposalRejectedException;
 import io.raftify.transport.MemberTransport;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -32,7 +26,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -54,30 +47,12 @@ final class MembershipChanges implements AutoCloseable {
     /** To fill a member that asked to join. If it takes longer, or this member stops, it remains a learner that can be promoted. */
     private static final Duration JOIN_PATIENCE = Duration.ofHours(1);
 
-    /** Election timeouts between attempts to transfer leadership: commands wait for the whole of one that fails. */
-    private static final int TRANSFER_BACKOFF = 5;
-
-    private static final String SUPERSEDED = "a later request replaced this one, and its remaining steps were dropped";
-
-    /**
-     * A change as the leader gets it.
-     *
-     * @param join whether the new member itself asks
-     * @param sequence see {@link OperatorDecisions}; 0 until a leader has assigned one
-     */
-    private record Request(ClusterChange change, boolean join, long sequence) {}
-
     private final String self;
     private final Members members;
     private final PeerWatch peers;
-    private final PeerProbe probe;
-    private final OperatorDecisions decisions;
-    private final Consensus consensus;
     private final MemberTransport transport;
-    private final LeadershipTransfer transfer;
-    private final Duration electionTimeout;
     private final Supplier<@Nullable String> leaderKnown;
-    private final Runnable appendNothing;
+    private final ChangeCoordinator coordinator;
 
     /** New members that have asked this one, and are being added. */
     private final Set<String> joining = ConcurrentHashMap.newKeySet();
@@ -88,47 +63,30 @@ final class MembershipChanges implements AutoCloseable {
     /** The same for members that asked to join, which may take long. */
     private final ExecutorService filling;
 
-    /** As leader, decides about the next step. */
-    private final ExecutorService leading;
-
     /** The operator's changes that wait for {@link #asking}. */
     private final Queue<ClusterChange> queued = new ConcurrentLinkedQueue<>();
 
     /** A rejected member keeps asking to join. */
     private volatile long nextJoinWarning = System.nanoTime();
 
-    /** Used by {@link #leading} alone. */
-    private long nextTransfer = System.nanoTime();
-
     /**
      * @param leaderKnown the leader by node id, null if there is none
-     * @param appendNothing puts an entry into the log that changes nothing; does not block
      */
     MembershipChanges(
             String self,
             Members members,
             PeerWatch peers,
-            PeerProbe probe,
-            Consensus consensus,
             MemberTransport transport,
-            LeadershipTransfer transfer,
-            Duration electionTimeout,
             Supplier<@Nullable String> leaderKnown,
-            Runnable appendNothing) {
+            ChangeCoordinator coordinator) {
         this.self = self;
         this.members = members;
         this.peers = peers;
-        this.probe = probe;
-        this.decisions = members.decisions();
-        this.consensus = consensus;
         this.transport = transport;
-        this.transfer = transfer;
-        this.electionTimeout = electionTimeout;
         this.leaderKnown = leaderKnown;
-        this.appendNothing = appendNothing;
+        this.coordinator = coordinator;
         this.asking = MemberThreads.pool(self + "-change", 1, 16);
         this.filling = MemberThreads.pool(self + "-joining", 4, 16);
-        this.leading = MemberThreads.pool(self + "-changing", 1, 16);
     }
 
     CompletableFuture<Void> begin(ClusterChange change, Duration timeout) {
@@ -218,7 +176,7 @@ final class MembershipChanges implements AutoCloseable {
                     request = new Request(change, request.join(), answer.getSequence());
                 }
                 if (!request.join() && queued.stream().anyMatch(later -> OperatorDecisions.conflict(change, later))) {
-                    throw rejected(SUPERSEDED);
+                    throw rejected(ChangeMessages.SUPERSEDED);
                 }
             }
             TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
@@ -263,9 +221,9 @@ final class MembershipChanges implements AutoCloseable {
     private ChangeAnswer ask(String leader, Request change, Duration patience) throws InterruptedException {
         CompletableFuture<ChangeAnswer> answered = new CompletableFuture<>();
         if (leader.equals(self)) {
-            lead(change, answered);
+            coordinator.lead(change, answered);
         } else {
-            transport.call(leader, MemberCall.CHANGE, write(change), patience, (answer, failure) -> {
+            transport.call(leader, MemberCall.CHANGE, ChangeMessages.write(change), patience, (answer, failure) -> {
                 try {
                     answered.complete(
                             answer != null
@@ -283,363 +241,10 @@ final class MembershipChanges implements AutoCloseable {
         }
     }
 
-    private static ByteString write(Request asked) {
-        ClusterChange change = asked.change();
-        ChangeRequest.Builder request =
-                ChangeRequest.newBuilder().setLeader(change.leader() == null ? "" : change.leader());
-        change.members()
-                .forEach((nodeId, target) -> request.addMembers(ChangeRequest.Target.newBuilder()
-                        .setNodeId(nodeId)
-                        .setPart(ChangeRequest.Part.valueOf(target.part().name()))
-                        .setAddress(
-                                target.address() == null ? "" : target.address().toString())));
-        return request.setJoin(asked.join())
-                .setSequence(asked.sequence())
-                .build()
-                .toByteString();
-    }
-
-    /** @throws IllegalArgumentException if a member sent what it should not */
-    private static Request read(ByteString payload) throws InvalidProtocolBufferException {
-        ChangeRequest request = ChangeRequest.parseFrom(payload);
-        Map<String, Target> targets = new TreeMap<>();
-        for (ChangeRequest.Target target : request.getMembersList()) {
-            String address = target.getAddress();
-            targets.put(
-                    target.getNodeId(),
-                    new Target(
-                            Part.valueOf(target.getPart().name()),
-                            address.isEmpty() ? null : PeerAddress.parse(address)));
-        }
-        if (request.getJoin() && targets.size() != 1) {
-            throw new IllegalArgumentException("a join names exactly one member");
-        }
-        return new Request(
-                new ClusterChange(targets, request.getLeader().isEmpty() ? null : request.getLeader()),
-                request.getJoin(),
-                request.getSequence());
-    }
-
-    /** Another member asks this one, because it believes that this one leads. */
-    void receive(ByteString payload, MemberTransport.Responder responder) {
-        Request change;
-        try {
-            change = read(payload);
-        } catch (InvalidProtocolBufferException | IllegalArgumentException | InvalidSettingException malformed) {
-            responder.refuse("the change could not be read: " + malformed.getMessage());
-            return;
-        }
-        CompletableFuture<ChangeAnswer> answered = new CompletableFuture<>();
-        answered.thenAccept(answer -> responder.answer(answer.toByteString()));
-        lead(change, answered);
-    }
-
-    private void lead(Request change, CompletableFuture<ChangeAnswer> answered) {
-        try {
-            leading.execute(() -> {
-                try {
-                    answered.complete(decide(change));
-                } catch (InterruptedException closing) {
-                    answered.complete(answer(Progress.NOT_YET, self + " is closing"));
-                } catch (RuntimeException failed) {
-                    log.warn("{} could not do a step of {}", self, change, failed);
-                    answered.complete(answer(Progress.NOT_YET, self + " failed: " + failed.getMessage()));
-                }
-            });
-        } catch (RejectedExecutionException busyOrClosing) {
-            answered.complete(answer(Progress.NOT_YET, "the leader is busy or closing"));
-        }
-    }
-
-    /** Does the next step of a request, unless the operator has decided otherwise since. */
-    private ChangeAnswer decide(Request request) throws InterruptedException {
-        if (!self.equals(leaderKnown.get())) {
-            return answer(Progress.NOT_YET, self + " does not lead");
-        }
-        ClusterChange change = request.change();
-        long sequence = request.sequence() != 0 ? request.sequence() : decisions.nextSequence(consensus.storedTerm());
-        boolean superseded = decisions.supersede(change, sequence);
-        ChangeAnswer answer;
-        if (request.join()) {
-            answer = joinStep(change, superseded);
-        } else if (superseded) {
-            answer = answer(Progress.REFUSED, SUPERSEDED);
-        } else {
-            // Before the step, after which a removed member's disk is no longer known.
-            Map<String, String> instances = new HashMap<>();
-            change.members().keySet().forEach(nodeId -> instances.put(nodeId, peers.instance(nodeId)));
-            answer = step(change);
-            if (answer.getProgress() != Progress.REFUSED) {
-                decisions.record(change, sequence, nodeId -> instances.getOrDefault(nodeId, ""));
-                peers.ask(true);
-            }
-        }
-        return answer.toBuilder().setSequence(sequence).build();
-    }
-
-    /** A join neither promotes a member that the operator made a learner, nor brings back one that the operator removed. */
-    private ChangeAnswer joinStep(ClusterChange join, boolean superseded) throws InterruptedException {
-        Map.Entry<String, Target> joiner = join.members().entrySet().iterator().next();
-        String nodeId = joiner.getKey();
-        PeerAddress address = joiner.getValue().address();
-        Part part = consensus.state().members().part(nodeId);
-        Decision last = decisions.about(nodeId);
-        if (last.getWanted().equals(Part.LEARNER.name())) {
-            return part == Part.NONE ? add(nodeId, address) : confirmed();
-        }
-        if (last.getWanted().equals(Part.NONE.name()) && part != Part.VOTER) {
-            ChangeAnswer unreachable = reach(nodeId, address);
-            MemberReport report = unreachable == null ? probe.freshReport(nodeId) : null;
-            String instance = report == null ? "" : report.getInstance();
-            if (instance.isEmpty() || last.getInstance().isEmpty() ? superseded : instance.equals(last.getInstance())) {
-                return answer(
-                        Progress.REFUSED,
-                        nodeId
-                                + " was removed by the operator: stop it, add it explicitly, or restart it with an empty data directory");
-            }
-            if (report == null) {
-                return unreachable != null ? unreachable : answer(Progress.NOT_YET, nodeId + " does not answer");
-            }
-        }
-        return step(join);
-    }
-
-    /** Does one step and waits for it, or says why there is none. */
-    private ChangeAnswer step(ClusterChange change) throws InterruptedException {
-        // What they say now decides about the step after this one.
-        peers.ask(true);
-        Membership now = consensus.state().members();
-        String impossible = impossible(now, change);
-        if (impossible != null) {
-            return answer(Progress.REFUSED, impossible);
-        }
-        List<String> filled = new ArrayList<>();
-        TreeMap<String, Part> leaving = new TreeMap<>();
-        for (Map.Entry<String, Target> target : change.members().entrySet()) {
-            String nodeId = target.getKey();
-            Part part = now.part(nodeId);
-            Part wanted = target.getValue().part();
-            if (part == Part.NONE && wanted != Part.NONE) {
-                return add(nodeId, target.getValue().address());
-            } else if (part == Part.LEARNER && wanted == Part.VOTER) {
-                String lacking = lacking(nodeId);
-                if (lacking != null) {
-                    return answer(Progress.NOT_YET, lacking);
-                }
-                filled.add(nodeId);
-            } else if (part != wanted) {
-                leaving.put(nodeId, wanted);
-            }
-        }
-        if (!filled.isEmpty()) {
-            return promote(now, filled.get(0), leaving);
-        }
-        return leaving.isEmpty()
-                ? handOver(change.leader())
-                : shrink(now, leaving.firstKey(), leaving.firstEntry().getValue());
-    }
-
-    /** Why the result of a change cannot work, so that none of its steps is taken; null if it can. */
-    private static @Nullable String impossible(Membership now, ClusterChange change) {
-        Membership result = now;
-        for (Map.Entry<String, Target> target : change.members().entrySet()) {
-            result = result.with(target.getKey(), target.getValue().part());
-        }
-        if (result.voters().isEmpty() && now.voters().size() > 1) {
-            return "no voter would remain";
-        }
-        String leader = change.leader();
-        return leader == null || result.voters().contains(leader) ? null : leader + " is no voter of the cluster";
-    }
-
-    /** As a learner first: however long it takes to fill it, commands and leadership do not wait for it. */
-    private ChangeAnswer add(String nodeId, @Nullable PeerAddress address) throws InterruptedException {
-        ChangeAnswer unreachable = reach(nodeId, address);
-        return unreachable != null ? unreachable : change(nodeId, Part.LEARNER);
-    }
-
-    /** Null once this member is connected to the new one. */
-    private @Nullable ChangeAnswer reach(String nodeId, @Nullable PeerAddress address) {
-        if (address != null) {
-            members.tell(Map.of(nodeId, address.toString()));
-        }
-        PeerAddress known = members.address(nodeId);
-        if (known == null) {
-            return answer(Progress.REFUSED, "no address is known of " + nodeId);
-        }
-        if (address != null && !address.equals(known)) {
-            return answer(
-                    Progress.REFUSED,
-                    "raftify.cluster.peers lists " + nodeId + " at " + known + ", not at " + address
-                            + ": give the new member another node id");
-        }
-        if (!transport.connected(nodeId)) {
-            members.invite(nodeId);
-            MemberTransport.PeerConnection connection = transport.connection(nodeId);
-            return answer(
-                    Progress.NOT_YET,
-                    nodeId + " cannot be reached at " + connection.address() + ": " + connection.lastError());
-        }
-        return null;
-    }
-
-    /** Why a learner cannot vote yet; null if it can. */
-    private @Nullable String lacking(String nodeId) throws InterruptedException {
-        MemberReport report = peers.report(nodeId);
-        if (report == null || !peers.isHeard(nodeId)) {
-            return nodeId + " was not heard of lately";
-        }
-        if (!report.getParked().isEmpty()) {
-            return "the build of the application on " + nodeId + " is not good enough: " + report.getParked();
-        }
-        String impediment = PeerProbe.impediment(report);
-        if (impediment != null) {
-            return nodeId + " " + impediment;
-        }
-        return probe.isCaughtUp(nodeId)
-                ? null
-                : nodeId + " is catching up, and has applied " + report.getAppliedIndex() + " of "
-                        + consensus.state().commitIndex() + " entries";
-    }
-
-    /**
-     * Before others leave, or a few members would be all there is for a moment. But members vote only for those that they know: a voter that
-     * missed several additions could be needed for a majority, and know none of those that could lead. So one that is down has to leave first.
-     */
-    private ChangeAnswer promote(Membership now, String nodeId, Map<String, Part> leaving) throws InterruptedException {
-        for (String voter : now.voters()) {
-            if (!voter.equals(self) && !knows(voter, now)) {
-                Part next = leaving.get(voter);
-                return next != null && !peers.isHeard(voter)
-                        ? shrink(now, voter, next)
-                        : answer(
-                                Progress.NOT_YET,
-                                voter + " does not know all members yet, and would not let a new one lead: start it, or"
-                                        + " remove it first");
-            }
-        }
-        return change(nodeId, Part.VOTER);
-    }
-
-    private boolean knows(String voter, Membership now) {
-        MemberReport report = peers.report(voter);
-        return report != null
-                && peers.isHeard(voter)
-                && report.getMembersMap().keySet().equals(now.all())
-                && Set.copyOf(report.getLearnersList()).equals(now.learners());
-    }
-
-    /** Removes a voter or learner, or makes a voter a learner. */
-    private ChangeAnswer shrink(Membership now, String nodeId, Part part) throws InterruptedException {
-        boolean votes = now.voters().contains(nodeId);
-        if (votes && now.voters().size() == 1) {
-            return answer(Progress.REFUSED, nodeId + " is the only voter");
-        }
-        if (votes && !now.with(nodeId, part).isMajority(peers::isHeard)) {
-            return answer(Progress.REFUSED, "too few of the others can be reached to go on without " + nodeId);
-        }
-        if (votes && isNeededForQuorum(now, nodeId)) {
-            return answer(Progress.NOT_YET, "too few of the others are caught up to go on without " + nodeId);
-        }
-        if (nodeId.equals(self)) {
-            return answer(
-                    Progress.NOT_YET,
-                    self + (tryTransfer(null) ? " hands over first" : " leads, and nobody can take over"));
-        }
-        return change(nodeId, part);
-    }
-
-    /** Whether commands would wait for a lagging or failed voter without this one. */
-    private boolean isNeededForQuorum(Membership now, String nodeId) throws InterruptedException {
-        Membership remaining = now.with(nodeId, Part.NONE);
-        Predicate<List<String>> quorum =
-                passed -> remaining.isMajority(voter -> voter.equals(self) || passed.contains(voter));
-        List<String> replicating = probe.replicating(now.with(self, Part.NONE).voters(), quorum);
-        return !quorum.test(replicating) && (nodeId.equals(self) || replicating.contains(nodeId));
-    }
-
-    private boolean tryTransfer(@Nullable String to) {
-        long began = System.nanoTime();
-        if (began - nextTransfer < 0) {
-            return false;
-        }
-        boolean transferred = transfer.handOver(to, electionTimeout.multipliedBy(2));
-        if (!transferred) {
-            nextTransfer = System.nanoTime()
-                    + TRANSFER_BACKOFF * Math.min(System.nanoTime() - began, electionTimeout.toNanos());
-        }
-        return transferred;
-    }
-
-    private ChangeAnswer change(String nodeId, Part part) throws InterruptedException {
-        CompletableFuture<String> ended = new CompletableFuture<>();
-        consensus.change(nodeId, part, refusal -> ended.complete(refusal == null ? "there is more to do" : refusal));
-        while (true) {
-            try {
-                return answer(Progress.NOT_YET, ended.get(1, TimeUnit.SECONDS));
-            } catch (TimeoutException | ExecutionException open) {
-                // The engine sees that a new voter is level when it answers an append. In an idle cluster, the last
-                // answer may have come before the engine looked.
-                appendNothing.run();
-            }
-        }
-    }
-
-    private ChangeAnswer handOver(@Nullable String leader) throws InterruptedException {
-        if (leader == null || leader.equals(self)) {
-            return confirmed();
-        }
-
-        // One that has only just started connects within the probe.
-        if (probe.freshReport(leader) == null && !peers.isHeard(leader)) {
-            return answer(
-                    Progress.REFUSED,
-                    leader + " cannot be reached from " + self + ": start it, or choose another member");
-        }
-        MemberReport report = peers.report(leader);
-        String impediment = report == null ? null : PeerProbe.impediment(report);
-        if (impediment != null) {
-            return answer(Progress.REFUSED, leader + " " + impediment + ": choose another member");
-        }
-        String lacking = lacking(leader);
-        if (lacking != null) {
-            return answer(Progress.NOT_YET, lacking);
-        }
-        return tryTransfer(leader)
-                ? answer(Progress.NOT_YET, leader + " does not lead yet")
-                : answer(Progress.NOT_YET, leader + " cannot take over from " + self);
-    }
-
-    /** All is as asked for, as far as this member knows; others may lead by now, and know better. */
-    private ChangeAnswer confirmed() {
-        CompletableFuture<ChangeAnswer> confirmed = new CompletableFuture<>();
-        consensus.confirm(false, new Consensus.ReadIndex() {
-            @Override
-            public void confirmed(long index) {
-                confirmed.complete(answer(Progress.DONE, ""));
-            }
-
-            @Override
-            public void failed(String reason) {
-                confirmed.complete(answer(Progress.NOT_YET, reason));
-            }
-        });
-        return confirmed
-                .completeOnTimeout(
-                        answer(Progress.NOT_YET, "no majority confirmed it"),
-                        electionTimeout.toNanos(),
-                        TimeUnit.NANOSECONDS)
-                .join();
-    }
-
-    private static ChangeAnswer answer(Progress progress, String reason) {
-        return ChangeAnswer.newBuilder().setProgress(progress).setReason(reason).build();
-    }
-
     @Override
     public void close() {
         asking.shutdownNow();
         filling.shutdownNow();
-        leading.shutdownNow();
+        coordinator.close();
     }
 }

@@ -1,6 +1,5 @@
 package io.raftify.member;
 
-import com.google.protobuf.ByteString;
 import io.raftify.member.wire.MemberQuery;
 import io.raftify.member.wire.MemberReport;
 import io.raftify.node.CommittedCommand;
@@ -8,7 +7,6 @@ import io.raftify.node.FormatStatus;
 import io.raftify.node.KeyRetention;
 import io.raftify.node.NodeStartException;
 import io.raftify.node.NodeStatus;
-import io.raftify.node.ProposalRejectedException;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.Role;
@@ -21,7 +19,6 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -31,7 +28,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,9 +41,6 @@ final class RunningMember implements Replica, PeerRules {
     private static final long TICK_MILLIS = 100;
     private static final int TICKS_PER_SECOND = 10;
     private static final Duration CATCH_UP_TRY = Duration.ofSeconds(2);
-
-    /** Of what a parked member tells the others, in characters. */
-    private static final int LONGEST_REASON = 1_000;
 
     private final RaftNodeSettings settings;
     private final String self;
@@ -91,13 +84,13 @@ final class RunningMember implements Replica, PeerRules {
     private final IncompatiblePeers incompatible;
     private final FounderGuard founder;
     private final FormatUpgrade format;
-
-    private volatile MemberTransport.InboundHandler repairCalls =
-            (peer, kind, payload, responder) -> responder.refuse("this member is starting");
+    private final ForcedRecovery recovery;
+    private final Backups backups;
+    private final StatusView view;
+    private final PeerCalls peerCalls;
 
     private int ticks;
     private boolean ended;
-    private volatile boolean started;
     private volatile boolean caughtUp;
     private volatile @Nullable String leaderKnown;
 
@@ -143,17 +136,6 @@ final class RunningMember implements Replica, PeerRules {
         this.retention = new LogRetention(peers, schedule);
         this.lostMajority = new LostMajority(self, settings.noMajorityTimeout());
         this.pending = new Pending(clock);
-        this.calls = new Calls(
-                settings,
-                failStop,
-                () -> leaderKnown,
-                applied::known,
-                time::proposalMillis,
-                new ProposalQueue(this::take),
-                transport,
-                lostMajority,
-                pending);
-        this.renewal = new SnapshotRenewal(snapshotDirectory.path(), calls, snapshots);
         this.reads = new Reads(
                 settings,
                 consensus,
@@ -166,12 +148,24 @@ final class RunningMember implements Replica, PeerRules {
                 asking,
                 lostMajority,
                 pending);
-        this.format = new FormatUpgrade(self, formatLimit, applier.state(), members, peers, diskIdentity, calls, reads);
+        this.format =
+                new FormatUpgrade(self, formatLimit, applier.state(), members, peers, diskIdentity, this::calls, reads);
+        this.calls = new Calls(
+                settings,
+                failStop,
+                () -> leaderKnown,
+                applied::known,
+                time::proposalMillis,
+                new ProposalQueue(new LogAdmission(self, parking, room, consensus, time, format)),
+                transport,
+                lostMajority,
+                pending);
+        this.renewal = new SnapshotRenewal(snapshotDirectory.path(), calls, snapshots);
         PeerProbe probe = new PeerProbe(settings, peers, consensus, () -> Math.max(engineApplied(), applied.known()));
         this.transfer = new LeadershipTransfer(self, consensus, peers, probe, settings.electionTimeout());
         this.newCluster = new NewCluster(settings, diskIdentity, consensus);
         this.founder = new FounderGuard(settings, store.diskId(), diskIdentity, newCluster, members::now, failStop);
-        this.changes = new MembershipChanges(
+        ChangeSteps steps = new ChangeSteps(
                 self,
                 members,
                 peers,
@@ -180,8 +174,38 @@ final class RunningMember implements Replica, PeerRules {
                 transport,
                 transfer,
                 settings.electionTimeout(),
-                () -> leaderKnown,
                 calls::appendNothing);
+        ChangeCoordinator coordinator =
+                new ChangeCoordinator(self, members.decisions(), peers, probe, consensus, steps, () -> leaderKnown);
+        this.changes = new MembershipChanges(self, members, peers, transport, () -> leaderKnown, coordinator);
+        this.recovery = new ForcedRecovery(self, newCluster, members, peers, consensus, disk, () -> leaderKnown);
+        this.backups = new Backups(settings, snapshotDirectory, applier);
+        this.view = new StatusView(
+                settings,
+                store,
+                consensus,
+                applier,
+                applied,
+                parking,
+                failStop,
+                room,
+                members,
+                peers,
+                diskIdentity,
+                listeners,
+                () -> leaderKnown,
+                () -> caughtUp && !backlog.isBehind());
+        this.peerCalls = new PeerCalls(
+                incompatible,
+                calls,
+                reads,
+                changes,
+                coordinator,
+                newCluster,
+                diskIdentity,
+                founder,
+                consensus,
+                this::report);
     }
 
     /** @throws NodeStartException with nothing left open but the store */
@@ -200,27 +224,7 @@ final class RunningMember implements Replica, PeerRules {
         if (settings.join() && storedIndex() == 0) {
             transport.joinFrom(settings.address());
         }
-        transport.start(new MemberTransport.InboundHandler() {
-            @Override
-            public void receive(String peer, int kind, ByteString payload, MemberTransport.Responder responder) {
-                RunningMember.this.receive(peer, kind, payload, responder);
-            }
-
-            @Override
-            public void joins(String nodeId, String address) {
-                changes.join(nodeId, address);
-            }
-
-            @Override
-            public String knownDisk(String peer) {
-                return diskIdentity.diskOf(peer);
-            }
-
-            @Override
-            public void dialledBy(String nodeId, @Nullable String knownDisk) {
-                founder.dialledBy(nodeId, knownDisk);
-            }
-        });
+        transport.start(peerCalls);
         founder.checkStart(transport, consensus.storedTerm() == 0 && storedIndex() == 0);
         try {
             consensus.start();
@@ -237,7 +241,7 @@ final class RunningMember implements Replica, PeerRules {
             throw new NodeStartException(NodeStartException.Reason.ENGINE, failedMeanwhile);
         }
         failStop.begin();
-        started = true;
+        peerCalls.started();
         clock.scheduleWithFixedDelay(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
         catchUp();
     }
@@ -374,89 +378,16 @@ final class RunningMember implements Replica, PeerRules {
         return Math.max(consensus.storedIndex(), applier.snapshotIndex());
     }
 
-    /** Puts an entry into the log, if this member leads and could answer its caller. */
-    private void take(byte[] entry, Consumer<Outcome> ended) {
-        String parked = parking.refusal();
-        String tooFewHaveRoom = room.refusalOfAll();
-        String shortOfRoom = room.refusal();
-        if (parked != null) {
-            ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, parked));
-        } else if (tooFewHaveRoom != null) {
-            ended.accept(Outcome.of(Outcome.Kind.DISK_FULL, tooFewHaveRoom));
-        } else if (shortOfRoom != null) {
-            // Others have room, and one of them takes over.
-            ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, shortOfRoom));
-        } else if (consensus.role() != Role.LEADER) {
-            // The engine would say so as well, but in the same words as of a command that it has appended.
-            ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, "member " + self + " does not lead"));
-        } else if (!room.fits(entry.length)) {
-            ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, "the room on the disk is being measured"));
-        } else {
-            byte[] leveled = format.stamp(entry);
-            if (leveled == null) {
-                ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, "the format level is being determined"));
-            } else {
-                consensus.propose(time.stamp(leveled), ended);
-            }
-        }
-    }
-
-    private void receive(String peer, int kind, ByteString payload, MemberTransport.Responder responder) {
-        if (kind == MemberCall.REPORT) {
-            incompatible.queried(peer, payload);
-        }
-        String refusal = incompatible.refusal(peer);
-        if (refusal != null) {
-            responder.refuse(refusal);
-            return;
-        }
-        switch (kind) {
-            case MemberCall.PROPOSE -> calls.receive(payload, responder);
-            case MemberCall.READ, MemberCall.READ_BY_LEASE ->
-                reads.receive(kind == MemberCall.READ_BY_LEASE, responder);
-            case MemberCall.REPAIR -> repairCalls.receive(peer, kind, payload, responder);
-            case MemberCall.CHANGE -> changes.receive(payload, responder);
-            case MemberCall.REPORT -> {
-                String restored = newCluster.refusal();
-                if (restored != null) {
-                    // Empty members that have heard of everybody could begin without the state.
-                    responder.refuse(restored);
-                } else if (started) {
-                    diskIdentity.asked(peer, payload, responder, query -> report(peer, query));
-                } else {
-                    // Term and last index are not known yet, and others rely on them.
-                    responder.refuse("this member is starting");
-                }
-            }
-            default -> consensus.receive(peer, kind, payload, responder);
-        }
-    }
-
-    /** What this member tells the others of itself. */
     private MemberReport.Builder report(String peer, MemberQuery query) {
         members.queried(peer, query);
-        NodeStatus status = status();
-        MemberReport.Builder report = MemberReport.newBuilder()
-                .setRole(PeerWatch.wire(status.role()))
-                .setTerm(status.term())
-                .setLastIndex(Math.max(status.lastIndex(), storedIndex()))
-                .setCommitIndex(status.commitIndex())
-                .setAppliedIndex(status.appliedIndex())
-                .setDiskFull(status.storage().full() != null)
-                .putAllMembers(members.addresses())
-                .addAllLearners(members.now().learners())
-                .setSupportedFormatLevel(format.offered())
-                .setInstance(diskIdentity.instance())
-                .setReentering(diskIdentity.reentering())
-                .setCluster(diskIdentity.cluster());
-        // A diverged member parks only at the next command, but is no successor even before that.
-        String parked = status.parked() != null ? status.parked() : applier.divergence();
-        if (parked != null) {
-            report.setParked(parked.substring(0, Math.min(parked.length(), LONGEST_REASON)));
-        }
+        MemberReport.Builder report = view.report().setSupportedFormatLevel(format.offered());
         announcements.asked(peer, query, report);
         time.describe(report);
         return report;
+    }
+
+    NodeStatus status() {
+        return view.status();
     }
 
     FormatUpgrade format() {
@@ -478,7 +409,7 @@ final class RunningMember implements Replica, PeerRules {
     /** Routes repair requests to the handler that is created from this member's parts. */
     <T extends MemberTransport.InboundHandler> T serveRepairs(Function<RepairParts, T> handler) {
         T created = handler.apply(new RepairParts(transport, members, diskIdentity, consensus));
-        repairCalls = created;
+        peerCalls.routeRepairsTo(created);
         return created;
     }
 
@@ -530,72 +461,16 @@ final class RunningMember implements Replica, PeerRules {
     }
 
     CompletableFuture<Void> recover() {
-        CompletableFuture<Void> begun = new CompletableFuture<>();
-        disk.execute(() -> {
-            try {
-                if (newCluster.refusal() == null && (leaderKnown != null || peers.reachesMajority())) {
-                    throw new ProposalRejectedException(
-                            "Not begun: this member still reaches a majority of the cluster. Stop the"
-                                    + " other members first, or mend them.");
-                }
-                newCluster.requireNoOtherCluster(status().peers());
-                newCluster.begin(() -> members.are(consensus.state().members()));
-                begun.complete(null);
-            } catch (IOException | RuntimeException notBegun) {
-                begun.completeExceptionally(notBegun);
-            }
-        });
-        return begun;
+        return recovery.recover();
     }
 
     void backUp(OutputStream out) throws IOException {
-        String about = "The state of cluster '" + settings.clusterName() + "' up to entry " + applier.snapshotIndex()
-                + ", written by member " + self + " at " + Instant.now()
-                + ".\nA member that finds this file in its data directory waits to begin a new cluster: raftify recover\n";
-        NewCluster.backUp(snapshotDirectory.path(), about, out);
+        backups.backUp(out);
     }
 
     /** Why this member serves nobody, as a clause; null if it does. */
     @Nullable String absence() {
         return diskIdentity.isRemoved() ? "this member was removed from the cluster" : null;
-    }
-
-    private Role role() {
-        Role role = consensus.role();
-        if (role != Role.FOLLOWER) {
-            return role;
-        }
-        return diskIdentity.isRemoved()
-                ? Role.REMOVED
-                : members.now().learners().contains(self) ? Role.LEARNER : Role.FOLLOWER;
-    }
-
-    NodeStatus status() {
-        Consensus.State log = consensus.state();
-        // Read after the engine's index: what it passes over counts as applied there only after the member is parked.
-        Parking.Parked parked = parking.parked();
-        // The engine counts a command some moments after its caller has the result.
-        long appliedIndex = parked == null ? Math.max(log.appliedIndex(), applied.known()) : parked.appliedIndex();
-        String failure = failStop.reason();
-        return new NodeStatus(
-                self,
-                settings.clusterName(),
-                failure != null ? Role.FAILED : role(),
-                consensus.storedTerm(),
-                leaderKnown,
-                log.firstIndex(),
-                log.lastIndex(),
-                Math.max(log.commitIndex(), appliedIndex),
-                appliedIndex,
-                applier.snapshotIndex(),
-                applier.snapshotFailures(),
-                applier.snapshotFailure(),
-                listeners.elections(),
-                caughtUp && !diskIdentity.reentering() && !backlog.isBehind(),
-                peers.peers(log.commitIndex()),
-                store.status().withFull(room.refusal()),
-                failure,
-                parked == null ? null : parked.reason());
     }
 
     @Override

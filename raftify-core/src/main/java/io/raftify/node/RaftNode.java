@@ -5,6 +5,7 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -240,6 +241,14 @@ public interface RaftNode extends AutoCloseable {
      * how this member applies entries. Call it before {@link #start()}.
      */
     default void limitFormatLevel(int maxLevel) {}
+
+    /**
+     * Conditions that need an operator and that {@link #status()} does not show, each with its cause and the action to take. The keys
+     * are the names of the health details. No I/O; callable in every state.
+     */
+    default Map<String, String> warnings() {
+        return Map.of();
+    }
 
     /** Registers a listener; its methods run on a thread of the member and must not block. */
     void addListener(RaftNodeListener listener);

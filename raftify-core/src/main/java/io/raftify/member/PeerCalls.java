@@ -1,0 +1,105 @@
+package io.raftify.member;
+
+import com.google.protobuf.ByteString;
+import io.raftify.member.wire.MemberQuery;
+import io.raftify.member.wire.MemberReport;
+import io.raftify.transport.MemberTransport;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Routes the calls of peers to the parts of this member. */
+final class PeerCalls implements MemberTransport.InboundHandler {
+
+    private final IncompatiblePeers incompatible;
+    private final Calls calls;
+    private final Reads reads;
+    private final MembershipChanges changes;
+    private final ChangeCoordinator coordinator;
+    private final NewCluster newCluster;
+    private final DiskIdentity diskIdentity;
+    private final FounderGuard founder;
+    private final Consensus consensus;
+    private final BiFunction<String, MemberQuery, MemberReport.Builder> reports;
+
+    private volatile boolean started;
+    private volatile MemberTransport.InboundHandler repairCalls =
+            (peer, kind, payload, responder) -> responder.refuse("this member is starting");
+
+    PeerCalls(
+            IncompatiblePeers incompatible,
+            Calls calls,
+            Reads reads,
+            MembershipChanges changes,
+            ChangeCoordinator coordinator,
+            NewCluster newCluster,
+            DiskIdentity diskIdentity,
+            FounderGuard founder,
+            Consensus consensus,
+            BiFunction<String, MemberQuery, MemberReport.Builder> reports) {
+        this.incompatible = incompatible;
+        this.calls = calls;
+        this.reads = reads;
+        this.changes = changes;
+        this.coordinator = coordinator;
+        this.newCluster = newCluster;
+        this.diskIdentity = diskIdentity;
+        this.founder = founder;
+        this.consensus = consensus;
+        this.reports = reports;
+    }
+
+    void started() {
+        started = true;
+    }
+
+    void routeRepairsTo(MemberTransport.InboundHandler handler) {
+        repairCalls = handler;
+    }
+
+    @Override
+    public void receive(String peer, int kind, ByteString payload, MemberTransport.Responder responder) {
+        if (kind == MemberCall.REPORT) {
+            incompatible.queried(peer, payload);
+        }
+        String refusal = incompatible.refusal(peer);
+        if (refusal != null) {
+            responder.refuse(refusal);
+            return;
+        }
+        switch (kind) {
+            case MemberCall.PROPOSE -> calls.receive(payload, responder);
+            case MemberCall.READ, MemberCall.READ_BY_LEASE ->
+                reads.receive(kind == MemberCall.READ_BY_LEASE, responder);
+            case MemberCall.REPAIR -> repairCalls.receive(peer, kind, payload, responder);
+            case MemberCall.CHANGE -> coordinator.receive(payload, responder);
+            case MemberCall.REPORT -> {
+                String restored = newCluster.refusal();
+                if (restored != null) {
+                    // Empty members that have heard of everybody could begin without the state.
+                    responder.refuse(restored);
+                } else if (started) {
+                    diskIdentity.asked(peer, payload, responder, query -> reports.apply(peer, query));
+                } else {
+                    // Term and last index are not known yet, and others rely on them.
+                    responder.refuse("this member is starting");
+                }
+            }
+            default -> consensus.receive(peer, kind, payload, responder);
+        }
+    }
+
+    @Override
+    public void joins(String nodeId, String address) {
+        changes.join(nodeId, address);
+    }
+
+    @Override
+    public String knownDisk(String peer) {
+        return diskIdentity.diskOf(peer);
+    }
+
+    @Override
+    public void dialledBy(String nodeId, @Nullable String knownDisk) {
+        founder.dialledBy(nodeId, knownDisk);
+    }
+}

@@ -1,0 +1,124 @@
+package io.raftify.member;
+
+import io.raftify.member.wire.MemberReport;
+import io.raftify.node.NodeStatus;
+import io.raftify.node.RaftNodeSettings;
+import io.raftify.node.Role;
+import io.raftify.storage.MemberStore;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Describes this member to its application and to its peers. */
+final class StatusView {
+
+    /** Of what a parked member tells the others, in characters. */
+    private static final int LONGEST_REASON = 1_000;
+
+    private final RaftNodeSettings settings;
+    private final MemberStore store;
+    private final Consensus consensus;
+    private final Applier applier;
+    private final AppliedIndex applied;
+    private final Parking parking;
+    private final FailStop failStop;
+    private final DiskRoom room;
+    private final Members members;
+    private final PeerWatch peers;
+    private final DiskIdentity diskIdentity;
+    private final Listeners listeners;
+    private final Supplier<@Nullable String> leaderKnown;
+    private final BooleanSupplier caughtUp;
+
+    StatusView(
+            RaftNodeSettings settings,
+            MemberStore store,
+            Consensus consensus,
+            Applier applier,
+            AppliedIndex applied,
+            Parking parking,
+            FailStop failStop,
+            DiskRoom room,
+            Members members,
+            PeerWatch peers,
+            DiskIdentity diskIdentity,
+            Listeners listeners,
+            Supplier<@Nullable String> leaderKnown,
+            BooleanSupplier caughtUp) {
+        this.settings = settings;
+        this.store = store;
+        this.consensus = consensus;
+        this.applier = applier;
+        this.applied = applied;
+        this.parking = parking;
+        this.failStop = failStop;
+        this.room = room;
+        this.members = members;
+        this.peers = peers;
+        this.diskIdentity = diskIdentity;
+        this.listeners = listeners;
+        this.leaderKnown = leaderKnown;
+        this.caughtUp = caughtUp;
+    }
+
+    private Role role() {
+        Role role = consensus.role();
+        if (role != Role.FOLLOWER) {
+            return role;
+        }
+        return diskIdentity.isRemoved()
+                ? Role.REMOVED
+                : members.now().learners().contains(settings.nodeId()) ? Role.LEARNER : Role.FOLLOWER;
+    }
+
+    NodeStatus status() {
+        Consensus.State log = consensus.state();
+        // Read after the engine's index: what it passes over counts as applied there only after the member is parked.
+        Parking.Parked parked = parking.parked();
+        // The engine counts a command some moments after its caller has the result.
+        long appliedIndex = parked == null ? Math.max(log.appliedIndex(), applied.known()) : parked.appliedIndex();
+        String failure = failStop.reason();
+        return new NodeStatus(
+                settings.nodeId(),
+                settings.clusterName(),
+                failure != null ? Role.FAILED : role(),
+                consensus.storedTerm(),
+                leaderKnown.get(),
+                log.firstIndex(),
+                log.lastIndex(),
+                Math.max(log.commitIndex(), appliedIndex),
+                appliedIndex,
+                applier.snapshotIndex(),
+                applier.snapshotFailures(),
+                applier.snapshotFailure(),
+                listeners.elections(),
+                caughtUp.getAsBoolean() && !diskIdentity.reentering(),
+                peers.peers(log.commitIndex()),
+                store.status().withFull(room.refusal()),
+                failure,
+                parked == null ? null : parked.reason());
+    }
+
+    /** What this member tells the others of itself. */
+    MemberReport.Builder report() {
+        NodeStatus status = status();
+        MemberReport.Builder report = MemberReport.newBuilder()
+                .setRole(PeerWatch.wire(status.role()))
+                .setTerm(status.term())
+                .setLastIndex(Math.max(status.lastIndex(), Math.max(consensus.storedIndex(), applier.snapshotIndex())))
+                .setCommitIndex(status.commitIndex())
+                .setAppliedIndex(status.appliedIndex())
+                .setDiskFull(status.storage().full() != null)
+                .putAllMembers(members.addresses())
+                .addAllLearners(members.now().learners())
+                .setInstance(diskIdentity.instance())
+                .setReentering(diskIdentity.reentering())
+                .setCluster(diskIdentity.cluster());
+        // A diverged member parks only at the next command, but is no successor even before that.
+        String parked = status.parked() != null ? status.parked() : applier.divergence();
+        if (parked != null) {
+            report.setParked(parked.substring(0, Math.min(parked.length(), LONGEST_REASON)));
+        }
+        return report;
+    }
+}
