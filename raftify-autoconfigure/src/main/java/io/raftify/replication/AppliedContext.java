@@ -15,10 +15,16 @@ final class AppliedContext implements CommandContext {
     private final Thread thread = Thread.currentThread();
     private final CommittedCommand command;
     private final SeededRandom random;
+    private final CommandEffects effects;
     private boolean over;
 
     /** @param seed drawn when the command was proposed */
     AppliedContext(CommittedCommand command, byte[] seed) {
+        this(command, seed, new CommandEffects());
+    }
+
+    AppliedContext(CommittedCommand command, byte[] seed, CommandEffects effects) {
+        this.effects = effects;
         this.command = command;
         this.random = new SeededRandom(seed);
     }
@@ -69,6 +75,16 @@ final class AppliedContext implements CommandContext {
     public String proposer() {
         check();
         return command.proposer();
+    }
+
+    @Override
+    public void publish(Object event) {
+        check();
+        effects.publish(event);
+    }
+
+    CommandEffects effects() {
+        return effects;
     }
 
     private void check() {

@@ -145,6 +145,7 @@ final class CommandApplication {
         try {
             return call(command, context);
         } catch (ThrownException thrown) {
+            context.effects().rollBack();
             putBack(before);
             throw thrown;
         }

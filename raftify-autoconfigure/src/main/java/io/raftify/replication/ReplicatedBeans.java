@@ -39,6 +39,7 @@ public final class ReplicatedBeans implements SmartInitializingSingleton {
     private final ProxiedBeans proxied;
     private final RollbackPolicy rollback;
     private final StateGate gate = new StateGate();
+    private final AfterApply afterApply = new AfterApply(gate);
     private final CommandWatch watch = new CommandWatch();
     private final ThrownHere thrownHere = new ThrownHere();
     private final Divergence divergence = new Divergence(gate::condemn, gate::mended);
@@ -193,6 +194,10 @@ public final class ReplicatedBeans implements SmartInitializingSingleton {
 
     StateGate gate() {
         return gate;
+    }
+
+    AfterApply afterApply() {
+        return afterApply;
     }
 
     Divergence divergence() {

@@ -42,7 +42,7 @@ final class ReplicatedMethodInterceptor implements MethodInterceptor {
                     ? reactive.defer(() -> begin(known, call, invocation))
                     : begin(known, call, invocation);
         }
-        if (isInline(known.gate(), call, invocation)) {
+        if (isInline(known, call, invocation)) {
             return inline(known, call, invocation);
         }
         return call.command() != null
@@ -68,7 +68,7 @@ final class ReplicatedMethodInterceptor implements MethodInterceptor {
     private CompletableFuture<@Nullable Object> begin(
             ReplicatedBeans known, ReplicatedBeans.Call call, MethodInvocation invocation) {
         try {
-            if (isInline(known.gate(), call, invocation)) {
+            if (isInline(known, call, invocation)) {
                 // Unwrapped now: a command that waits for an inner command's promise would block for ever.
                 return CompletableFuture.completedFuture(call.form().settle(inline(known, call, invocation)));
             }
@@ -85,8 +85,12 @@ final class ReplicatedMethodInterceptor implements MethodInterceptor {
     }
 
     /** Whether the call is part of what its caller is in the middle of; refused where it must be neither that nor new. */
-    private static boolean isInline(StateGate gate, ReplicatedBeans.Call call, MethodInvocation invocation) {
+    private static boolean isInline(ReplicatedBeans beans, ReplicatedBeans.Call call, MethodInvocation invocation) {
+        StateGate gate = beans.gate();
         Inside inside = gate.inside();
+        if (inside == Inside.NOTHING && call.command() != null) {
+            beans.afterApply().beforeProposal(call.command());
+        }
         if (inside == Inside.NOTHING || inside == Inside.COMMAND) {
             return inside == Inside.COMMAND;
         }

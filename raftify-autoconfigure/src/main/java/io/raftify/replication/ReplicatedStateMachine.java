@@ -133,6 +133,13 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
 
     @Override
     public synchronized byte[] apply(CommittedCommand command) {
+        CommandEffects effects = new CommandEffects();
+        byte[] outcome = applyOrStop(command, effects);
+        beans.afterApply().applied(command.index(), effects);
+        return outcome;
+    }
+
+    private byte[] applyOrStop(CommittedCommand command, CommandEffects effects) {
         String diverged = beans.divergence().reason();
         if (diverged != null) {
             // Every further outcome could be wrong. It goes on keeping the log, and votes, but does not lead.
@@ -144,7 +151,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
             if (guarded != null) {
                 guarded.applying(command);
             }
-            CommandOutcome outcome = applyNow(command);
+            CommandOutcome outcome = applyNow(command, effects);
             origin.applied(command.index());
             if (guarded != null) {
                 guarded.applied(command, outcome);
@@ -182,7 +189,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         }
     }
 
-    private CommandOutcome applyNow(CommittedCommand committed) {
+    private CommandOutcome applyNow(CommittedCommand committed, CommandEffects effects) {
         CommandEnvelope envelope = read(committed);
         if (!beans.state().isBegun()) {
             begin(committed.index(), envelope.getBeginning());
@@ -197,8 +204,8 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
                         new Applied(method.command(), envelope.getVersion(), envelope.getCodec(), method.beanName()),
                         committed.index());
         AppliedContext context =
-                new AppliedContext(committed, envelope.getSeed().toByteArray());
-        return application.run(command, context);
+                new AppliedContext(committed, envelope.getSeed().toByteArray(), effects);
+        return CallerTrace.within(envelope, () -> application.run(command, context));
     }
 
     /** What the beans begin with here may be an id, a time or a setting of this member, or of a later build. */
@@ -261,6 +268,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         }
         // Whatever was wrong with the state that was here, it is another one now.
         beans.divergence().replaced(another);
+        beans.afterApply().restored();
     }
 
     private Boolean replace(StateImage.Replacement state) throws IOException {

@@ -38,21 +38,24 @@ public final class ReplicationConfiguration {
             ObjectProvider<ReplicationSettings> settings,
             ObjectProvider<CommandOutcomes> outcomes,
             ObjectProvider<HoldBack> holdBack,
+            ObjectProvider<CallObserver> observers,
             ObjectProvider<CommandListener> listeners) {
         return new ReplicatedMethodAdvisor(new ReplicatedMethodInterceptor(
                 beans::getObject,
                 () -> new CommandCaller(
-                        node.getIfAvailable(),
-                        holdBack.getObject(),
-                        beans.getObject(),
-                        settings.getObject().proposalTimeout(),
-                        outcomes.getObject(),
-                        listeners.orderedStream().toList()),
+                                node.getIfAvailable(),
+                                holdBack.getObject(),
+                                beans.getObject(),
+                                settings.getObject().proposalTimeout(),
+                                outcomes.getObject(),
+                                listeners.orderedStream().toList())
+                        .observedBy(observers.orderedStream().toList()),
                 () -> new QueryCaller(
-                        node.getIfAvailable(),
-                        holdBack.getObject(),
-                        beans.getObject().gate(),
-                        settings.getObject().readTimeout())));
+                                node.getIfAvailable(),
+                                holdBack.getObject(),
+                                beans.getObject().gate(),
+                                settings.getObject().readTimeout())
+                        .observedBy(observers.orderedStream().toList(), beans.getObject())));
     }
 
     @Bean
@@ -109,6 +112,16 @@ public final class ReplicationConfiguration {
     @Fallback
     static ClusterClock raftClusterClock(ObjectProvider<RaftNode> node, ReplicatedBeans beans) {
         return new CommandAwareClock(node, beans.gate());
+    }
+
+    @Bean
+    static StateWatch raftStateWatch(ReplicatedBeans beans) {
+        return beans.afterApply().waiters();
+    }
+
+    @Bean
+    static EventDelivery raftEventDelivery(ApplicationContext context, ReplicatedBeans beans) {
+        return new EventDelivery(context, beans.afterApply());
     }
 
     @Bean

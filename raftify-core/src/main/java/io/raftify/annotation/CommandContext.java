@@ -38,4 +38,15 @@ public interface CommandContext {
 
     /** The node id of the member on which the command was called. */
     String proposer();
+
+    /**
+     * Publishes an event to the application's listeners on every member: after this command, in log order, on a separate thread, and
+     * never on replay. A member that misses events publishes a {@code Resync} instead. Like a state change, the event survives an
+     * exception unless the command is atomic.
+     *
+     * @param event an immutable value; listeners read it while later commands run
+     */
+    default void publish(Object event) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not support events.");
+    }
 }

@@ -61,8 +61,11 @@ enum Cause {
             "javax/(naming|sql)/",
             "org/(apache/hc|apache/http|apache/kafka|hibernate|redisson)/",
             "org/springframework/(amqp|core/io|http/client|jdbc|jms|kafka|mail|orm|r2dbc)/",
-            "org/springframework/(context/ApplicationEventPublisher |data/(?!domain/|util/))",
+            "org/springframework/data/(?!domain/|util/)",
             "org/springframework/web/(client|reactive/function/client|service)/"),
+    EVENT(
+            "publishes a Spring event (%s): its listeners run inside the command, again on replay, and an exception in one of them makes members diverge. Use CommandContext.publish(event).",
+            "org/springframework/context/ApplicationEventPublisher "),
     ENVIRONMENT(
             "reads the surroundings of the process (%s): they may differ between members. Pass the value as an "
                     + "argument or make it a constant, such as Locale.ROOT, ZoneOffset.UTC or "

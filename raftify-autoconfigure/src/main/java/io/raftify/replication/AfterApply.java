@@ -1,0 +1,35 @@
+package io.raftify.replication;
+
+/** The extension point after apply. It is called outside the state lock, never blocks, and runs no application code. */
+record AfterApply(EventQueue events, StateWaiters waiters) {
+
+    AfterApply(StateGate gate) {
+        this(new EventQueue(), new StateWaiters(gate));
+    }
+
+    void applied(long index, CommandEffects effects) {
+        events.applied(index, effects.events());
+        waiters.stateChanged();
+    }
+
+    void restored() {
+        events.restored();
+        waiters.stateChanged();
+    }
+
+    /** Called on the thread that is about to propose the command. */
+    void beforeProposal(ReplicatedMethod command) {
+        if (events.isDispatcherThread()) {
+            throw new IllegalStateException(
+                    "The " + command
+                            + " was called by a listener of a command's event. Listeners run on every member, so each would send it. Call it from the first command, or schedule a @ReplicatedTimer or @LeaderEffect there.");
+        }
+        if (waiters.isChecking()) {
+            throw new IllegalStateException(
+                    "The " + command
+                            + " was called by the query or condition of StateWatch.until, which runs again after every command. Call it when the future has completed.");
+        }
+        // A caller that has seen the member ready expects the events of its command.
+        events.resumeIfCaughtUp();
+    }
+}

@@ -1,0 +1,71 @@
+package io.raftify.replication;
+
+import io.raftify.node.RaftNode;
+import java.util.concurrent.atomic.AtomicLong;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.SmartLifecycle;
+
+/** Delivers the events of commands while the application context runs, and counts them. Available as a bean; thread-safe. */
+public final class EventDelivery implements SmartLifecycle, DisposableBean {
+
+    private final ApplicationContext context;
+    private final AfterApply afterApply;
+    private final AtomicLong failures = new AtomicLong();
+    private volatile boolean running;
+
+    EventDelivery(ApplicationContext context, AfterApply afterApply) {
+        this.context = context;
+        this.afterApply = afterApply;
+    }
+
+    /** The number of events that wait for the listeners. */
+    public int queued() {
+        return afterApply.events().size();
+    }
+
+    /** The number of events that were dropped because the queue was full. */
+    public long dropped() {
+        return afterApply.events().dropped();
+    }
+
+    /** The number of exceptions that listeners have thrown. */
+    public long failures() {
+        return failures.get();
+    }
+
+    /** The number of calls that wait in {@link StateWatch#until}. */
+    public int waiters() {
+        return afterApply.waiters().size();
+    }
+
+    @Override
+    public void start() {
+        running = true;
+        context.getBeanProvider(RaftNode.class)
+                .ifUnique(node -> afterApply.events().start(node, new IsolatedListeners(context, failures)::deliver));
+    }
+
+    @Override
+    public void stop() {
+        running = false;
+        afterApply.events().stop();
+    }
+
+    @Override
+    public boolean isRunning() {
+        return running;
+    }
+
+    /** Directly after the member. */
+    @Override
+    public int getPhase() {
+        return Integer.MIN_VALUE + 1;
+    }
+
+    @Override
+    public void destroy() {
+        afterApply.events().close();
+        afterApply.waiters().close();
+    }
+}
