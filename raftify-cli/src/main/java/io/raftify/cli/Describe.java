@@ -65,7 +65,7 @@ final class Describe {
             @Option(names = "--from", paramLabel = "INDEX", description = "Begins there, not with the newest.")
                     @Nullable Long from) {
         JsonNode log = look(directory, files -> files.log(from, entries, Describe::name));
-        raftify().print(log, () -> raftify().showLog(log));
+        raftify().print(log, () -> Log.show(raftify(), log));
     }
 
     private static @Nullable String name(CommittedCommand command) {

@@ -1,0 +1,103 @@
+package io.raftify.cli;
+
+import io.grpc.CallCredentials;
+import io.grpc.ChannelCredentials;
+import io.grpc.CompositeChannelCredentials;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.TlsChannelCredentials;
+import io.raftify.client.CallFailedException;
+import io.raftify.client.CallFailedException.Fate;
+import io.raftify.client.RaftClient;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The {@code call} subcommand. */
+@Command(
+        name = "call",
+        description = "Calls a command of an application's bean, over gRPC, and prints what it returned as JSON.")
+final class Call extends Subcommand {
+
+    private static final Duration PATIENCE_WITH_CALLS = Duration.ofSeconds(30);
+
+    private static final int LARGEST_RESULT = 256 << 20;
+
+    @Parameters(index = "0", paramLabel = "NAME", description = "Of the command; of a query, bean.method.")
+    private String name = "";
+
+    @Parameters(index = "1", paramLabel = "ARGUMENTS", defaultValue = "[]", description = "As a JSON array.")
+    private String arguments = "";
+
+    @Option(names = "--query", description = "Calls a query instead.")
+    private boolean query;
+
+    @Option(names = "--key", description = "Calls with the same key are one call. Default: a new one")
+    private @Nullable String key;
+
+    @Option(
+            names = "--service",
+            paramLabel = "URL",
+            defaultValue = "${env:RAFTIFY_SERVICE:-http://localhost:9090}",
+            description = "Where a member's gRPC server is; https for TLS. Default: ${DEFAULT-VALUE}")
+    private URI service = URI.create("http://localhost:9090");
+
+    @Override
+    void run(Raftify cli) {
+        String used = key != null ? key : UUID.randomUUID().toString();
+        try (RaftClient beans = new RaftClient(
+                List.of(service.getAuthority()),
+                credentials(cli, service),
+                PATIENCE_WITH_CALLS,
+                channel -> channel.maxInboundMessageSize(LARGEST_RESULT))) {
+            cli.out().println(query ? beans.query(name, arguments) : beans.call(name, arguments, used));
+            cli.out().flush();
+        } catch (CallFailedException failed) {
+            Status.Code code = Status.fromThrowable(failed).getCode();
+            boolean denied = code == Status.Code.UNAUTHENTICATED || code == Status.Code.PERMISSION_DENIED;
+            if (code == Status.Code.DATA_LOSS || (denied && failed.fate() == Fate.NOT_DONE)) {
+                throw new Failure(Failure.NO_ANSWER, String.valueOf(failed.getMessage()));
+            }
+            throw failed.fate() == Fate.UNKNOWN && !query
+                    ? new Failure(
+                            Failure.NOT_YET,
+                            failed.getMessage() + "\nWhether it was done is not known. To find out: --key " + used)
+                    : new Failure(Failure.REFUSED, String.valueOf(failed.getMessage()));
+        }
+    }
+
+    private static ChannelCredentials credentials(Raftify cli, URI service) {
+        Path authority = cli.authority();
+        TlsChannelCredentials.Builder tls = TlsChannelCredentials.newBuilder();
+        if (authority != null) {
+            try {
+                tls.trustManager(authority.toFile());
+            } catch (IOException unreadable) {
+                throw new Failure(
+                        Failure.NO_ANSWER, "The certificates in " + authority + " cannot be used: " + unreadable);
+            }
+        }
+        ChannelCredentials channel =
+                "https".equals(service.getScheme()) ? tls.build() : InsecureChannelCredentials.create();
+        String authorization = cli.authorization();
+        return authorization == null
+                ? channel
+                : CompositeChannelCredentials.create(channel, new CallCredentials() {
+                    @Override
+                    public void applyRequestMetadata(RequestInfo call, Executor executor, MetadataApplier headers) {
+                        Metadata sent = new Metadata();
+                        sent.put(Metadata.Key.of("Authorization", Metadata.ASCII_STRING_MARSHALLER), authorization);
+                        headers.apply(sent);
+                    }
+                });
+    }
+}

@@ -1,0 +1,176 @@
+package io.raftify.cli;
+
+import static io.raftify.cli.Raftify.text;
+
+import java.util.Locale;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+
+/** The subcommands that show and change the membership. */
+final class MembershipCommands {
+
+    private MembershipCommands() {}
+
+    @Command(name = "status", description = "Shows the member that is asked.")
+    static final class Status extends Subcommand {
+
+        @Override
+        void run(Raftify cli) {
+            JsonNode status = cli.member().get("");
+            cli.print(status, () -> {
+                Table table = new Table(text(status, "nodeId"), role(status));
+                table.row("cluster", text(status, "clusterName"));
+                table.row("leader", text(status, "leaderId") + ", term " + text(status, "term"));
+                table.row("applied", text(status, "appliedIndex") + " of " + text(status, "commitIndex"));
+                table.row("snapshot", "up to " + text(status, "snapshotIndex"));
+                table.row(
+                        "storage",
+                        text(status.path("storage"), "type") + ", " + text(status.path("storage"), "sizeBytes")
+                                + " bytes");
+                for (String trouble : new String[] {"failure", "parked", "snapshotFailure"}) {
+                    if (!status.path(trouble).isNull()) {
+                        table.row(trouble, text(status, trouble));
+                    }
+                }
+                table.print(cli.out());
+            });
+        }
+    }
+
+    @Command(name = "members", description = "Lists the members of the cluster.")
+    static final class Members extends Subcommand {
+
+        @Override
+        void run(Raftify cli) {
+            JsonNode status = cli.member().get("");
+            cli.print(status, () -> showMembers(cli, status));
+        }
+    }
+
+    @Command(
+            name = "add",
+            description = "Adds a member that runs with an empty data directory, and waits until it is filled.")
+    static final class Add extends Subcommand {
+
+        @Parameters(index = "0", paramLabel = "MEMBER", description = "Its node id.")
+        private String nodeId = "";
+
+        @Parameters(index = "1", paramLabel = "HOST:PORT", description = "Where its raftify port is.")
+        private String address = "";
+
+        @Option(names = "--learner", description = "It gets everything, and does not vote.")
+        private boolean learner;
+
+        @Override
+        void run(Raftify cli) {
+            change(cli, "add", Map.of("nodeId", nodeId, "address", address, "learner", learner));
+        }
+    }
+
+    @Command(name = "promote", description = "Lets a learner vote.")
+    static final class Promote extends Subcommand {
+
+        @Parameters(index = "0", paramLabel = "MEMBER")
+        private String nodeId = "";
+
+        @Override
+        void run(Raftify cli) {
+            change(cli, "promote", Map.of("nodeId", nodeId));
+        }
+    }
+
+    @Command(name = "demote", description = "Makes a voter a learner.")
+    static final class Demote extends Subcommand {
+
+        @Parameters(index = "0", paramLabel = "MEMBER")
+        private String nodeId = "";
+
+        @Override
+        void run(Raftify cli) {
+            change(cli, "demote", Map.of("nodeId", nodeId));
+        }
+    }
+
+    @Command(name = "remove", description = "Removes a member, whether it runs or not.")
+    static final class Remove extends Subcommand {
+
+        @Parameters(index = "0", paramLabel = "MEMBER")
+        private String nodeId = "";
+
+        @Override
+        void run(Raftify cli) {
+            change(cli, "remove", Map.of("nodeId", nodeId));
+        }
+    }
+
+    @Command(name = "leave", description = "Removes the member that is asked.")
+    static final class Leave extends Subcommand {
+
+        @Override
+        void run(Raftify cli) {
+            change(cli, "remove", Map.of("nodeId", text(cli.member().get(""), "nodeId")));
+        }
+    }
+
+    @Command(name = "transfer", description = "Lets another member lead.")
+    static final class Transfer extends Subcommand {
+
+        @Parameters(index = "0", paramLabel = "MEMBER")
+        private String nodeId = "";
+
+        @Override
+        void run(Raftify cli) {
+            change(cli, "transfer", Map.of("nodeId", nodeId));
+        }
+    }
+
+    private static void change(Raftify cli, String action, Map<String, ?> arguments) {
+        Retry.untilDone(cli, action, arguments, (status, retried) -> {
+            // After a retry, the earlier request may have made the change.
+            if (!retried && !status.path("changed").asBoolean(true)) {
+                cli.out().println("Nothing changed: the cluster was already as requested.");
+            }
+            showMembers(cli, status);
+        });
+    }
+
+    private static void showMembers(Raftify cli, JsonNode status) {
+        Table table = new Table("MEMBER", "ROLE", "VOTES", "APPLIED", "BEHIND", "ADDRESS");
+        String role = role(status);
+        table.row(
+                text(status, "nodeId"),
+                role,
+                role.equals("learner") || role.equals("removed") ? "no" : "yes",
+                text(status, "appliedIndex"),
+                "-",
+                "asked at " + cli.at());
+        for (JsonNode peer : status.path("peers")) {
+            table.row(
+                    text(peer, "nodeId"),
+                    peer.path("connected").asBoolean() ? currentRole(peer, status) : "unreachable",
+                    peer.path("voter").asBoolean() ? "yes" : "no",
+                    text(peer, "appliedIndex"),
+                    text(peer, "lag"),
+                    text(peer, "address"));
+        }
+        table.print(cli.out());
+    }
+
+    /** A peer reports its role once a second, so the asked member knows of a new leader sooner. */
+    private static String currentRole(JsonNode peer, JsonNode status) {
+        if (!status.hasNonNull("leaderId")) {
+            return role(peer);
+        }
+        if (text(status, "leaderId").equals(text(peer, "nodeId"))) {
+            return "leader";
+        }
+        return role(peer).equals("leader") ? "follower" : role(peer);
+    }
+
+    private static String role(JsonNode of) {
+        return text(of, "role").toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,117 @@
+package io.raftify.cli;
+
+import static io.raftify.cli.Raftify.text;
+
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Scanner;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+
+/** The subcommands that find and repair damage. */
+final class RecoveryCommands {
+
+    private RecoveryCommands() {}
+
+    @Command(
+            name = "recover",
+            description = {
+                "Begins a new cluster of the member that is asked, alone, with all that it has.",
+                "For the loss of a majority, and for a member that was started from a backup."
+            })
+    static final class Recover extends Subcommand {
+
+        @Option(names = "--keep", paramLabel = "MEMBER", description = "Its node id, if nobody is there to type it.")
+        private @Nullable String keep;
+
+        @Override
+        void run(Raftify cli) {
+            JsonNode status = cli.member().get("");
+            String nodeId = text(status, "nodeId");
+            cli.out()
+                    .println(nodeId + " has " + text(status, "lastIndex")
+                            + " entries, and begins a new cluster with them, alone.");
+            for (JsonNode peer : status.path("peers")) {
+                cli.out()
+                        .println(text(peer, "nodeId")
+                                + (peer.path("lastIndex").isNull()
+                                        ? " was not heard of since " + nodeId + " started"
+                                        : " had " + text(peer, "lastIndex") + " entries when it was last heard")
+                                + "; what only it had is lost.");
+            }
+            cli.out().println("They are refused when they come back, and join with empty data directories.");
+            cli.member()
+                    .post(
+                            "recover",
+                            Map.of("nodeId", keep != null ? keep : typed(cli, "Type " + nodeId + " to go on: ")));
+            cli.out().println(nodeId + " leads a new cluster. Add members to it: raftify add");
+            cli.out().flush();
+        }
+    }
+
+    @Command(
+            name = "verify",
+            description = "Reads a data directory or a backup file, and says what is damaged and what to do.")
+    static final class Verify extends Subcommand {
+
+        @Parameters(index = "0", paramLabel = "DIR")
+        private Path directory = Path.of("");
+
+        @Override
+        void run(Raftify cli) {
+            JsonNode damage = Describe.look(directory, files -> {
+                if (!Files.isRegularFile(directory)) {
+                    return files.damage();
+                }
+                try {
+                    new BackupArchive(directory).verify();
+                    return List.of();
+                } catch (Failure damaged) {
+                    return List.of(String.valueOf(damaged.getMessage()));
+                }
+            });
+            cli.print(damage, () -> {
+                damage.forEach(each -> cli.out().println(each.asString()));
+                if (damage.isEmpty()) {
+                    cli.out()
+                            .println("All entries, the records beside them and the snapshot are as they were written.");
+                }
+            });
+            if (!damage.isEmpty()) {
+                exitWith(Failure.REFUSED);
+            }
+        }
+    }
+
+    @Command(
+            name = "repair",
+            description = "Replaces the damaged or diverged data of the member that is asked with that of the others.")
+    static final class Repair extends Subcommand {
+
+        @Override
+        void run(Raftify cli) {
+            Retry.untilDone(
+                    cli,
+                    "repair",
+                    Map.of(),
+                    (status, retried) -> cli.out()
+                            .println(
+                                    status.path("changed").asBoolean(true)
+                                            ? "Repaired. The old files are in repair/ in the member's data directory."
+                                            : "The member's data is intact; there is nothing left to repair."));
+        }
+    }
+
+    private static String typed(Raftify cli, String question) {
+        cli.out().print(question);
+        cli.out().flush();
+        Scanner answers = new Scanner(System.in, Charset.defaultCharset());
+        return answers.hasNextLine() ? answers.nextLine().strip() : "";
+    }
+}

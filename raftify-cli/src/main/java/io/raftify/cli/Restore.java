@@ -1,0 +1,33 @@
+package io.raftify.cli;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** The {@code restore} subcommand. */
+@Command(
+        name = "restore",
+        description = "Verifies a backup and unpacks it as the data directory of one stopped member.")
+final class Restore extends Subcommand {
+
+    @Parameters(index = "0", paramLabel = "FILE", description = "Written by 'raftify backup'.")
+    private Path file = Path.of("");
+
+    @Parameters(index = "1", paramLabel = "DIR", description = "A new or empty directory.")
+    private Path directory = Path.of("");
+
+    @Override
+    void run(Raftify cli) {
+        try {
+            long index = new BackupArchive(file).restore(directory);
+            cli.out()
+                    .println("Restored the state up to entry " + index + " in " + directory
+                            + ". Restore no other member.");
+        } catch (IOException failed) {
+            throw new Failure(Failure.REFUSED, file + " was not restored in " + directory + ": " + failed);
+        }
+        cli.out().println("Next: stop all old members, start this one, run 'raftify recover', and add empty members.");
+        cli.out().flush();
+    }
+}

@@ -1,0 +1,49 @@
+package io.raftify.cli;
+
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import tools.jackson.databind.JsonNode;
+
+/** Repeats a request until the member reports it as complete. */
+final class Retry {
+
+    private static final long PAUSE_MILLIS = 1_000;
+
+    private Retry() {}
+
+    /** Goes on until it is done: one request of a member that is being filled can take longer than a proxy waits. */
+    static void untilDone(Raftify cli, String action, Map<String, ?> arguments, BiConsumer<JsonNode, Boolean> show) {
+        long deadline = System.nanoTime() + cli.timeout().toNanos();
+        String told = "";
+        while (true) {
+            try {
+                JsonNode status = cli.member().post(action, new TreeMap<>(arguments));
+                boolean retried = !told.isEmpty();
+                cli.print(status, () -> show.accept(status, retried));
+                return;
+            } catch (Failure notYet) {
+                if (notYet.exitCode() != Failure.NOT_YET || System.nanoTime() - deadline > 0) {
+                    throw notYet;
+                }
+                String reason = String.valueOf(notYet.getMessage());
+                if (!reason.equals(told)) {
+                    told = reason;
+                    cli.err().println(reason);
+                    cli.err().flush();
+                }
+                pause();
+            }
+        }
+    }
+
+    static void pause() {
+        try {
+            TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new Failure(Failure.NOT_YET, "Interrupted");
+        }
+    }
+}

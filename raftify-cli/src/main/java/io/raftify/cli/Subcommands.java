@@ -1,0 +1,41 @@
+package io.raftify.cli;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import picocli.AutoComplete.GenerateCompletion;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+
+/** The top-level subcommands. */
+final class Subcommands {
+
+    /** Each is a {@link Command}, or a group whose nested {@link Command} classes are all added. */
+    private static final List<Class<?>> ALL = List.of(
+            Backup.class,
+            Call.class,
+            Describe.class,
+            Log.class,
+            MembershipCommands.class,
+            Migrate.class,
+            RecoveryCommands.class,
+            Restore.class,
+            Snapshot.class,
+            CommandLine.HelpCommand.class,
+            GenerateCompletion.class);
+
+    private Subcommands() {}
+
+    static void addTo(CommandLine root) {
+        ALL.stream()
+                .<Class<?>>flatMap(type -> isCommand(type) ? Stream.of(type) : Stream.of(type.getDeclaredClasses()))
+                .filter(Subcommands::isCommand)
+                .map(CommandLine::new)
+                .sorted(Comparator.comparing(CommandLine::getCommandName))
+                .forEach(root::addSubcommand);
+    }
+
+    private static boolean isCommand(Class<?> type) {
+        return type.isAnnotationPresent(Command.class);
+    }
+}
