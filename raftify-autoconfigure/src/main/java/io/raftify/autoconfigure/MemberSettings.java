@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.boot.diagnostics.FailureAnalyzedException;
 import org.springframework.boot.ssl.NoSuchSslBundleException;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
@@ -48,7 +47,7 @@ final class MemberSettings {
     RaftNodeSettings settings() {
         String nodeId = properties.nodeId();
         if (nodeId == null || nodeId.isBlank()) {
-            throw new FailureAnalyzedException(
+            throw new ConfigurationException(
                     "The property 'raftify.node-id' is not set, so this application does not know which member of the"
                             + " cluster '" + properties.cluster().name() + "' it is.",
                     EXAMPLE);
@@ -101,7 +100,7 @@ final class MemberSettings {
         try {
             return Path.of(dataDir);
         } catch (InvalidPathException invalid) {
-            throw new FailureAnalyzedException(
+            throw new ConfigurationException(
                     "The property 'raftify.data-dir' is '" + dataDir + "', which is no path: " + invalid.getReason()
                             + ".",
                     "Set 'raftify.data-dir' to a directory.",
@@ -113,7 +112,7 @@ final class MemberSettings {
         try {
             return PeerAddress.parse(address);
         } catch (IllegalArgumentException malformed) {
-            throw new FailureAnalyzedException(
+            throw new ConfigurationException(
                     "The property 'raftify.cluster.peers." + peer + "' is '" + address + "', which is no address: "
                             + malformed.getMessage() + ".",
                     "Set 'raftify.cluster.peers." + peer + "' to host:port, for example 'host1:9090'.",
@@ -123,7 +122,7 @@ final class MemberSettings {
 
     private static int bytes(String property, DataSize size) {
         if (size.toBytes() > Integer.MAX_VALUE) {
-            throw new FailureAnalyzedException(
+            throw new ConfigurationException(
                     "The property '" + property + "' is " + size + ", which is more than 2 GB.",
                     "Set '" + property + "' to less.");
         }
@@ -138,7 +137,7 @@ final class MemberSettings {
         try {
             String protocol = bundles.getBundle(name).getProtocol();
             if (!protocol.equals(SslBundle.DEFAULT_PROTOCOL)) {
-                throw new FailureAnalyzedException(
+                throw new ConfigurationException(
                         "The SSL bundle '" + name + "' that 'raftify.transport.ssl.bundle' names has the protocol '"
                                 + protocol + "', which members cannot obey.",
                         "Remove 'protocol' from the bundle, and name the versions of TLS under"
@@ -146,7 +145,7 @@ final class MemberSettings {
             }
             return new BundleSecurity(name, bundles);
         } catch (NoSuchSslBundleException unknown) {
-            throw new FailureAnalyzedException(
+            throw new ConfigurationException(
                     "The property 'raftify.transport.ssl.bundle' names the SSL bundle '" + name
                             + "', which does not exist. Those that are configured are " + bundles.getBundleNames()
                             + ".",
@@ -159,7 +158,7 @@ final class MemberSettings {
     /** How long callers wait; checked here since no member need run for it. */
     static Duration timeout(String property, Duration timeout) {
         if (timeout.isNegative() || timeout.isZero()) {
-            throw new FailureAnalyzedException(
+            throw new ConfigurationException(
                     "The property '" + property + "' is " + timeout.toMillis() + "ms, which is no time to wait.",
                     "Set '" + property + "' to a time greater than zero, for example '5s'.");
         }

@@ -23,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.boot.diagnostics.FailureAnalyzedException;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Configuration;
@@ -130,7 +129,7 @@ class BundleSecurityTests {
                 .withPropertyValues(BUNDLE + "protocol=TLSv1.2")
                 .run(context -> assertThatThrownBy(() ->
                                 securityOf(context.getBean(RaftifyProperties.class), context.getBean(SslBundles.class)))
-                        .isInstanceOf(FailureAnalyzedException.class)
+                        .isInstanceOf(ConfigurationException.class)
                         .hasMessageContaining("'members'")
                         .hasMessageContaining("'TLSv1.2'"));
     }

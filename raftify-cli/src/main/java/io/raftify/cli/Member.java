@@ -35,6 +35,7 @@ final class Member {
     /** Longer than the endpoint takes for one request. */
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
+    private final String endpointId;
     private final URI endpoint;
     private final @Nullable String authorization;
     private final HttpClient http;
@@ -45,6 +46,7 @@ final class Member {
      */
     Member(URI at, @Nullable String authorization, @Nullable Path authority) {
         String path = at.getPath() == null ? "" : at.getPath().replaceAll("/+$", "");
+        this.endpointId = "raft";
         this.endpoint = at.resolve((path.isEmpty() ? "/actuator" : path) + "/raft");
         this.authorization = authorization;
         HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(5));
@@ -52,6 +54,18 @@ final class Member {
             builder.sslContext(trusting(authority));
         }
         this.http = builder.build();
+    }
+
+    private Member(Member other, String endpointId) {
+        this.endpointId = endpointId;
+        this.endpoint = other.endpoint.resolve(endpointId);
+        this.authorization = other.authorization;
+        this.http = other.http;
+    }
+
+    /** Returns another actuator endpoint of the same member. */
+    Member endpoint(String id) {
+        return new Member(this, id);
     }
 
     private static SSLContext trusting(Path authority) {
@@ -145,7 +159,7 @@ final class Member {
             case 200 -> parse(response.body());
             case 400, 409 -> throw new Failure(Failure.REFUSED, reason(response));
             case 503 -> throw new Failure(Failure.NOT_YET, reason(response));
-            default -> throw new Failure(Failure.NO_ANSWER, explain(response, "raft", "unrestricted"));
+            default -> throw new Failure(Failure.NO_ANSWER, explain(response, endpointId, "unrestricted"));
         };
     }
 
