@@ -4,6 +4,7 @@ import io.raftify.actuate.OperatorCheck;
 import io.raftify.actuate.RaftEndpoint;
 import io.raftify.autoconfigure.RaftifyAutoConfiguration;
 import io.raftify.autoconfigure.RaftifyEndpointAutoConfiguration;
+import io.raftify.node.InvalidSettingException;
 import io.raftify.replication.JsonCalls;
 import io.raftify.replication.ReplicatedBeans;
 import org.springframework.beans.factory.BeanFactory;
@@ -17,7 +18,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProp
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
-import org.springframework.boot.diagnostics.FailureAnalyzedException;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -69,10 +69,9 @@ public final class RaftifyServiceAutoConfiguration {
     static class WithoutServer {
 
         WithoutServer() {
-            throw new FailureAnalyzedException(
-                    "The property 'raftify.service.enabled' is true, but the application has no gRPC server that could serve"
-                            + " other programs.",
-                    "Add the dependency org.springframework.boot:spring-boot-starter-grpc-server, or remove the property.");
+            throw new InvalidSettingException(
+                    "raftify.service.enabled",
+                    "The application has no gRPC server. Add the dependency org.springframework.boot:spring-boot-starter-grpc-server.");
         }
     }
 }

@@ -19,6 +19,7 @@ import io.raftify.client.wire.LogResponse;
 import io.raftify.client.wire.StatusRequest;
 import io.raftify.client.wire.StatusResponse;
 import io.raftify.member.FreePorts;
+import io.raftify.node.InvalidSettingException;
 import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,7 +42,6 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
-import org.springframework.boot.diagnostics.FailureAnalyzedException;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationListener;
@@ -234,9 +234,8 @@ class RaftServiceTests {
                         .getFailure()
                         .rootCause()
                         .isInstanceOfSatisfying(
-                                FailureAnalyzedException.class,
-                                failed -> assertThat(failed.analysis().getAction())
-                                        .contains("spring-boot-starter-grpc-server")));
+                                InvalidSettingException.class,
+                                failed -> assertThat(failed.getMessage()).contains("spring-boot-starter-grpc-server")));
     }
 
     static class Accounts {
