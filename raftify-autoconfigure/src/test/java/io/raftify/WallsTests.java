@@ -75,7 +75,10 @@ class WallsTests {
     static final ArchRule graph_sees_encoding = roomSees("graph", "encoding");
 
     @ArchTest
-    static final ArchRule state_sees_graph_and_encoding = roomSees("state", "graph", "encoding");
+    static final ArchRule state_sees_graph_and_encoding = roomSees("state", "graph", "encoding", "stored");
+
+    @ArchTest
+    static final ArchRule stored_maps_know_no_images = roomSees("stored", "encoding", "bytecode");
 
     @ArchTest
     static final ArchRule upgrade_does_not_see_divergence = roomSees("upgrade", "encoding", "state", "wire");

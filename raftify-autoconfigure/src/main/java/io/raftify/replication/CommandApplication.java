@@ -7,6 +7,7 @@ import io.raftify.replication.encoding.WrittenForms;
 import io.raftify.replication.state.MigratedRollback;
 import io.raftify.replication.state.StateImage;
 import io.raftify.replication.state.UnwritableStateException;
+import io.raftify.replication.stored.StoredMaps;
 import io.raftify.replication.wire.CommandEnvelope;
 import io.raftify.replication.wire.CommandOutcome;
 import java.io.IOException;
@@ -27,7 +28,7 @@ final class CommandApplication {
 
     private final ReplicatedBeans beans;
     private final CommandWatch watch;
-    private final StateImage state;
+
     private final DataLossCheck dataLoss;
     private final WrittenForms forms = new WrittenForms();
 
@@ -35,7 +36,6 @@ final class CommandApplication {
         this.beans = beans;
         this.watch = watch;
         this.dataLoss = new DataLossCheck(beans);
-        this.state = new StateImage(beans.state(), List.of());
     }
 
     /**
@@ -121,7 +121,7 @@ final class CommandApplication {
     /** What fails this member is known to the gate before it lets queries in: the state may be half of a command. */
     private byte[] runOrCondemn(Prepared command, AppliedContext context) throws ThrownException {
         try {
-            return command.atomic() ? allOrNothing(command, context) : call(command, context);
+            return withStoredMaps(command, context);
         } catch (ThrownException outcome) {
             throw outcome;
         } catch (Throwable ofThisMember) {
@@ -134,10 +134,26 @@ final class CommandApplication {
         }
     }
 
+    private byte[] withStoredMaps(Prepared command, AppliedContext context) throws ThrownException {
+        StoredMaps maps = beans.state().storedMaps();
+        maps.begin(command.atomic() && !command.migrated());
+        byte[] result;
+        try {
+            result = command.atomic() ? allOrNothing(command, context) : call(command, context);
+        } catch (ThrownException thrown) {
+            maps.end(false);
+            throw thrown;
+        }
+        maps.end(true);
+        return result;
+    }
+
     private byte[] allOrNothing(Prepared command, AppliedContext context) throws ThrownException {
         StateImage.Replacement before;
         try {
-            before = command.migrated() ? new MigratedRollback(beans.state()) : state.copy();
+            before = command.migrated()
+                    ? new MigratedRollback(beans.state())
+                    : new StateImage(beans.state().inHeap(), List.of()).copy();
         } catch (UnwritableStateException cannotBePutBack) {
             // The state alone decides that, so it is so on every member.
             throw new ThrownException(cannotBePutBack);

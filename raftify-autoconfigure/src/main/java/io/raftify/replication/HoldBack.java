@@ -78,7 +78,8 @@ public final class HoldBack implements RaftNodeListener {
         new StateDigests(state)
                 .capture()
                 .digests()
-                .forEach((field, digest) -> digests.put(field, HexFormat.of().formatHex(digest)));
+                .forEach((field, digest) ->
+                        digests.put(state.comparableName(field), HexFormat.of().formatHex(digest)));
         return digests;
     }
 

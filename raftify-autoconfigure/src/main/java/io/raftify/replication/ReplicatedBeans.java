@@ -59,7 +59,7 @@ public final class ReplicatedBeans implements SmartInitializingSingleton {
         this.proxied = proxied;
         this.rollback = rollback;
         this.codecs = codecs;
-        this.state = new ApplicationState(stateFormat);
+        this.state = new ApplicationState(stateFormat, gate);
     }
 
     /** The commands of all replicated beans, by name. */

@@ -7,6 +7,7 @@ import io.raftify.node.MigratedKeys;
 import io.raftify.node.StateAgreement;
 import io.raftify.node.StateMachine;
 import io.raftify.node.StateSnapshot;
+import io.raftify.node.StateTables;
 import io.raftify.node.StoredSnapshot;
 import io.raftify.node.UnsupportedEntryException;
 import io.raftify.replication.divergence.Checkpoints;
@@ -92,6 +93,11 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
                 }
             }
         }
+    }
+
+    @Override
+    public synchronized void attach(StateTables tables) {
+        beans.state().storedMaps().attach(tables);
     }
 
     @Override
@@ -259,6 +265,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         }
         boolean another = invalidated || beans.state().isBegun();
         beans.gate().alone(() -> replace(state));
+        beans.state().storedMaps().restored(snapshot);
         restored = true;
         if (history != null) {
             history.restored();

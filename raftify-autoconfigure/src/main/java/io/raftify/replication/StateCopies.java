@@ -30,7 +30,7 @@ final class StateCopies implements ReplayCheck.CopyReader {
     /** Copies a small state to the record. Streamed state may have any size, and rules a copy out. */
     void copy(long index, ReplayRecord record) {
         try {
-            if (!image.isStreamed()) {
+            if (!image.isStreamed() && beans.state().storedMaps().isSmall()) {
                 RecordedState.of(index, image.captureUnverified()).ifPresent(record::add);
             }
         } catch (UnwritableStateException reportedByTheDigests) {
@@ -41,6 +41,9 @@ final class StateCopies implements ReplayCheck.CopyReader {
     /** Puts the copy in place for as long as it takes to hash it. */
     @Override
     public Map<String, byte[]> digestsOf(RecordedState copy) throws IOException {
+        if (!beans.state().storedMaps().isSmall()) {
+            throw new IOException("the stored maps are too large to compare");
+        }
         StateImage.Replacement recorded = image.read(copy.image()::newInput);
         new DataLossCheck(beans).values("The state after entry " + copy.index(), recorded);
         StateImage.Replacement replayed = image.copy();

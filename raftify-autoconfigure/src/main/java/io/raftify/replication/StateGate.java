@@ -3,6 +3,7 @@ package io.raftify.replication;
 import io.raftify.annotation.CommandContext;
 import io.raftify.annotation.ReadConsistency;
 import io.raftify.node.ReadUnavailableException;
+import io.raftify.replication.stored.StateAccess;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * replicated beans, not one per bean: a command may call a command of another bean, and a query that saw one bean
  * before and the other after it would see half a command. Commands come one by one anyway.
  */
-final class StateGate {
+final class StateGate implements StateAccess {
 
     /** What the current thread is in the middle of. */
     enum Inside {
@@ -39,6 +40,16 @@ final class StateGate {
 
     Inside inside() {
         return inside.get();
+    }
+
+    @Override
+    public boolean isExclusive() {
+        return lock.isWriteLockedByCurrentThread();
+    }
+
+    @Override
+    public boolean isShared() {
+        return lock.getReadHoldCount() > 0;
     }
 
     /** How fresh the state is for the query that the current thread is in the middle of; null if it is in none. */
@@ -98,15 +109,24 @@ final class StateGate {
         inside.set(Inside.QUERY);
         freshness.set(fresh);
         try {
-            String reason = broken;
-            if (reason != null) {
-                throw new ReadUnavailableException("The replicated state must not be read: " + reason);
+            checkNotBroken();
+            try {
+                return work.run();
+            } finally {
+                // The query may have caught the exception of a damaged stored map.
+                checkNotBroken();
             }
-            return work.run();
         } finally {
             freshness.remove();
             inside.remove();
             lock.readLock().unlock();
+        }
+    }
+
+    private void checkNotBroken() {
+        String reason = broken;
+        if (reason != null) {
+            throw new ReadUnavailableException("The replicated state must not be read: " + reason);
         }
     }
 
@@ -151,7 +171,8 @@ final class StateGate {
     }
 
     /** From now on no query answers, since the state may be half changed. Only a restart, or another state, mends this. */
-    void condemn(String reason) {
+    @Override
+    public void condemn(String reason) {
         broken = reason;
         releaseStaleQueries();
     }

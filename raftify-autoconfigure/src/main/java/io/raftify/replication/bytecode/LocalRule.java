@@ -28,8 +28,8 @@ final class LocalRule {
     private static final Pattern SETTER = Pattern.compile("\\S+ set\\p{Lu}\\S+\\)V");
 
     /** What these give is a part of what they are asked of. */
-    private static final Pattern PART =
-            Pattern.compile("java/util/(?!stream/)\\S+ (?!toArray|toString|clone|hashCode|<init>)");
+    private static final Pattern PART = Pattern.compile(
+            "(java/util/(?!stream/)\\S+|io/raftify/replication/StoredMap) (?!toArray|toString|clone|hashCode|<init>)");
 
     /** They ask an object who it is, or look at it for the duration of the call. */
     private static final Pattern LOOK = Pattern.compile("\\S+ (equals|requireNonNull|notNull)");

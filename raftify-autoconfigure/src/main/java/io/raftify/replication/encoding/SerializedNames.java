@@ -7,16 +7,16 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The names under which fields and enum constants are stored: their own, unless they are marked {@link Formerly}. */
-final class SerializedNames {
+public final class SerializedNames {
 
     private SerializedNames() {}
 
-    static String of(Field field) {
+    public static String of(Field field) {
         Formerly formerly = field.getAnnotation(Formerly.class);
         return formerly != null ? formerly.value() : field.getName();
     }
 
-    static String of(Enum<?> constant) {
+    public static String of(Enum<?> constant) {
         try {
             return of(constant.getDeclaringClass().getDeclaredField(constant.name()));
         } catch (NoSuchFieldException obfuscated) {

@@ -45,6 +45,9 @@ public final class GraphReader {
 
         /** Takes a value. It is complete when {@link GraphReader#read} has returned, and its containers that roots began with when they are filled. */
         void read(int root, @Nullable Object value);
+
+        /** Receives the number of bytes that a root took. */
+        default void measured(int root, long bytes) {}
     }
 
     /** A type as it was when it was written, and what it is now. */
@@ -184,8 +187,10 @@ public final class GraphReader {
         }
         for (int root = 0; root < rootShapes.length; root++) {
             try {
+                long before = in.currentLocation().getByteOffset();
                 while (!record()) {}
                 roots.read(root, place(rootShapes[root], roots.shape(root)));
+                roots.measured(root, in.currentLocation().getByteOffset() - before);
             } catch (RuntimeException unreadable) {
                 throw new UnreadableRootException(root, unreadable);
             }

@@ -10,6 +10,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.exc.JacksonIOException;
 
@@ -78,14 +79,22 @@ public final class GraphWriter {
      * @throws UnfitValueException if something in it cannot be written and read back
      */
     public static void write(Shapes shapes, Capture capture, OutputStream target) throws IOException {
-        try (JsonGenerator out = shapes.format().mapper().createGenerator(new Unclosable(target))) {
-            new GraphWriter(shapes, capture, out).write();
+        write(shapes, capture, target, sizes -> {});
+    }
+
+    /** Also reports how many bytes each root took. */
+    public static void write(Shapes shapes, Capture capture, OutputStream target, Consumer<long[]> sizes)
+            throws IOException {
+        Unclosable counted = new Unclosable(target);
+        try (JsonGenerator out = shapes.format().mapper().createGenerator(counted)) {
+            sizes.accept(new GraphWriter(shapes, capture, out).write(counted));
         } catch (JacksonIOException disk) {
             throw disk.getCause();
         }
     }
 
-    private void write() {
+    private long[] write(Unclosable counted) {
+        long[] sizes = new long[capture.roots()];
         List<Shape> all = shapes.all();
         out.writeNumber(all.size());
         for (Shape shape : all) {
@@ -101,6 +110,7 @@ public final class GraphWriter {
             out.writeNumber(capture.shape(root).number());
         }
         for (int root = 0; root < capture.roots(); root++) {
+            long before = counted.count() + out.streamWriteOutputBuffered();
             visit(capture.shape(root), capture.root(root));
             while (!stack.isEmpty()) {
                 Visit visit = stack.peek();
@@ -113,7 +123,9 @@ public final class GraphWriter {
             }
             out.writeNumber(ROOT);
             place(capture.shape(root), capture.root(root));
+            sizes[root] = counted.count() + out.streamWriteOutputBuffered() - before;
         }
+        return sizes;
     }
 
     private void visit(Part part, Tape.Reader at) {

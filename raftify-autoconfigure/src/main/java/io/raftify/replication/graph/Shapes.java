@@ -143,7 +143,8 @@ public final class Shapes {
         return format.problemWith(type);
     }
 
-    CborFormat format() {
+    /** The format of the values in snapshots. */
+    public CborFormat format() {
         return format;
     }
 

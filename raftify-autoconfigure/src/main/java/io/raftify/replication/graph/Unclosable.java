@@ -7,6 +7,8 @@ import java.io.OutputStream;
 /** What writes a value closes and flushes what it writes to, but more follows. */
 final class Unclosable extends FilterOutputStream {
 
+    private long count;
+
     Unclosable(OutputStream out) {
         super(out);
     }
@@ -14,6 +16,12 @@ final class Unclosable extends FilterOutputStream {
     @Override
     public void write(byte[] bytes, int offset, int length) throws IOException {
         out.write(bytes, offset, length);
+        count += length;
+    }
+
+    /** The bytes that were written as arrays, as a generator does. */
+    long count() {
+        return count;
     }
 
     @Override

@@ -29,6 +29,9 @@ import org.slf4j.LoggerFactory;
 /** Compares one replay of the log with what the same entries produced before. Used by the apply thread. */
 public final class ReplayCheck {
 
+    /** In place of the codec, marks the outcome of an entry that was skipped because its bean is retired. */
+    public static final String SKIPPED = "(skipped)";
+
     private static final Logger log = LoggerFactory.getLogger(ReplayCheck.class);
 
     /** The last digest decides; earlier ones only narrow down the command. */
@@ -135,7 +138,7 @@ public final class ReplayCheck {
             abandon();
             return null;
         }
-        if (before.threw() != now.threw()) {
+        if (before.threw() != now.threw() && !outcome.getCodec().equals(SKIPPED)) {
             return "the command " + name + " at entry " + index
                     + (now.threw()
                             ? " succeeded originally and now throws "

@@ -2,6 +2,9 @@ package io.raftify.replication.state;
 
 import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.graph.Shapes;
+import io.raftify.replication.stored.StateAccess;
+import io.raftify.replication.stored.StoredField;
+import io.raftify.replication.stored.StoredMaps;
 import java.lang.reflect.Field;
 import java.util.Collection;
 import java.util.List;
@@ -13,28 +16,47 @@ import org.jspecify.annotations.Nullable;
 public final class ApplicationState {
 
     private final CborFormat format;
+    private static final String STORED = " (stored)";
     private static final int LARGEST_BEGINNING = 512 << 10;
 
     private final Shapes shapes;
+    private final StoredMaps storedMaps;
+    private final StateSizes sizes = new StateSizes(this::beans);
     private volatile @Nullable List<BeanState> beans;
     private volatile byte @Nullable [] initial;
     /** Null as long as the state is what the beans begin with. */
     private volatile @Nullable Set<String> added;
 
     public ApplicationState(CborFormat format) {
+        this(format, StateAccess.UNSHARED);
+    }
+
+    public ApplicationState(CborFormat format, StateAccess access) {
+        this.storedMaps = new StoredMaps(access);
         this.format = format;
         this.shapes = new Shapes(format);
     }
 
-    private ApplicationState(ApplicationState whole, BeanState part) {
+    private ApplicationState(ApplicationState whole, List<BeanState> parts) {
         this.format = whole.format;
         this.shapes = whole.shapes;
-        this.beans = List.of(part);
+        this.storedMaps = whole.storedMaps;
+        this.beans = parts;
     }
 
     /** A view of one field, to capture and restore it alone. */
     ApplicationState only(BeanState bean, StateField field) {
-        return new ApplicationState(this, new BeanState(bean.name(), bean.type(), List.of(field), null));
+        return new ApplicationState(this, List.of(new BeanState(bean.name(), bean.type(), List.of(field), null)));
+    }
+
+    /** A view without the stored maps, which roll themselves back. */
+    public ApplicationState inHeap() {
+        return new ApplicationState(
+                this, beans().stream().map(BeanState::inHeap).toList());
+    }
+
+    public StoredMaps storedMaps() {
+        return storedMaps;
     }
 
     /**
@@ -48,7 +70,14 @@ public final class ApplicationState {
      */
     public BeanState check(
             String bean, Class<?> type, Object target, List<Field> marked, @Nullable StreamedPart streamed) {
-        return new BeanState(bean, type, new StateCheck(bean, shapes).check(marked, target), streamed);
+        List<StateField> fields = new StateCheck(bean, shapes, storedMaps).check(marked, target);
+        for (StateField field : fields) {
+            StoredField stored = field.stored();
+            if (stored != null) {
+                sizes().track(bean, field.name(), stored::bytesOnDisk);
+            }
+        }
+        return new BeanState(bean, type, fields, streamed);
     }
 
     /**
@@ -106,7 +135,12 @@ public final class ApplicationState {
     /** Whether the field has its first value, as far as is known. */
     public boolean isNew(String field) {
         Set<String> known = added;
-        return known == null || known.contains(field);
+        return known == null || known.contains(field.replace(STORED, ""));
+    }
+
+    /** The name under which members compare a field's initial value. A heap map and a stored map have different digests. */
+    public String comparableName(String field) {
+        return storedMaps.contains(field) ? field + STORED : field;
     }
 
     /** Whether some field may have its first value. */
@@ -132,6 +166,10 @@ public final class ApplicationState {
     /** The marked fields of all beans. */
     List<StateField> fields() {
         return beans().stream().flatMap(bean -> bean.fields().stream()).toList();
+    }
+
+    public StateSizes sizes() {
+        return sizes;
     }
 
     /** The form of values. */

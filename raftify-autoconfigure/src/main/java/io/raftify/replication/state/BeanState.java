@@ -18,6 +18,15 @@ public record BeanState(
         List<StateField> fields,
         @Nullable StreamedPart streamed) {
 
+    /** The same without the stored maps. */
+    BeanState inHeap() {
+        return new BeanState(
+                name,
+                type,
+                fields.stream().filter(field -> field.stored() == null).toList(),
+                streamed);
+    }
+
     /** The types of the fields in words, as they stand in snapshots, by the fields' names. */
     public Map<String, String> schemas() {
         Map<String, String> schemas = new LinkedHashMap<>();

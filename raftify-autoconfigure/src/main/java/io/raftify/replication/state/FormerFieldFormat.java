@@ -8,7 +8,9 @@ import io.raftify.replication.graph.Contents;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -64,6 +66,18 @@ final class FormerFieldFormat {
         Object container = kind.empty(field.elementClass());
         Contents.replace(container, elements);
         return () -> field.set(kind.finish(container));
+    }
+
+    /** Reads the entries for a field that is a stored map now. */
+    Map<?, ?> readMap(StateField field, InputStream in) throws IOException {
+        int letter = in.read();
+        if (letter == NULL || letter == VALUE) {
+            throw new UnfitValueException("no map was written");
+        }
+        in.skipNBytes(1); // the kind of container
+        Map<?, ?> entries = new LinkedHashMap<>();
+        Contents.replace(entries, elements(field, in));
+        return entries;
     }
 
     private @Nullable Object[] elements(StateField field, InputStream in) {

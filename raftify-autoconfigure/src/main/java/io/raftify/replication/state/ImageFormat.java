@@ -25,7 +25,8 @@ import java.util.List;
  * version  = int                            of this format
  * count    = int                            of sections
  * entry    = 'G' ""                         what the fields refer to, which are its roots; comes first
- *          | 'F' bean field type formerly   a field of a bean, without a content; its type as {@code StateSchema} writes it
+ *          | 'F' bean field type formerly   a field of a bean, its type as {@code StateSchema} writes it; the content is
+ *                                           empty, or the {@code TableReference} of a stored map
  *          | 'S' bean                       what a bean wrote itself
  *          | 'L' name                       what a {@link LibraryState} wrote
  * formerly = count name*                    what the field was called before, for builds that still call it so
@@ -254,10 +255,10 @@ final class ImageFormat {
             return read;
         }
 
-        /** Passes over the rest. */
-        void finish() throws IOException {
+        /** Skips the rest, and returns the length of the whole content. */
+        long finish() throws IOException {
             transferTo(OutputStream.nullOutputStream());
-            data.readLong();
+            return data.readLong();
         }
 
         @Override

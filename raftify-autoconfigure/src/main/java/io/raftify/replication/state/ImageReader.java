@@ -1,18 +1,24 @@
 package io.raftify.replication.state;
 
+import io.raftify.node.StateTables;
 import io.raftify.node.StoredSnapshot;
 import io.raftify.replication.encoding.Redacted;
+import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.UnknownFields;
 import io.raftify.replication.graph.GraphReader;
 import io.raftify.replication.graph.Shape;
 import io.raftify.replication.state.ImageFormat.ContentStream;
 import io.raftify.replication.state.ImageFormat.Entry;
 import io.raftify.replication.state.ImageFormat.SectionType;
+import io.raftify.replication.stored.TableReference;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Reads one image into new objects, and puts them where they belong when all could be read. */
@@ -24,21 +30,24 @@ final class ImageReader implements GraphReader.Roots {
         ImagePlan plan(List<Entry> entries) throws IOException;
     }
 
-    private record Read(StateField field, @Nullable Object value) {}
-
     private final StoredSnapshot snapshot;
     private final ImagePlan plan;
+    private final StateSizes sizes;
 
     /** The sections that are fields. */
     private final List<Integer> roots = new ArrayList<>();
 
-    private final List<Read> values = new ArrayList<>();
+    private final Map<StateField, @Nullable Object> values = new HashMap<>();
+    private final @Nullable TableReader tables;
     private final List<Runnable> others = new ArrayList<>();
     private final List<UnclaimedData> unclaimed = new ArrayList<>();
 
     /** @throws IOException if something in it cannot be read as what it is to be */
-    ImageReader(ApplicationState state, StoredSnapshot snapshot, Planning planning) throws IOException {
+    ImageReader(ApplicationState state, StoredSnapshot snapshot, @Nullable StateTables tables, Planning planning)
+            throws IOException {
+        this.tables = tables == null ? null : new TableReader(state.shapes().format(), tables);
         this.snapshot = snapshot;
+        this.sizes = state.sizes();
         try (DataInputStream in = new DataInputStream(snapshot.open());
                 UnknownFields unknown = UnknownFields.collect()) {
             plan = planning.plan(ImageFormat.readEntries(in));
@@ -50,7 +59,9 @@ final class ImageReader implements GraphReader.Roots {
             for (int i = 0; i < plan.size(); i++) {
                 ContentStream content = new ContentStream(in);
                 read(state, i, content);
-                content.finish();
+                long bytes = content.finish();
+                BeanState bean = plan.stream(i);
+                noteSize(bean != null ? bean.streamed() : null, bytes);
             }
             unclaimed.addAll(plan.unclaimed());
             unknown.lost(plan::wasNullable)
@@ -69,13 +80,31 @@ final class ImageReader implements GraphReader.Roots {
             } catch (GraphReader.UnreadableRootException unreadable) {
                 throw unreadable(roots.get(unreadable.root()), unreadable.getCause());
             }
-        } else if (field != null && !plan.hasGraph()) {
+        } else if (field != null && tables != null) {
             try {
-                others.add(new FormerFieldFormat(state.format()).read(field, content));
+                others.add(readField(state, field, content, tables));
+            } catch (UncheckedIOException storage) {
+                throw storage.getCause();
             } catch (RuntimeException unreadable) {
                 throw unreadable(section, unreadable);
             }
         }
+    }
+
+    private Runnable readField(ApplicationState state, StateField field, InputStream content, TableReader reader)
+            throws IOException {
+        if (!plan.hasGraph()) {
+            FormerFieldFormat former = new FormerFieldFormat(state.format());
+            return field.stored() == null
+                    ? former.read(field, content)
+                    : reader.read(field, former.readMap(field, content), null);
+        }
+        Object value = values.get(field);
+        if (field.stored() != null
+                && values.values().stream().filter(other -> other == value).count() > 1) {
+            throw new UnfitValueException("another field shares this map, which a StoredMap does not allow");
+        }
+        return reader.read(field, value, TableReference.read(content));
     }
 
     private IOException unreadable(int section, @Nullable Throwable cause) {
@@ -114,7 +143,18 @@ final class ImageReader implements GraphReader.Roots {
         StateField field = plan.field(roots.get(root));
         if (field != null) {
             field.check(value);
-            values.add(new Read(field, value));
+            values.put(field, value);
+        }
+    }
+
+    @Override
+    public void measured(int root, long bytes) {
+        noteSize(plan.field(roots.get(root)), bytes);
+    }
+
+    private void noteSize(@Nullable Object part, long bytes) {
+        if (part != null) {
+            others.add(() -> sizes.note(part, bytes));
         }
     }
 
@@ -129,7 +169,7 @@ final class ImageReader implements GraphReader.Roots {
     /** @throws IOException if a bean could not restore what it wrote itself */
     void putInPlace() throws IOException {
         others.forEach(Runnable::run);
-        values.forEach(each -> each.field.put(each.value));
+
         if (!plan.hasStreams()) {
             return;
         }

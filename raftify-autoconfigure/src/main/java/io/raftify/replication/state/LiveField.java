@@ -2,6 +2,7 @@ package io.raftify.replication.state;
 
 import io.raftify.replication.encoding.ContainerKind;
 import io.raftify.replication.graph.AtomicHolder;
+import io.raftify.replication.stored.RangeMap;
 import java.lang.reflect.Modifier;
 import java.util.Collection;
 import java.util.List;
@@ -19,6 +20,10 @@ final class LiveField {
 
     /** What is wrong with it, as a clause, if a field holds it and others may change it; null if there is none. */
     static @Nullable String problemWith(List<BeanState> beans, @Nullable Object held) {
+        if (RangeMap.isView(held)) {
+            return "a StoredMap or a view of one, which can be read only within the query. Return a copy of the entries that"
+                    + " the caller needs, such as List.copyOf(map.subMap(from, to).values()).";
+        }
         if (!(held instanceof Map<?, ?>
                 || held instanceof Collection<?>
                 || held != null && AtomicHolder.of(held.getClass()) != null)) {

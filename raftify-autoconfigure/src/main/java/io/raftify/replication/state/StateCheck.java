@@ -3,6 +3,9 @@ package io.raftify.replication.state;
 import io.raftify.annotation.Formerly;
 import io.raftify.replication.encoding.ContainerKind;
 import io.raftify.replication.graph.Shapes;
+import io.raftify.replication.stored.RangeMap;
+import io.raftify.replication.stored.StoredMaps;
+import io.raftify.replication.stored.UnfitMapException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
@@ -15,10 +18,14 @@ import java.util.Optional;
 /** Holds the state fields of one bean against what can be written, restored in place and put back. */
 final class StateCheck {
 
+    private static final String STORED_MAP = "io.raftify.replication.StoredMap";
+
     private final String bean;
     private final Shapes shapes;
+    private final StoredMaps maps;
 
-    StateCheck(String bean, Shapes shapes) {
+    StateCheck(String bean, Shapes shapes, StoredMaps maps) {
+        this.maps = maps;
         this.bean = bean;
         this.shapes = shapes;
     }
@@ -56,6 +63,13 @@ final class StateCheck {
         if (before.stream().anyMatch(other -> other.name().equals(state.name()))) {
             throw refused(what + " has the name of another one the class inherits.", "Rename one of them.");
         }
+        if (state.isMap() && state.get() instanceof RangeMap<?, ?> map) {
+            bind(what, state, map);
+            return state;
+        }
+        if (field.getType().getName().equals(STORED_MAP)) {
+            throw refused(what + " holds no map.", "Make it final and initialize it with StoredMap.create().");
+        }
         if (state.isFinal() && state.first() == null) {
             throw refused(
                     what + " is final, and what it holds cannot be emptied and filled, so it could not be restored.",
@@ -68,6 +82,18 @@ final class StateCheck {
             encodable(what, shapes.problemWith(state.valueType()));
         }
         return state;
+    }
+
+    private void bind(String what, StateField state, RangeMap<?, ?> map) {
+        if (!state.isFinal()) {
+            throw refused(
+                    what + " holds a StoredMap and is not final.", "Make it final, and call clear() to empty it.");
+        }
+        try {
+            state.bind(bean, map, maps);
+        } catch (UnfitMapException unfit) {
+            throw refused(what + " cannot be a StoredMap: " + unfit.getMessage() + ".", unfit.fix());
+        }
     }
 
     private void checkContainer(String what, StateField state) {

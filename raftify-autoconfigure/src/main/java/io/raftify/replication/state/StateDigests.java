@@ -3,6 +3,7 @@ package io.raftify.replication.state;
 import io.raftify.replication.encoding.HashedOutput;
 import io.raftify.replication.graph.Capture;
 import io.raftify.replication.graph.GraphDigest;
+import io.raftify.replication.stored.StoredField;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -63,6 +64,12 @@ public final class StateDigests {
         for (BeanState bean : state.beans()) {
             for (StateField field : bean.fields()) {
                 String name = bean.name() + "." + field.name();
+                StoredField stored = field.stored();
+                if (stored != null) {
+                    byte[] digest = stored.digest();
+                    parts.put(name, () -> digest);
+                    continue;
+                }
                 try {
                     Capture captured = StateField.capture(List.of(field));
                     size += captured.size();

@@ -11,12 +11,17 @@ import io.raftify.replication.graph.Contents;
 import io.raftify.replication.graph.GraphDigest;
 import io.raftify.replication.graph.Shape;
 import io.raftify.replication.graph.Shapes;
+import io.raftify.replication.stored.RangeMap;
+import io.raftify.replication.stored.StoredField;
+import io.raftify.replication.stored.StoredMaps;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.CollectionFactory;
 import org.springframework.core.GenericTypeResolver;
@@ -34,6 +39,7 @@ final class StateField {
     private final String schema;
     private final Shapes shapes;
     private @Nullable Shape shape;
+    private @Nullable StoredField stored;
     private long initialSize;
     private byte[] initialDigest = {};
 
@@ -41,14 +47,31 @@ final class StateField {
         this.shapes = shapes;
         this.target = target;
         this.field = field;
-        this.type = ResolvableType.forType(GenericTypeResolver.resolveType(field.getGenericType(), target.getClass()));
-        this.holder = AtomicHolder.of(type.toClass());
         field.setAccessible(true);
         Object found = get();
-        boolean kept =
-                holder != null || (isMap() || isCollection()) && found != null && ContainerKind.isChangeable(found);
+        ResolvableType declared =
+                ResolvableType.forType(GenericTypeResolver.resolveType(field.getGenericType(), target.getClass()));
+        boolean isStored = found instanceof RangeMap<?, ?> && Map.class.isAssignableFrom(declared.toClass());
+        // Images describe a stored map as a plain one, so that a field can change between the two.
+        this.type = isStored
+                ? ResolvableType.forClassWithGenerics(
+                        Map.class, declared.asMap().getGenerics())
+                : declared;
+        this.holder = AtomicHolder.of(type.toClass());
+        boolean kept = holder != null
+                || !isStored && (isMap() || isCollection()) && found != null && ContainerKind.isChangeable(found);
         this.first = kept ? found : null;
-        this.schema = StateSchema.of(type);
+        this.schema = (isStored ? "stored " : "") + StateSchema.of(type);
+    }
+
+    /** Makes the stored map in this field part of the state. */
+    void bind(String bean, RangeMap<?, ?> map, StoredMaps maps) {
+        stored = maps.bind(bean + "." + name(), map, keyType(), elementType(), shapes.format());
+    }
+
+    /** Null unless the field holds a stored map. */
+    @Nullable StoredField stored() {
+        return stored;
     }
 
     /**
@@ -58,6 +81,11 @@ final class StateField {
      * @throws UnwritableStateException if one of them holds what cannot be read back as it is
      */
     static Capture capture(List<StateField> fields) {
+        return capture(fields, Set.of());
+    }
+
+    /** As {@link #capture(List)}, with empty maps in place of the stored maps that stay in their tables. */
+    static Capture capture(List<StateField> fields, Set<StateField> inTables) {
         Capture capture = new Capture();
         for (int i = 0; i < fields.size(); i++) {
             Object first = fields.get(i).first();
@@ -65,9 +93,16 @@ final class StateField {
                 capture.startsWith(i, first);
             }
         }
-        for (StateField field : fields) {
+        for (int i = 0; i < fields.size(); i++) {
+            StateField field = fields.get(i);
             try {
-                capture.add(field.shape(), field.get());
+                Object value = field.get();
+                if (field.stored != null) {
+                    value = inTables.contains(field) ? new LinkedHashMap<>() : field.stored.toHeap();
+                    // A version with a heap map here fills its own, which has the right class and order.
+                    capture.startsWith(i, value);
+                }
+                capture.add(field.shape(), value);
             } catch (RuntimeException unwritable) {
                 throw new UnwritableStateException(field, unwritable);
             }
@@ -77,6 +112,10 @@ final class StateField {
 
     /** Takes the current value as the initial one. */
     void rememberInitialValue() {
+        if (stored != null) {
+            initialDigest = stored.digest();
+            return;
+        }
         try {
             Capture value = capture(List.of(this));
             initialSize = value.size();
@@ -92,12 +131,15 @@ final class StateField {
         return new FieldForm(
                 bean + "." + name(),
                 formerly().stream().map(former -> bean + "." + former).toList(),
-                WrittenForms.hash(StateSchema.layout(type) + ordered),
+                WrittenForms.hash(StateSchema.layout(type) + (stored != null ? StateSchema.of(keyType()) : ordered)),
                 StateDigests.shortened(initialDigest));
     }
 
     /** @param size of the current value in a capture, which saves hashing a field that has grown */
     boolean hasInitialValue(long size) {
+        if (stored != null) {
+            return Arrays.equals(initialDigest, stored.digest());
+        }
         try {
             return size <= initialSize && Arrays.equals(initialDigest, GraphDigest.of(shapes, capture(List.of(this))));
         } catch (RuntimeException unhashable) {
@@ -216,7 +258,7 @@ final class StateField {
     void check(@Nullable Object value) {
         if (value == null
                 ? isFinal() || field.getType().isPrimitive()
-                : !ClassUtils.isAssignableValue(field.getType(), value)) {
+                : !ClassUtils.isAssignableValue(stored != null ? Map.class : field.getType(), value)) {
             throw new UnfitValueException(this + " does not take "
                     + (value == null ? "null" : "a " + value.getClass().getName()) + ", which was written");
         }

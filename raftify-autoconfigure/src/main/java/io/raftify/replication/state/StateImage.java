@@ -1,6 +1,7 @@
 package io.raftify.replication.state;
 
 import io.raftify.node.StateSnapshot;
+import io.raftify.node.StateTables;
 import io.raftify.node.StoredSnapshot;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.graph.Capture;
@@ -9,6 +10,8 @@ import io.raftify.replication.state.ImageFormat.Content;
 import io.raftify.replication.state.ImageFormat.Entry;
 import io.raftify.replication.state.ImageFormat.Section;
 import io.raftify.replication.state.ImageFormat.SectionType;
+import io.raftify.replication.stored.StoredField;
+import io.raftify.replication.stored.TableReference;
 import java.io.ByteArrayInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -16,8 +19,11 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.springframework.util.FastByteArrayOutputStream;
 
 /**
@@ -58,18 +64,22 @@ public final class StateImage {
 
     /** Whether any bean writes state itself. */
     public boolean isStreamed() {
-        return state.beans().stream().anyMatch(bean -> bean.streamed() != null);
+        return state.beans().stream()
+                .anyMatch(bean -> bean.streamed() != null && !bean.streamed().isBounded());
     }
 
     private List<Section> sections() {
         List<Section> sections = new ArrayList<>();
-        Capture graph = StateField.capture(state.fields());
+        Map<StateField, Content> inTables = tableReferences();
+        Capture graph = StateField.capture(state.fields(), inTables.keySet());
         sections.add(new Section(new Entry(SectionType.GRAPH, "", ""), out -> write(graph, out)));
         for (BeanState bean : state.beans()) {
             StreamedPart streamed = bean.streamed();
             if (streamed != null) {
                 StateSnapshot snapshot = streamed.snapshot();
-                sections.add(new Section(new Entry(SectionType.STREAM, bean.name(), ""), snapshot::writeTo));
+                sections.add(new Section(
+                        new Entry(SectionType.STREAM, bean.name(), ""),
+                        state.sizes().measuring(streamed, snapshot::writeTo)));
             }
         }
         int root = 0;
@@ -82,7 +92,7 @@ public final class StateImage {
                 }
                 root++;
                 Entry entry = new Entry(SectionType.FIELD, bean.name(), field.name(), field.schema(), formerly);
-                sections.add(new Section(entry, NOTHING));
+                sections.add(new Section(entry, inTables.getOrDefault(field, NOTHING)));
             }
         }
         for (LibraryState part : own) {
@@ -93,16 +103,29 @@ public final class StateImage {
         return sections;
     }
 
+    /** Only a snapshot comes with the tables. Any other image contains the entries of the stored maps. */
+    private Map<StateField, Content> tableReferences() {
+        Map<StateField, Content> references = new HashMap<>();
+        for (StateField field : state.fields()) {
+            StoredField stored = field.stored();
+            TableReference reference = stored == null || own.isEmpty() ? null : stored.reference();
+            if (reference != null) {
+                references.put(field, reference::writeTo);
+            }
+        }
+        return references;
+    }
+
     /** Where the application's own code has a say in what is created, a snapshot that nobody can restore must not replace the log. */
     private void writeWhatCanBeRead(List<Section> sections, OutputStream out) throws IOException {
         FastByteArrayOutputStream image = inMemory(memory -> ImageFormat.write(sections, memory));
-        readBack(image);
+        readBack(image, null);
         image.writeTo(out);
     }
 
-    private Replacement readBack(FastByteArrayOutputStream image) {
+    private Replacement readBack(FastByteArrayOutputStream image, @Nullable StateTables tables) {
         try {
-            return read(image::getInputStream);
+            return read(image::getInputStream, tables);
         } catch (IOException unreadable) {
             throw new UnwritableStateException(new UnfitValueException(String.valueOf(unreadable.getMessage())));
         }
@@ -110,7 +133,7 @@ public final class StateImage {
 
     private void write(Capture graph, OutputStream out) throws IOException {
         try {
-            GraphWriter.write(state.shapes(), graph, out);
+            GraphWriter.write(state.shapes(), graph, out, bytes -> state.sizes().note(state.fields(), bytes));
         } catch (UnfitValueException unwritable) {
             throw new UnwritableStateException(unwritable);
         }
@@ -124,7 +147,8 @@ public final class StateImage {
      */
     public Replacement copy() {
         // Now, since nothing can be done about it any more when it has to be put back.
-        return readBack(written());
+        FastByteArrayOutputStream image = written();
+        return readBack(image, state.storedMaps().tablesFor(image::getInputStream));
     }
 
     /** The image in memory. */
@@ -171,13 +195,19 @@ public final class StateImage {
      * @throws IOException if the image is damaged, of an unknown version, or does not fit the beans
      */
     public Replacement read(StoredSnapshot snapshot) throws IOException {
+        return read(snapshot, state.storedMaps().tablesFor(snapshot));
+    }
+
+    /** @param tables null to check the image without touching any table */
+    private Replacement read(StoredSnapshot snapshot, @Nullable StateTables tables) throws IOException {
         try (InputStream in = snapshot.open()) {
             ImageFormat.checkDigest(in);
         }
-        ImageReader image = new ImageReader(state, snapshot, entries -> new ImagePlan(entries, state.beans(), own));
+        ImageReader image =
+                new ImageReader(state, snapshot, tables, entries -> new ImagePlan(entries, state.beans(), own));
         ImageReader rest = image.plan().isComplete()
                 ? null
-                : new ImageReader(state, () -> new ByteArrayInputStream(state.beginning()), image.plan()::rest);
+                : new ImageReader(state, () -> new ByteArrayInputStream(state.beginning()), tables, image.plan()::rest);
         return new Replacement() {
             @Override
             public void putInPlace() throws IOException {

@@ -20,4 +20,9 @@ public interface StreamedPart {
 
     /** The same on every member whose state is the same; null if that is not compared. */
     byte @Nullable [] digest();
+
+    /** Whether it is known to fit in memory, so that an image that includes it may be copied and read back. */
+    default boolean isBounded() {
+        return false;
+    }
 }

@@ -27,9 +27,8 @@ public record UnclaimedData(Kind kind, String name) {
      * @throws UnsupportedEntryException if it has not
      */
     public static void requireDiscarded(String source, Collection<UnclaimedData> unclaimed, Set<String> discarded) {
-        List<UnclaimedData> undeclared = unclaimed.stream()
-                .filter(each -> !discarded.contains(each.name()))
-                .toList();
+        List<UnclaimedData> undeclared =
+                unclaimed.stream().filter(each -> !each.isIn(discarded)).toList();
         if (!undeclared.isEmpty()) {
             throw new UnsupportedEntryException(source + " holds data that this version of the application would lose. "
                     + undeclared.stream().map(UnclaimedData::advice).collect(Collectors.joining(" "))
@@ -37,6 +36,12 @@ public record UnclaimedData(Kind kind, String name) {
                     + unclaimed.stream().map(UnclaimedData::name).collect(Collectors.joining(","))
                     + " and keep it until a snapshot has followed the next command.");
         }
+    }
+
+    /** {@code bean.*} stands for all fields of a bean. */
+    private boolean isIn(Set<String> discarded) {
+        return discarded.contains(name)
+                || (kind != Kind.VALUE_FIELD && discarded.contains(name.substring(0, name.lastIndexOf('.') + 1) + "*"));
     }
 
     private String advice() {

@@ -1,0 +1,103 @@
+package io.raftify.replication.stored;
+
+import io.raftify.node.ReadUnavailableException;
+import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Tracks what the running command does to the stored maps, and keeps all other code from changing them. */
+final class CommandChanges {
+
+    /** Changes stay in the heap until the command ends. A count, unlike a size, is the same in every application version. */
+    static final int MAX_WRITES = 1_000_000;
+
+    private final StateAccess access;
+    private final List<MapTable> cleared = new ArrayList<>();
+
+    /** Null unless the command is atomic. */
+    private @Nullable Deque<Runnable> undo;
+
+    private long commands;
+    private int writes;
+    private volatile @Nullable String failure;
+
+    CommandChanges(StateAccess access) {
+        this.access = access;
+    }
+
+    void begin(boolean atomic) {
+        commands++;
+        writes = 0;
+        undo = atomic ? new ArrayDeque<>() : null;
+    }
+
+    /** Identifies the command that the current thread runs; 0 if it runs none. */
+    long command() {
+        return access.isExclusive() ? commands : 0;
+    }
+
+    void checkRead(String field) {
+        if (!access.isExclusive() && !access.isShared()) {
+            throw new IllegalStateException(
+                    "The StoredMap '" + field
+                            + "' was read outside a command or query. Mark the method @ReplicatedQuery, and return a copy instead of a view, iterator or stream.");
+        }
+    }
+
+    void checkWrite(String field) {
+        if (!access.isExclusive()) {
+            throw new IllegalStateException(
+                    "The StoredMap '" + field
+                            + "' cannot be changed outside a command: the change would not be replicated. Mark the method @ReplicatedCommand and call it through the bean.");
+        }
+        if (writes == MAX_WRITES) {
+            throw new IllegalStateException(
+                    "The write to '" + field + "' was rejected: a command may write to stored maps " + MAX_WRITES
+                            + " times. Split the work into commands for ranges of keys.");
+        }
+        writes++;
+    }
+
+    void onRollback(Runnable action) {
+        if (undo != null) {
+            undo.push(action);
+        }
+    }
+
+    void dropUnlessRolledBack(MapTable table) {
+        cleared.add(table);
+    }
+
+    /** Records a failure of this member's storage. Catching the returned exception does not hide it. */
+    RuntimeException failed(String field, Throwable cause) {
+        String reason = "the StoredMap '" + field + "' is unusable on this member: "
+                + (cause instanceof UncheckedIOException ? cause.getMessage() : cause);
+        failure = reason;
+        access.condemn(reason);
+        return new ReadUnavailableException("The replicated state must not be read: " + reason);
+    }
+
+    /** Ends the command, and throws if its outcome may depend on a storage failure. */
+    void end(boolean succeeded) {
+        if (failure != null) {
+            throw new IllegalStateException(failure);
+        }
+        if (!succeeded && undo != null) {
+            undo.forEach(Runnable::run);
+        } else {
+            cleared.forEach(MapTable::drop);
+        }
+        cleared.clear();
+        undo = null;
+    }
+
+    /** The state was replaced by a snapshot. */
+    void reset() {
+        cleared.clear();
+        undo = null;
+        failure = null;
+    }
+}

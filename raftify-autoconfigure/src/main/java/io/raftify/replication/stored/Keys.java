@@ -1,0 +1,97 @@
+package io.raftify.replication.stored;
+
+import io.raftify.node.StateTable;
+import io.raftify.replication.encoding.SerializedNames;
+import java.lang.reflect.Field;
+import java.lang.reflect.RecordComponent;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Encodes keys so that their bytes sort as they do.
+ *
+ * <pre>
+ * key = 0                 a null component
+ *     | 1 ordinal name    an enum constant
+ *     | 2 key*            the components of a record
+ *     | tag value         a {@link ScalarKey}
+ * </pre>
+ */
+final class Keys {
+
+    static final int NULL = 0;
+    static final int ENUM = 1;
+    static final int RECORD = 2;
+    static final int ORDINAL_BYTES = 2;
+    static final String SUPPORTED = "Use a string, number, UUID, Instant, LocalDate, enum, or a record of these.";
+    static final Comparator<Object> ORDER = Comparator.comparing(Keys::encode, Arrays::compareUnsigned);
+
+    private static final ClassValue<List<Field>> COMPONENTS = new ClassValue<>() {
+        @Override
+        protected List<Field> computeValue(Class<?> type) {
+            List<Field> fields = new ArrayList<>();
+            for (RecordComponent component : type.getRecordComponents()) {
+                Field field = Objects.requireNonNull(ReflectionUtils.findField(type, component.getName()));
+                field.setAccessible(true);
+                fields.add(field);
+            }
+            return fields;
+        }
+    };
+
+    private Keys() {}
+
+    /** The fields of a record, in declaration order. */
+    static List<Field> components(Class<?> type) {
+        return COMPONENTS.get(type);
+    }
+
+    /** Encodes a key that is looked up or bounds a range, and so may have any length. */
+    static byte[] encode(Object key) {
+        KeyOutput out = new KeyOutput();
+        write(Objects.requireNonNull(key, "A StoredMap has no null key."), out);
+        return out.toByteArray();
+    }
+
+    /** Encodes a key that is to be stored. */
+    static byte[] encodeBounded(Object key) {
+        byte[] encoded = encode(key);
+        if (encoded.length > StateTable.MAX_KEY_BYTES) {
+            throw new IllegalArgumentException(
+                    "The key was not stored: it has " + encoded.length + " bytes, and a StoredMap allows "
+                            + StateTable.MAX_KEY_BYTES + ". Use a shorter key, such as a hash.");
+        }
+        return encoded;
+    }
+
+    private static void write(@Nullable Object key, KeyOutput out) {
+        if (key == null) {
+            out.write(NULL);
+        } else if (key instanceof Enum<?> constant) {
+            writeEnum(constant, out);
+        } else if (key instanceof Record) {
+            out.write(RECORD);
+            for (Field component : components(key.getClass())) {
+                write(ReflectionUtils.getField(component, key), out);
+            }
+        } else {
+            ScalarKey<?> scalar = ScalarKey.of(key.getClass());
+            if (scalar == null) {
+                throw new ClassCastException(
+                        key.getClass().getName() + " cannot be in the key of a StoredMap. " + SUPPORTED);
+            }
+            scalar.write(key, out);
+        }
+    }
+
+    @SuppressWarnings("EnumOrdinal") // It only sorts. When the enum changes, keys are converted by name.
+    private static void writeEnum(Enum<?> constant, KeyOutput out) {
+        out.write(ENUM);
+        out.signed(constant.ordinal(), ORDINAL_BYTES).text(SerializedNames.of(constant));
+    }
+}

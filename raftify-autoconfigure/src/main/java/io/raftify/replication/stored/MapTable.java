@@ -1,0 +1,101 @@
+package io.raftify.replication.stored;
+
+import io.raftify.node.StateTable;
+import io.raftify.node.StateTables;
+import io.raftify.replication.encoding.UnfitValueException;
+import java.util.HexFormat;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
+
+/** The table of one stored map, with its running {@link Totals}. */
+final class MapTable {
+
+    static final String PREFIX = "map.";
+
+    /** Up to here, a bulk load is not worth its disk sync. */
+    private static final int FEW_ROWS = 64;
+
+    private final StateTables tables;
+    private final String name;
+    private final StateTable rows;
+    private volatile Totals totals;
+
+    MapTable(StateTables tables, String name, Totals totals) {
+        this.tables = tables;
+        this.name = name;
+        this.rows = tables.table(name);
+        this.totals = totals;
+    }
+
+    /** A new table. Its name travels with the snapshot, so members need not agree on it. */
+    static MapTable empty(StateTables tables, String field) {
+        String id = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
+        return new MapTable(tables, PREFIX + id + "." + field, Totals.EMPTY);
+    }
+
+    /** Fills this empty table. */
+    void load(Iterator<? extends Map.Entry<?, ?>> entries, long count, RowFormat format) {
+        long distinct;
+        if (count <= FEW_ROWS) {
+            entries.forEachRemaining(entry -> {
+                Map.Entry<byte[], byte[]> row = format.row(entry);
+                replace(row.getKey(), rows.get(row.getKey()), row.getValue());
+            });
+            distinct = totals.rows();
+        } else {
+            distinct = tables.load(name, new Iterator<>() {
+                @Override
+                public boolean hasNext() {
+                    return entries.hasNext();
+                }
+
+                @Override
+                public Map.Entry<byte[], byte[]> next() {
+                    Map.Entry<byte[], byte[]> row = format.row(entries.next());
+                    count(row.getKey(), null, row.getValue());
+                    return row;
+                }
+            });
+        }
+        if (distinct != count) {
+            throw new UnfitValueException(count + " different keys would become " + distinct);
+        }
+    }
+
+    /** Changes one row; null stands for an absent one. */
+    void replace(byte[] key, byte @Nullable [] before, byte @Nullable [] after) {
+        if (after == null) {
+            rows.remove(key);
+        } else {
+            rows.put(key, after);
+        }
+        count(key, before, after);
+    }
+
+    private void count(byte[] key, byte @Nullable [] before, byte @Nullable [] after) {
+        Totals changed = totals.minus(key, before).plus(key, after);
+        totals = changed;
+    }
+
+    void drop() {
+        tables.drop(name);
+    }
+
+    StateTables tables() {
+        return tables;
+    }
+
+    String name() {
+        return name;
+    }
+
+    StateTable rows() {
+        return rows;
+    }
+
+    Totals totals() {
+        return totals;
+    }
+}

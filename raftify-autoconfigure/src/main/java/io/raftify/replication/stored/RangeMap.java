@@ -1,0 +1,292 @@
+package io.raftify.replication.stored;
+
+import io.raftify.member.wire.Entry;
+import java.util.AbstractMap;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
+
+/** A stored map, or a view of one. It starts in the heap; {@link StoredMaps#bind} moves it and its views to a table. */
+public class RangeMap<K, V> extends AbstractMap<K, V> implements NavigableMap<K, V> {
+
+    private final AtomicReference<Entries> shared;
+    private final Range range;
+
+    protected RangeMap() {
+        this(new AtomicReference<>(new HeapEntries()), Range.ALL);
+    }
+
+    private RangeMap(AtomicReference<Entries> shared, Range range) {
+        this.shared = shared;
+        this.range = range;
+    }
+
+    /** Whether the object is a stored map or any view of one. */
+    public static boolean isView(@Nullable Object object) {
+        return object instanceof RangeMap<?, ?>
+                || object instanceof KeyView<?>
+                || object instanceof EntryView<?, ?>
+                || object instanceof ValueView<?>;
+    }
+
+    boolean canBind() {
+        return range.isAll() && !range.descending() && entries() instanceof HeapEntries;
+    }
+
+    void bind(Entries entries) {
+        shared.set(entries);
+    }
+
+    private Entries entries() {
+        return Objects.requireNonNull(shared.get());
+    }
+
+    <T> Cursor<T> cursor(Function<Entries.Row, T> mapper) {
+        return new Cursor<>(entries(), range, mapper);
+    }
+
+    @SuppressWarnings("unchecked")
+    K key(Entries.Row row) {
+        return (K) row.key();
+    }
+
+    @SuppressWarnings("unchecked")
+    V value(Entries.Row row) {
+        return (V) row.value();
+    }
+
+    private Entry<K, V> entry(Entries.Row row) {
+        return Map.entry(key(row), value(row));
+    }
+
+    /** Null if this view cannot hold the key. */
+    private byte @Nullable [] position(@Nullable Object key) {
+        byte[] position = key != null && entries().isKey(key) ? Keys.encode(key) : null;
+        return position != null && range.contains(position) ? position : null;
+    }
+
+    private Entries.@Nullable Row row(@Nullable Object key) {
+        byte[] position = position(key);
+        return position == null ? null : entries().get(position);
+    }
+
+    @Override
+    public @Nullable V get(@Nullable Object key) {
+        Entries.Row row = row(key);
+        return row == null ? null : value(row);
+    }
+
+    @Override
+    @SuppressWarnings("unchecked")
+    public @Nullable V put(K key, V value) {
+        Objects.requireNonNull(value, "A StoredMap has no null values. Remove the key instead.");
+        byte[] position = Keys.encodeBounded(key);
+        range.checkBound(position, true);
+        return (V) entries().put(position, key, value);
+    }
+
+    @Override
+    @SuppressWarnings("unchecked")
+    public @Nullable V remove(@Nullable Object key) {
+        byte[] position = position(key);
+        return position == null ? null : (V) entries().remove(position);
+    }
+
+    /** The default would report a rejected write as a concurrent modification. */
+    @Override
+    public void replaceAll(BiFunction<? super K, ? super V, ? extends V> function) {
+        forEach((key, value) -> put(key, function.apply(key, value)));
+    }
+
+    @Override
+    public void clear() {
+        if (range.isAll()) {
+            entries().clear();
+        } else {
+            cursor(Entries.Row::position).forEachRemaining(entries()::remove);
+        }
+    }
+
+    @Override
+    public int size() {
+        long size = range.isAll()
+                ? entries().size()
+                : StreamSupport.stream(cursor(row -> row).spliterator(0, null), false)
+                        .count();
+        return (int) Math.min(Integer.MAX_VALUE, size);
+    }
+
+    @Override
+    public boolean isEmpty() {
+        return range.isAll() ? entries().size() == 0 : !cursor(row -> row).hasNext();
+    }
+
+    @Override
+    public boolean containsKey(@Nullable Object key) {
+        return row(key) != null;
+    }
+
+    @Override
+    public Comparator<? super K> comparator() {
+        return range.descending() ? Keys.ORDER.reversed() : Keys.ORDER;
+    }
+
+    @Override
+    public @Nullable Entry<K, V> lowerEntry(K key) {
+        return first(upTo(key, false), this::entry);
+    }
+
+    @Override
+    public @Nullable K lowerKey(K key) {
+        return first(upTo(key, false), this::key);
+    }
+
+    @Override
+    public @Nullable Entry<K, V> floorEntry(K key) {
+        return first(upTo(key, true), this::entry);
+    }
+
+    @Override
+    public @Nullable K floorKey(K key) {
+        return first(upTo(key, true), this::key);
+    }
+
+    @Override
+    public @Nullable Entry<K, V> ceilingEntry(K key) {
+        return first(from(key, true), this::entry);
+    }
+
+    @Override
+    public @Nullable K ceilingKey(K key) {
+        return first(from(key, true), this::key);
+    }
+
+    @Override
+    public @Nullable Entry<K, V> higherEntry(K key) {
+        return first(from(key, false), this::entry);
+    }
+
+    @Override
+    public @Nullable K higherKey(K key) {
+        return first(from(key, false), this::key);
+    }
+
+    @Override
+    public @Nullable Entry<K, V> firstEntry() {
+        return first(range, this::entry);
+    }
+
+    @Override
+    public @Nullable Entry<K, V> lastEntry() {
+        return first(range.reversed(), this::entry);
+    }
+
+    @Override
+    public K firstKey() {
+        return cursor(this::key).next();
+    }
+
+    @Override
+    public K lastKey() {
+        return descendingMap().firstKey();
+    }
+
+    @Override
+    public @Nullable Entry<K, V> pollFirstEntry() {
+        return first(range, this::take);
+    }
+
+    @Override
+    public @Nullable Entry<K, V> pollLastEntry() {
+        return first(range.reversed(), this::take);
+    }
+
+    @Override
+    public NavigableMap<K, V> descendingMap() {
+        return new RangeMap<>(shared, range.reversed());
+    }
+
+    @Override
+    public NavigableMap<K, V> subMap(K from, boolean fromInclusive, K to, boolean toInclusive) {
+        return new RangeMap<>(shared, range.between(Keys.encode(from), fromInclusive, Keys.encode(to), toInclusive));
+    }
+
+    @Override
+    public SortedMap<K, V> subMap(K from, K to) {
+        return subMap(from, true, to, false);
+    }
+
+    @Override
+    public NavigableMap<K, V> headMap(K to, boolean inclusive) {
+        return new RangeMap<>(shared, range.head(Keys.encode(to), inclusive));
+    }
+
+    @Override
+    public SortedMap<K, V> headMap(K to) {
+        return headMap(to, false);
+    }
+
+    @Override
+    public NavigableMap<K, V> tailMap(K from, boolean inclusive) {
+        return new RangeMap<>(shared, range.tail(Keys.encode(from), inclusive));
+    }
+
+    @Override
+    public SortedMap<K, V> tailMap(K from) {
+        return tailMap(from, true);
+    }
+
+    @Override
+    public Set<K> keySet() {
+        return navigableKeySet();
+    }
+
+    @Override
+    public NavigableSet<K> navigableKeySet() {
+        return new KeyView<>(this);
+    }
+
+    @Override
+    public NavigableSet<K> descendingKeySet() {
+        return descendingMap().navigableKeySet();
+    }
+
+    @Override
+    public Collection<V> values() {
+        return new ValueView<>(this);
+    }
+
+    @Override
+    public Set<Entry<K, V>> entrySet() {
+        return new EntryView<>(this);
+    }
+
+    private Range from(K key, boolean inclusive) {
+        return range.from(Keys.encode(key), inclusive);
+    }
+
+    private Range upTo(K key, boolean inclusive) {
+        return range.reversed().from(Keys.encode(key), inclusive);
+    }
+
+    private <T> @Nullable T first(Range within, Function<Entries.Row, T> mapper) {
+        Cursor<T> cursor = new Cursor<>(entries(), within, mapper);
+        return cursor.hasNext() ? cursor.next() : null;
+    }
+
+    private Entry<K, V> take(Entries.Row row) {
+        Entry<K, V> entry = entry(row);
+        entries().remove(row.position());
+        return entry;
+    }
+}

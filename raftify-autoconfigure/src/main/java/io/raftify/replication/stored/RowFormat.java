@@ -1,0 +1,130 @@
+package io.raftify.replication.stored;
+
+import io.raftify.node.StateTable;
+import io.raftify.node.StateTables;
+import io.raftify.replication.bytecode.ConstructorFingerprint;
+import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.ImmutableTypes;
+import io.raftify.replication.encoding.Redacted;
+import io.raftify.replication.encoding.StateSchema;
+import io.raftify.replication.encoding.UnfitValueException;
+import io.raftify.replication.encoding.WrittenField;
+import io.raftify.replication.encoding.WrittenForms;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.springframework.core.ResolvableType;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.Version;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.ObjectWriter;
+
+/** How this version of the application serializes the entries of one map. Every row of its table is in this format. */
+final class RowFormat {
+
+    private final ResolvableType keyType;
+    private final ResolvableType valueType;
+    private final CborFormat cbor;
+    private final KeyType keys;
+    private final ObjectWriter writer;
+    private final ObjectReader reader;
+    private final long fingerprint;
+
+    RowFormat(ResolvableType keyType, ResolvableType valueType, CborFormat cbor) {
+        this.keyType = keyType;
+        this.valueType = valueType;
+        this.cbor = cbor;
+        requireImmutable("key", keyType, Keys.SUPPORTED);
+        requireImmutable(
+                "value",
+                valueType,
+                "Use a record of strings, numbers, times, enums, Optionals and such records, and put a new value to change it. Keep the elements of a collection in a second StoredMap with a record key, such as (orderId, line).");
+        try {
+            keys = new KeyType(keyType);
+        } catch (UnfitValueException unsupported) {
+            throw new UnfitMapException(String.valueOf(unsupported.getMessage()), Keys.SUPPORTED);
+        }
+        writer = cbor.writer(valueType);
+        reader = cbor.reader(valueType);
+        // Another Jackson or constructor may give other bytes for the same entry, which would look like divergence.
+        Version jackson = cbor.mapper().version();
+        fingerprint = WrittenForms.hash(
+                describe(keyType) + describe(valueType) + jackson.getMajorVersion() + "." + jackson.getMinorVersion());
+    }
+
+    private void requireImmutable(String role, ResolvableType type, String fix) {
+        Optional<String> problem = cbor.problemWith(type);
+        if (problem.isPresent()) {
+            throw new UnfitMapException("its " + role + "s cannot be serialized: " + problem.get(), fix);
+        }
+        if (!ImmutableTypes.contains(type)) {
+            String components = !type.toClass().isRecord()
+                    ? ""
+                    : WrittenField.all(type).stream()
+                            .filter(field -> !ImmutableTypes.contains(field.type()))
+                            .map(field -> "'" + field.field().getName() + "'")
+                            .collect(Collectors.joining(", ", " or recursive in ", ""));
+            throw new UnfitMapException(
+                    "its " + role + " type " + type + " is mutable" + components
+                            + ", and only immutable ones can be stored",
+                    fix);
+        }
+    }
+
+    private static String describe(ResolvableType type) {
+        return StateSchema.of(type)
+                + records(type).map(ConstructorFingerprint::of).toList();
+    }
+
+    private static Stream<Class<?>> records(ResolvableType type) {
+        return type.toClass().isRecord()
+                ? Stream.concat(
+                        Stream.of(type.toClass()),
+                        WrittenField.all(type).stream().flatMap(field -> records(field.type())))
+                : Stream.of(type.getGenerics()).flatMap(RowFormat::records);
+    }
+
+    /** Equal in two versions if each can use the other's rows without checking them. */
+    long fingerprint() {
+        return fingerprint;
+    }
+
+    KeyType keys() {
+        return keys;
+    }
+
+    /** Reads rows of any version as entries of this one. */
+    Iterator<Map.Entry<Object, Object>> entriesOf(TableReference reference, StateTables tables) {
+        return reference.entries(tables, cbor, keyType, valueType);
+    }
+
+    byte[] encode(Object value) {
+        return writer.writeValueAsBytes(value);
+    }
+
+    Object decode(byte[] value) {
+        try {
+            return reader.readValue(value);
+        } catch (JacksonException rejected) {
+            throw new IllegalStateException(
+                    "A stored value cannot be deserialized: " + Redacted.reason(rejected)
+                            + ". A record's constructor must accept its own output.",
+                    rejected);
+        }
+    }
+
+    /** The row for an entry that comes from a heap map or from another version. */
+    Map.Entry<byte[], byte[]> row(Map.Entry<?, ?> entry) {
+        if (entry.getKey() == null || entry.getValue() == null) {
+            throw new UnfitValueException("a key or value is null, which a StoredMap cannot hold");
+        }
+        byte[] key = Keys.encode(entry.getKey());
+        if (key.length > StateTable.MAX_KEY_BYTES) {
+            throw new UnfitValueException(
+                    "a key has " + key.length + " bytes, and a StoredMap allows " + StateTable.MAX_KEY_BYTES);
+        }
+        return Map.entry(key, encode(entry.getValue()));
+    }
+}

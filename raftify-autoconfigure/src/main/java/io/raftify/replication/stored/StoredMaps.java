@@ -1,0 +1,109 @@
+package io.raftify.replication.stored;
+
+import io.raftify.node.StateTables;
+import io.raftify.node.StoredSnapshot;
+import io.raftify.replication.encoding.CborFormat;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.core.ResolvableType;
+
+/** All stored maps of an application, and the tables that they are in. */
+public final class StoredMaps {
+
+    private static final Logger log = LoggerFactory.getLogger(StoredMaps.class);
+    private static final long SMALL_BYTES = 256 << 10;
+
+    private final CommandChanges changes;
+    private final List<StoredField> fields = new ArrayList<>();
+
+    /** Holds the initial values until the first command or snapshot. */
+    private final StateTables initial = StateTables.inMemory();
+
+    private volatile StateTables tables = initial;
+    private boolean warnedOfHeap;
+
+    public StoredMaps(StateAccess access) {
+        this.changes = new CommandChanges(access);
+    }
+
+    /**
+     * Makes a map part of the replicated state, with its present entries as the initial value.
+     *
+     * @param name {@code bean.field}
+     * @throws UnfitMapException if it cannot be stored
+     */
+    public StoredField bind(
+            String name, RangeMap<?, ?> map, ResolvableType keyType, ResolvableType valueType, CborFormat cbor) {
+        if (!map.canBind()) {
+            throw new UnfitMapException(
+                    "it is a view, or another field holds the same map", "Give each field its own StoredMap.create().");
+        }
+        RowFormat format = new RowFormat(keyType, valueType, cbor);
+        MapTable table = MapTable.empty(initial, name);
+        table.load(map.entrySet().iterator(), map.size(), format);
+        TableEntries entries = new TableEntries(name, format, changes, table);
+        map.bind(entries);
+        StoredField field = new StoredField(name, format, entries);
+        fields.add(field);
+        return field;
+    }
+
+    /** See {@link io.raftify.node.StateMachine#attach}. */
+    public void attach(StateTables attached) {
+        tables = attached;
+    }
+
+    /** The tables that the entries of an image are to be put in. */
+    public StateTables tablesFor(StoredSnapshot image) {
+        StateTables own = image.tables();
+        return own != null ? own : tables;
+    }
+
+    /** Every map has switched to a table of this snapshot. Drops the tables of removed and converted maps. */
+    public void restored(StoredSnapshot snapshot) {
+        tables = tablesFor(snapshot);
+        changes.reset();
+        Set<String> unused = new HashSet<>(tables.names());
+        fields.forEach(field -> unused.remove(field.table().name()));
+        unused.stream().filter(name -> name.startsWith(MapTable.PREFIX)).forEach(tables::drop);
+    }
+
+    /** Whether {@code bean.field} is a stored map. */
+    public boolean contains(String name) {
+        return fields.stream().anyMatch(field -> field.name().equals(name));
+    }
+
+    /** Whether copying all entries to the heap is cheap. */
+    public boolean isSmall() {
+        return fields.stream().mapToLong(StoredField::bytes).sum() <= SMALL_BYTES;
+    }
+
+    /** Called under the write lock before a command runs. */
+    public void begin(boolean atomic) {
+        for (StoredField field : fields) {
+            if (!field.table().tables().equals(tables)) {
+                field.stage(field.toHeap(), tables).run();
+            }
+            if (!warnedOfHeap && field.bytes() > SMALL_BYTES && !tables.isDurable()) {
+                warnedOfHeap = true;
+                log.warn(
+                        "The StoredMap '{}' is kept in the heap because the cluster is at format level 1. To move it to disk, give every member a data directory and raftify-lmdb, then run 'raftify upgrade'.",
+                        field.name());
+            }
+        }
+        changes.begin(atomic);
+    }
+
+    /**
+     * Called under the write lock after a command. Rolls back an atomic one that failed.
+     *
+     * @throws IllegalStateException if storage failed, so that the outcome may differ from that on other members
+     */
+    public void end(boolean succeeded) {
+        changes.end(succeeded);
+    }
+}

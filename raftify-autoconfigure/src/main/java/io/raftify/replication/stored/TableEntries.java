@@ -1,0 +1,188 @@
+package io.raftify.replication.stored;
+
+import io.raftify.node.StateTable;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The entries of a replicated map, serialized in a table. */
+final class TableEntries implements Entries {
+
+    private static final int RECENT_ROWS = 4;
+
+    private final String field;
+    private final RowFormat format;
+    private final CommandChanges changes;
+
+    /** What the running command read last, since it usually writes the same keys next. */
+    private final Deque<TableRow> recent = new ArrayDeque<>();
+
+    private long recentCommand;
+    private volatile MapTable table;
+    private long version;
+
+    TableEntries(String field, RowFormat format, CommandChanges changes, MapTable table) {
+        this.field = field;
+        this.format = format;
+        this.changes = changes;
+        this.table = table;
+    }
+
+    MapTable table() {
+        return table;
+    }
+
+    void use(MapTable replacement) {
+        table = replacement;
+        recent.clear();
+        version++;
+    }
+
+    @Override
+    public boolean isKey(Object candidate) {
+        return format.keys().raw().isInstance(candidate);
+    }
+
+    @Override
+    public @Nullable TableRow get(byte[] position) {
+        long command = changes.command();
+        if (command == 0) {
+            changes.checkRead(field);
+            return read(position);
+        }
+        if (command != recentCommand) {
+            recent.clear();
+            recentCommand = command;
+        }
+        for (TableRow row : recent) {
+            if (Arrays.equals(row.position, position)) {
+                return row;
+            }
+        }
+        TableRow row = read(position);
+        if (row != null) {
+            if (recent.size() == RECENT_ROWS) {
+                recent.removeLast();
+            }
+            recent.addFirst(row);
+        }
+        return row;
+    }
+
+    private @Nullable TableRow read(byte[] position) {
+        try {
+            byte[] bytes = position.length > StateTable.MAX_KEY_BYTES
+                    ? null
+                    : table.rows().get(position);
+            return bytes == null ? null : new TableRow(position, bytes);
+        } catch (RuntimeException failure) {
+            throw changes.failed(field, failure);
+        }
+    }
+
+    @Override
+    public @Nullable Object put(byte[] position, Object key, Object value) {
+        if (!isKey(key)) {
+            throw new ClassCastException(key.getClass().getName() + " is not the key type of '" + field + "'.");
+        }
+        return write(position, format.encode(value));
+    }
+
+    @Override
+    public @Nullable Object remove(byte[] position) {
+        return write(position, null);
+    }
+
+    private @Nullable Object write(byte[] position, byte @Nullable [] after) {
+        changes.checkWrite(field);
+        TableRow row = get(position);
+        Object previous = row == null ? null : row.value();
+        byte[] before = row == null ? null : row.bytes;
+        if (!Arrays.equals(before, after)) {
+            recent.remove(row);
+            version++;
+            try {
+                table.replace(position, before, after);
+                changes.onRollback(() -> table.replace(position, after, before));
+            } catch (RuntimeException | VirtualMachineError halfway) {
+                throw changes.failed(field, halfway);
+            }
+        }
+        return previous;
+    }
+
+    @Override
+    public void clear() {
+        changes.checkWrite(field);
+        MapTable before = table;
+        if (before.totals().rows() == 0) {
+            return;
+        }
+        try {
+            use(MapTable.empty(before.tables(), field));
+            changes.dropUnlessRolledBack(before);
+            changes.onRollback(() -> {
+                table.drop();
+                use(before);
+            });
+        } catch (RuntimeException | VirtualMachineError halfway) {
+            throw changes.failed(field, halfway);
+        }
+    }
+
+    @Override
+    public long size() {
+        changes.checkRead(field);
+        return table.totals().rows();
+    }
+
+    @Override
+    public List<Row> scan(byte @Nullable [] from, boolean inclusive, boolean descending, int limit) {
+        changes.checkRead(field);
+        try {
+            return table.rows().scan(from, inclusive, descending, limit).stream()
+                    .<Row>map(row -> new TableRow(row.getKey(), row.getValue()))
+                    .toList();
+        } catch (RuntimeException failure) {
+            throw changes.failed(field, failure);
+        }
+    }
+
+    @Override
+    public long version() {
+        changes.checkRead(field);
+        return version;
+    }
+
+    private final class TableRow implements Row {
+
+        private final byte[] position;
+        private final byte[] bytes;
+        private @Nullable Object value;
+
+        TableRow(byte[] position, byte[] bytes) {
+            this.position = position;
+            this.bytes = bytes;
+        }
+
+        @Override
+        public byte[] position() {
+            return position;
+        }
+
+        @Override
+        public Object key() {
+            return format.keys().decode(position);
+        }
+
+        @Override
+        public Object value() {
+            if (value == null) {
+                value = format.decode(bytes);
+            }
+            return value;
+        }
+    }
+}

@@ -1,0 +1,101 @@
+package io.raftify.replication.stored;
+
+import io.raftify.node.StateTables;
+import io.raftify.replication.encoding.CborFormat;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.ResolvableType;
+import tools.jackson.databind.ObjectReader;
+
+/**
+ * What a snapshot holds in place of the entries of a stored map.
+ *
+ * <pre>
+ * reference = 1 table fingerprint totals names
+ * totals    = rows bytes digest digest    four longs
+ * names     = count (name names)*         of the key's components
+ * </pre>
+ */
+public final class TableReference {
+
+    private static final int VERSION = 1;
+
+    private final String table;
+    private final long fingerprint;
+    private final Totals totals;
+    private final KeyNames keys;
+
+    TableReference(String table, long fingerprint, Totals totals, KeyNames keys) {
+        this.table = table;
+        this.fingerprint = fingerprint;
+        this.totals = totals;
+        this.keys = keys;
+    }
+
+    public void writeTo(OutputStream target) throws IOException {
+        DataOutputStream out = new DataOutputStream(target);
+        out.writeByte(VERSION);
+        out.writeUTF(table);
+        out.writeLong(fingerprint);
+        out.write(totals.toBytes());
+        keys.write(out);
+    }
+
+    /** Reads a reference; null if the stream is empty. */
+    public static @Nullable TableReference read(InputStream source) throws IOException {
+        int version = source.read();
+        if (version < 0) {
+            return null;
+        }
+        if (version != VERSION) {
+            throw new IOException(
+                    "A stored map has the unknown format " + version + ". Deploy the version of raftify that wrote it");
+        }
+        DataInputStream in = new DataInputStream(source);
+        return new TableReference(in.readUTF(), in.readLong(), Totals.read(in), KeyNames.read(in, 0));
+    }
+
+    /** Deserializes the entries into the given types, by the rules of heap state. */
+    public Iterator<Map.Entry<Object, Object>> entries(
+            StateTables tables, CborFormat cbor, ResolvableType keyType, ResolvableType valueType) {
+        ObjectReader keyReader = cbor.reader(keyType);
+        ObjectReader valueReader = cbor.reader(valueType);
+        return new FullScan<>(
+                tables,
+                table,
+                totals,
+                (key, value) -> Map.entry(keyReader.readValue(keys.toCbor(key, cbor)), valueReader.readValue(value)));
+    }
+
+    /** The referenced table if its rows are in the given format; null if they have to be converted. */
+    @Nullable MapTable openAs(RowFormat format, StateTables tables) {
+        if (totals.rows() > 0 && !tables.names().contains(table)) {
+            throw new UncheckedIOException(new IOException(
+                    "The snapshot lacks the table " + table + ". Repair this member, or restore a backup."));
+        }
+        if (fingerprint != format.fingerprint()) {
+            Iterator<Map.Entry<byte[], byte[]>> stored = new FullScan<>(tables, table, totals, Map::entry);
+            for (Iterator<Map.Entry<Object, Object>> entries = format.entriesOf(this, tables); entries.hasNext(); ) {
+                Map.Entry<byte[], byte[]> before = stored.next();
+                Map.Entry<byte[], byte[]> now = format.row(entries.next());
+                if (!Arrays.equals(before.getKey(), now.getKey())
+                        || !Arrays.equals(before.getValue(), now.getValue())) {
+                    return null;
+                }
+            }
+        }
+        return new MapTable(tables, table, totals);
+    }
+
+    long rows() {
+        return totals.rows();
+    }
+}
