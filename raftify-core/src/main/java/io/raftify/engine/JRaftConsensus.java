@@ -328,6 +328,19 @@ final class JRaftConsensus implements Consensus {
     }
 
     @Override
+    public @Nullable String snapshotDamage() throws IOException {
+        Path dataDir = settings.dataDir();
+        try {
+            if (dataDir != null) {
+                new MemberFiles(dataDir).verifiedSnapshot();
+            }
+            return null;
+        } catch (NodeStartException damaged) {
+            return damaged.getMessage();
+        }
+    }
+
+    @Override
     public void fail(String reason) {
         node.onError(new RaftException(EnumOutter.ErrorType.ERROR_TYPE_LOG, new Status(RaftError.EIO, "%s", reason)));
     }

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,7 @@ final class ChangeSteps {
     private final LeadershipTransfer transfer;
     private final Duration electionTimeout;
     private final Runnable appendNothing;
+    private final IntSupplier formatLevel;
 
     private long nextTransfer = System.nanoTime();
 
@@ -50,7 +52,8 @@ final class ChangeSteps {
             MemberTransport transport,
             LeadershipTransfer transfer,
             Duration electionTimeout,
-            Runnable appendNothing) {
+            Runnable appendNothing,
+            IntSupplier formatLevel) {
         this.self = self;
         this.members = members;
         this.peers = peers;
@@ -60,6 +63,7 @@ final class ChangeSteps {
         this.transfer = transfer;
         this.electionTimeout = electionTimeout;
         this.appendNothing = appendNothing;
+        this.formatLevel = formatLevel;
     }
 
     /** Does one step and waits for it, or says why there is none. */
@@ -107,13 +111,40 @@ final class ChangeSteps {
             return "no voter would remain";
         }
         String leader = change.leader();
+        if (leader != null && !result.all().contains(leader) && !now.all().contains(leader)) {
+            return notAMember(leader, now);
+        }
         return leader == null || result.voters().contains(leader) ? null : leader + " is no voter of the cluster";
+    }
+
+    private static String notAMember(String nodeId, Membership now) {
+        return nodeId + " is not a member of the cluster, which has " + now
+                + ": check the name, or use 'raftify add' with its address";
     }
 
     /** As a learner first: however long it takes to fill it, commands and leadership do not wait for it. */
     ChangeAnswer add(String nodeId, @Nullable PeerAddress address) throws InterruptedException {
         ChangeAnswer unreachable = reach(nodeId, address);
-        return unreachable != null ? unreachable : change(nodeId, Part.LEARNER);
+        ChangeAnswer obstacle = unreachable != null ? unreachable : unsuitable(nodeId);
+        return obstacle != null ? obstacle : change(nodeId, Part.LEARNER);
+    }
+
+    /** Null if the new member will be able to catch up. */
+    private @Nullable ChangeAnswer unsuitable(String nodeId) {
+        MemberReport report = peers.refresh(nodeId).join() ? peers.report(nodeId) : null;
+        if (report == null) {
+            PeerRefusal refusal = peers.refusal(nodeId);
+            return refusal != null
+                    ? answer(Progress.REFUSED, refusal.explain(nodeId))
+                    : answer(Progress.NOT_YET, nodeId + " does not answer");
+        }
+        int level = formatLevel.getAsInt();
+        return level > Math.max(FormatLevel.BASE, report.getSupportedFormatLevel())
+                ? answer(
+                        Progress.REFUSED,
+                        nodeId + " does not support the cluster's format level " + level
+                                + ": deploy the same raftify release and modules there, without raftify.format.max-level")
+                : null;
     }
 
     /** Null once this member is connected to the new one. */
@@ -123,7 +154,7 @@ final class ChangeSteps {
         }
         PeerAddress known = members.address(nodeId);
         if (known == null) {
-            return answer(Progress.REFUSED, "no address is known of " + nodeId);
+            return answer(Progress.REFUSED, notAMember(nodeId, members.now()));
         }
         if (address != null && !address.equals(known)) {
             return answer(
@@ -145,7 +176,8 @@ final class ChangeSteps {
     private @Nullable String lacking(String nodeId) throws InterruptedException {
         MemberReport report = peers.report(nodeId);
         if (report == null || !peers.isHeard(nodeId)) {
-            return nodeId + " was not heard of lately";
+            PeerRefusal refusal = peers.refusal(nodeId);
+            return refusal != null ? refusal.explain(nodeId) : nodeId + " was not heard of lately";
         }
         if (!report.getParked().isEmpty()) {
             return "the build of the application on " + nodeId + " is not good enough: " + report.getParked();
@@ -248,6 +280,12 @@ final class ChangeSteps {
             return confirmed();
         }
 
+        if (peers.failsToConnect(leader).join()) {
+            return answer(
+                    Progress.REFUSED,
+                    leader + " cannot be reached from " + self + ", the connection failed ("
+                            + transport.connection(leader).lastError() + "): start it, or choose another member");
+        }
         // One that has only just started connects within the probe.
         if (probe.freshReport(leader) == null && !peers.isHeard(leader)) {
             return answer(

@@ -145,6 +145,11 @@ public interface Consensus {
         return null;
     }
 
+    /** Like {@link #damage}, for the newest snapshot only. */
+    default @Nullable String snapshotDamage() throws IOException {
+        return null;
+    }
+
     /** Ends taking part, because the member has failed. */
     void fail(String reason);
 

@@ -247,7 +247,7 @@ final class DiskIdentity {
     }
 
     private String ofAnotherCluster(String peer) {
-        return peer + " belongs to another cluster than " + self
+        return peer + PeerRefusal.OTHER_CLUSTER.phrase() + self
                 + ", which has the same name: a member joins with an empty data directory";
     }
 
@@ -313,9 +313,11 @@ final class DiskIdentity {
         } else if (looksWhileWaiting++ % LOOKS_PER_REMINDER == 2) {
             log.warn(
                     "Member {} has an empty disk, and takes no part before it has heard from every member; not heard yet:"
-                            + " {}. Start them: a cluster's first start needs all its members",
+                            + " {}. Start them: a cluster's first start needs all its members. To join a running cluster instead, run"
+                            + " 'raftify add {} HOST:PORT' or set raftify.cluster.join=true",
                     self,
-                    String.join(", ", awaited));
+                    String.join(", ", awaited),
+                    self);
         }
     }
 

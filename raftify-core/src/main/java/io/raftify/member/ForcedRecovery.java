@@ -1,19 +1,28 @@
 package io.raftify.member;
 
+import io.raftify.member.wire.MemberReport;
 import io.raftify.node.ProposalRejectedException;
+import io.raftify.transport.MemberTransport;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Begins a {@link NewCluster} at the operator's request, unless that would create a second one. */
 final class ForcedRecovery {
 
+    private static final int ATTEMPTS = 10;
+    private static final long RETRY_MILLIS = 200;
+
     private final String self;
     private final NewCluster newCluster;
     private final Members members;
     private final PeerWatch peers;
+    private final DiskIdentity identity;
+    private final MemberTransport transport;
     private final Consensus consensus;
     private final Executor disk;
     private final Supplier<@Nullable String> leaderKnown;
@@ -23,6 +32,8 @@ final class ForcedRecovery {
             NewCluster newCluster,
             Members members,
             PeerWatch peers,
+            DiskIdentity identity,
+            MemberTransport transport,
             Consensus consensus,
             Executor disk,
             Supplier<@Nullable String> leaderKnown) {
@@ -30,27 +41,88 @@ final class ForcedRecovery {
         this.newCluster = newCluster;
         this.members = members;
         this.peers = peers;
+        this.identity = identity;
+        this.transport = transport;
         this.consensus = consensus;
         this.disk = disk;
         this.leaderKnown = leaderKnown;
     }
 
     CompletableFuture<Void> recover() {
+        CompletableFuture<?>[] checks = members.met().stream()
+                .map(peer -> peers.failsToConnect(peer).thenCompose(failed -> check(peer, ATTEMPTS)))
+                .toArray(CompletableFuture<?>[]::new);
         CompletableFuture<Void> begun = new CompletableFuture<>();
-        disk.execute(() -> {
-            try {
-                if (newCluster.refusal() == null && (leaderKnown.get() != null || peers.reachesMajority())) {
-                    throw new ProposalRejectedException(
-                            "Not begun: this member still reaches a majority of the cluster. Stop the"
-                                    + " other members first, or mend them.");
-                }
-                newCluster.requireNoOtherCluster(peers.peers(0));
-                newCluster.begin(() -> members.are(consensus.state().members()));
-                begun.complete(null);
-            } catch (IOException | RuntimeException notBegun) {
-                begun.completeExceptionally(notBegun);
-            }
-        });
+        CompletableFuture<?> unused = CompletableFuture.allOf(checks)
+                .thenRunAsync(this::begin, disk)
+                .handle((done, failure) ->
+                        failure == null ? begun.complete(null) : begun.completeExceptionally(failure.getCause()));
         return begun;
+    }
+
+    /** Asks the peer now, since the same command may be running against every member. */
+    private CompletableFuture<Boolean> check(String peer, int attemptsLeft) {
+        if (!transport.connected(peer)) {
+            return CompletableFuture.completedFuture(true);
+        }
+        return peers.refresh(peer).thenCompose(answered -> {
+            PeerRefusal refusal = peers.refusal(peer);
+            if (!answered && refusal == null && isRestored()) {
+                if (attemptsLeft == 1) {
+                    throw new ProposalRejectedException(
+                            "Recovery rejected: " + peer + " is running but does not answer. Stop it, or retry.");
+                }
+                return new CompletableFuture<Boolean>()
+                        .completeOnTimeout(true, RETRY_MILLIS, TimeUnit.MILLISECONDS)
+                        .thenCompose(due -> check(peer, attemptsLeft - 1));
+            }
+            requireNoRival(peer, answered ? peers.report(peer) : null, refusal);
+            return CompletableFuture.completedFuture(true);
+        });
+    }
+
+    private void requireNoRival(String peer, @Nullable MemberReport report, @Nullable PeerRefusal refusal) {
+        if (refusal == PeerRefusal.OTHER_CLUSTER) {
+            throw new ProposalRejectedException("Recovery rejected: " + refusal.explain(peer)
+                    + ". Run 'raftify recover' on one member only, with all others stopped.");
+        }
+        if (!isRestored()) {
+            return;
+        }
+        if (report != null && report.getLastIndex() > 0) {
+            throw runningCluster();
+        }
+        // Restored members agree on the first name without a message.
+        if (refusal == PeerRefusal.RESTORED && peer.compareTo(self) < 0) {
+            throw new ProposalRejectedException(
+                    "Recovery rejected: " + peer
+                            + " was also restored from a backup. Run 'raftify recover' on one member only: the first"
+                            + " by name, or this one after stopping the others. Then add the others with empty data directories.");
+        }
+    }
+
+    private boolean isRestored() {
+        return newCluster.refusal() != null;
+    }
+
+    private ProposalRejectedException runningCluster() {
+        return new ProposalRejectedException("Recovery rejected: " + self + " has met a running cluster, and would"
+                + " begin a second one. To join that cluster, start with an empty data directory. To replace it, stop"
+                + " all its members and restore the backup again, on one member only.");
+    }
+
+    private void begin() {
+        if (!isRestored() && (leaderKnown.get() != null || peers.reachesMajority())) {
+            throw new ProposalRejectedException(
+                    "Not begun: this member still reaches a majority of the cluster. Stop the other members first, or fix them.");
+        }
+        if (isRestored() && identity.reentering()) {
+            throw runningCluster();
+        }
+        try {
+            newCluster.begin(() -> members.are(consensus.state().members()));
+        } catch (IOException failed) {
+            throw new CompletionException(failed);
+        }
     }
 }

@@ -27,6 +27,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -227,6 +228,12 @@ final class Member implements RaftNode {
     public KeyRetention keyRetention() {
         RunningMember member = runs.running();
         return member == null ? KeyRetention.NONE : member.keyRetention();
+    }
+
+    @Override
+    public Map<String, String> warnings() {
+        RunningMember member = runs.running();
+        return member == null ? Map.of() : member.warnings();
     }
 
     @Override

@@ -106,9 +106,19 @@ final class MembershipChanges implements AutoCloseable {
     private CompletableFuture<Boolean> begin(ExecutorService on, Request request, Duration timeout) {
         long deadline = System.nanoTime() + timeout.toNanos();
         CompletableFuture<Boolean> ended = new CompletableFuture<>();
+        CompletableFuture<Boolean> turn = new CompletableFuture<>();
+        CompletableFuture<Void> unused = turn.completeOnTimeout(false, timeout.toNanos(), TimeUnit.NANOSECONDS)
+                .thenAccept(inTime -> {
+                    queued.remove(request.change());
+                    if (!inTime) {
+                        ended.completeExceptionally(unknown("an earlier change is still in progress"));
+                    }
+                });
         try {
             on.execute(() -> {
-                queued.remove(request.change());
+                if (!turn.complete(true)) {
+                    return;
+                }
                 try {
                     ended.complete(askUntilDone(request, deadline));
                 } catch (InterruptedException closing) {
@@ -118,7 +128,7 @@ final class MembershipChanges implements AutoCloseable {
                 }
             });
         } catch (RejectedExecutionException busyOrClosing) {
-            queued.remove(request.change());
+            turn.complete(true);
             ended.completeExceptionally(rejected("other changes wait, or this member is closing"));
         }
         return ended;

@@ -1,10 +1,8 @@
 package io.raftify.member;
 
 import io.raftify.node.NodeStartException;
-import io.raftify.node.PeerStatus;
 import io.raftify.node.ProposalRejectedException;
 import io.raftify.node.RaftNodeSettings;
-import io.raftify.node.Role;
 import io.raftify.storage.DataDirectory;
 import io.raftify.storage.DurableFiles;
 import java.io.IOException;
@@ -56,17 +54,7 @@ final class NewCluster {
      * take the state away.
      */
     @Nullable String refusal() {
-        return restored ? self + " has its state from a backup, and waits to begin a new cluster" : null;
-    }
-
-    /** Rejects recovery from a backup beside the old cluster, or beside another member that was restored and recovered. */
-    void requireNoOtherCluster(List<PeerStatus> peers) {
-        boolean leaderElsewhere = peers.stream().anyMatch(peer -> peer.connected() && peer.role() == Role.LEADER);
-        if (restored && (leaderElsewhere || diskIdentity.reentering())) {
-            throw new ProposalRejectedException("Recovery rejected: " + self + " has met a running cluster, and would"
-                    + " begin a second one. To join that cluster, start with an empty data directory. To replace it, stop"
-                    + " all its members and restore the backup again, on one member only.");
-        }
+        return restored ? self + PeerRefusal.RESTORED.phrase() + ", and waits to begin a new cluster" : null;
     }
 
     /**

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +39,7 @@ final class PeerWatch {
     private final ClusterTime time;
     private final IncompatiblePeers incompatible;
     private final Map<String, Heard> reports = new ConcurrentHashMap<>();
+    private final Map<String, PeerRefusal> refusals = new ConcurrentHashMap<>();
 
     PeerWatch(
             String self,
@@ -81,12 +83,31 @@ final class PeerWatch {
         long requestedAt = time.requestTime();
         transport.call(peer, MemberCall.REPORT, payload, PERIOD, (answer, failure) -> {
             Heard before = reports.get(peer);
+            refused(peer, PeerRefusal.of(failure));
             if (answer != null && incompatible.refusal(peer) == null) {
                 heard(peer, answer, requestedAt);
             }
             refreshed.complete(!Objects.equals(before, reports.get(peer)));
         });
         return refreshed;
+    }
+
+    private void refused(String peer, @Nullable PeerRefusal refusal) {
+        if (refusal == null) {
+            refusals.remove(peer);
+        } else if (refusals.put(peer, refusal) != refusal) {
+            log.warn("Member {} cannot work with a peer: {}", self, refusal.explain(peer));
+        }
+    }
+
+    /** Why a connected peer rejected the last request for its report; null if it did not, or only temporarily. */
+    @Nullable PeerRefusal refusal(String peer) {
+        return transport.connected(peer) ? refusals.get(peer) : null;
+    }
+
+    /** See {@link MemberTransport#failsToConnect}. */
+    CompletableFuture<Boolean> failsToConnect(String peer) {
+        return transport.failsToConnect(peer).completeOnTimeout(false, PERIOD.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private void heard(String peer, ByteString answer, long requestedAt) {
@@ -207,6 +228,10 @@ final class PeerWatch {
         String refusal = incompatible.refusal(peer);
         if (refusal != null) {
             connection = new MemberTransport.PeerConnection(connection.address(), false, refusal);
+        }
+        PeerRefusal lasting = refusal(peer);
+        if (lasting != null) {
+            connection = new MemberTransport.PeerConnection(connection.address(), false, lasting.explain(peer));
         }
         boolean voter = members.now().voters().contains(peer);
         if (heard == null) {

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -174,12 +175,14 @@ final class RunningMember implements Replica, PeerRules {
                 transport,
                 transfer,
                 settings.electionTimeout(),
-                calls::appendNothing);
+                calls::appendNothing,
+                format::level);
         ChangeCoordinator coordinator =
                 new ChangeCoordinator(self, members.decisions(), peers, probe, consensus, steps, () -> leaderKnown);
         this.changes = new MembershipChanges(self, members, peers, transport, () -> leaderKnown, coordinator);
-        this.recovery = new ForcedRecovery(self, newCluster, members, peers, consensus, disk, () -> leaderKnown);
-        this.backups = new Backups(settings, snapshotDirectory, applier);
+        this.recovery = new ForcedRecovery(
+                self, newCluster, members, peers, diskIdentity, transport, consensus, disk, () -> leaderKnown);
+        this.backups = new Backups(settings, snapshotDirectory, applier, consensus, calls, snapshots);
         this.view = new StatusView(
                 settings,
                 store,
@@ -324,6 +327,7 @@ final class RunningMember implements Replica, PeerRules {
             backlog.check(state);
             retention.check(consensus.role() == Role.LEADER, state, applier.snapshotIndex());
             renewal.check(applier.snapshotIndex(), applier.appliedIndex());
+            backups.replaceDamagedSnapshot();
             snapshots.look();
             if (withFiles && !snapshotDirectory.temporary()) {
                 checkFiles();
@@ -384,6 +388,10 @@ final class RunningMember implements Replica, PeerRules {
         announcements.asked(peer, query, report);
         time.describe(report);
         return report;
+    }
+
+    Map<String, String> warnings() {
+        return view.warnings(newCluster, backups);
     }
 
     NodeStatus status() {

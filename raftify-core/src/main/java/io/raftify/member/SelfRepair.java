@@ -251,7 +251,8 @@ final class SelfRepair {
         diagnosis.reset();
         costlyTries = 0;
         retryAt = System.nanoTime();
-        rejoining = new RepairEvent(RepairEvent.Stage.STARTED, !requested, cause, "the old files are in " + kept);
+        rejoining = new RepairEvent(
+                RepairEvent.Stage.STARTED, !requested, DamageText.withoutAdvice(cause), "the old files are in " + kept);
         publish(rejoining);
     }
 

@@ -62,7 +62,7 @@ public final class SnapshotFile {
             DataOutputStream out =
                     new DataOutputStream(new BufferedOutputStream(Channels.newOutputStream(channel), BUFFER_BYTES));
             out.writeLong(MAGIC);
-            out.writeInt(FormatVersion.WRITTEN);
+            out.writeInt(FormatLevel.versionOf(snapshot));
             Counted counted = new Counted(out, room);
             CheckedOutputStream checked = new CheckedOutputStream(counted, new CRC32C());
             snapshot.writeTo(checked);
@@ -103,7 +103,8 @@ public final class SnapshotFile {
             if (in.readLong() != MAGIC) {
                 throw new IOException("Snapshot " + file + " is damaged: it does not begin as a snapshot does.");
             }
-            String refusal = FormatVersion.refusal(in.readInt());
+            int version = in.readInt();
+            String refusal = version == FormatLevel.LEVELED_VERSION ? null : FormatVersion.refusal(version);
             if (refusal != null) {
                 throw new IOException("Snapshot " + file + " cannot be read: " + refusal + ".");
             }

@@ -5,6 +5,8 @@ import io.raftify.node.NodeStatus;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.Role;
 import io.raftify.storage.MemberStore;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -97,6 +99,24 @@ final class StatusView {
                 store.status().withFull(room.refusal()),
                 failure,
                 parked == null ? null : parked.reason());
+    }
+
+    /** See {@link io.raftify.node.RaftNode#warnings}. */
+    Map<String, String> warnings(NewCluster newCluster, Backups backups) {
+        Map<String, String> warnings = new TreeMap<>();
+        if (newCluster.refusal() != null) {
+            warnings.put("restored", PeerRefusal.RESTORED.explain(settings.nodeId()));
+        }
+        for (String peer : members.met()) {
+            if (peers.refusal(peer) == PeerRefusal.OTHER_CLUSTER) {
+                warnings.putIfAbsent("otherCluster", PeerRefusal.OTHER_CLUSTER.explain(peer));
+            }
+        }
+        String damage = backups.warning();
+        if (damage != null) {
+            warnings.put("snapshotDamage", damage);
+        }
+        return warnings;
     }
 
     /** What this member tells the others of itself. */

@@ -64,6 +64,15 @@ public interface MemberTransport extends AutoCloseable {
     /** Whether a checked stream to the peer is open. If there is none, one is being opened in the background. */
     boolean connected(String peer);
 
+    /**
+     * Connects to the peer without the usual pause between attempts.
+     *
+     * @return completes with true if the attempt failed; with false if the peer is connected, or this transport cannot tell
+     */
+    default CompletableFuture<Boolean> failsToConnect(String peer) {
+        return CompletableFuture.completedFuture(false);
+    }
+
     /** Where this member looks for the peer, and why it last failed to reach it (null while connected). */
     PeerConnection connection(String peer);
 

@@ -11,13 +11,15 @@ import io.raftify.node.ProposalRejectedException;
 import io.raftify.node.Role;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Takes one member through every role in an idle cluster, and restarts it in each with and without its disk. */
+/** Takes one member through every role in an idle or busy cluster, and restarts it in each with and without its disk. */
 @Tag("slow")
 class MemberRolesTests {
 
@@ -26,6 +28,8 @@ class MemberRolesTests {
     @TempDir
     Path directory;
 
+    private final List<String> acknowledged = new CopyOnWriteArrayList<>();
+    private volatile boolean finished;
     private TestCluster cluster;
 
     @AfterEach
@@ -33,11 +37,33 @@ class MemberRolesTests {
         cluster.close();
     }
 
-    @ParameterizedTest(name = "beside {0} voters")
-    @ValueSource(ints = {1, 2, 3})
-    void everyRoleSurvivesRestarts(int voters) {
+    @ParameterizedTest(name = "beside {0} voters, busy: {1}")
+    @CsvSource({"1,false", "2,false", "3,false", "1,true", "2,true", "3,true"})
+    void everyRoleSurvivesRestarts(int voters, boolean busy) {
         cluster = TestCluster.of(voters, directory);
         cluster.startAll().leader().write("first");
+        acknowledged.add("first");
+        TestCluster.Member n1 = cluster.member("n1");
+        CompletableFuture<Void> load = CompletableFuture.runAsync(
+                () -> {
+                    while (busy && !finished) {
+                        String line = "line " + acknowledged.size();
+                        n1.write(line);
+                        acknowledged.add(line);
+                    }
+                },
+                task -> new Thread(task, "load").start());
+        try {
+            passThroughEveryRole(voters);
+        } finally {
+            finished = true;
+        }
+        load.join();
+        assertThat(acknowledged.size() > 1).isEqualTo(busy);
+        cluster.running().forEach(member -> assertThat(member.read()).isEqualTo(acknowledged));
+    }
+
+    private void passThroughEveryRole(int voters) {
         assertUnchanged(ClusterChange.remove(NAME));
         assertRejected(ClusterChange.promote(NAME));
         assertRejected(ClusterChange.demote(NAME));
@@ -87,7 +113,8 @@ class MemberRolesTests {
             assertThat(member.status().role()).isIn(List.of(roles));
             assertThat(member.status().caughtUp()).isTrue();
         });
-        assertThat(member.read()).containsExactly("first");
+        String[] before = acknowledged.toArray(String[]::new);
+        assertThat(member.read()).startsWith(before);
     }
 
     private boolean change(ClusterChange change) {

@@ -50,7 +50,14 @@ class SelfRepairTests extends RepairContract {
 
     @Test
     void repairsALogThatIsDamagedAtStartup() throws Exception {
-        repairsUnderTraffic("log", false);
+        try (LoggedWarnings log = new LoggedWarnings(SelfRepair.class)) {
+            repairsUnderTraffic("log", false);
+            await().atMost(DEADLINE).until(() -> log.lines().stream().anyMatch(line -> line.contains(" completed: ")));
+            assertThat(log.lines())
+                    .filteredOn(line -> !line.contains(" blocked: "))
+                    .allSatisfy(line ->
+                            assertThat(line).contains("damaged").doesNotContain("empty data directory", "Keep a copy"));
+        }
     }
 
     @Tag("slow")

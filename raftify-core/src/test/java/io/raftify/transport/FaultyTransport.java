@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -206,6 +207,11 @@ public final class FaultyTransport implements MemberTransport {
     @Override
     public boolean connected(String peer) {
         return real.connected(peer);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> failsToConnect(String peer) {
+        return real.failsToConnect(peer);
     }
 
     @Override

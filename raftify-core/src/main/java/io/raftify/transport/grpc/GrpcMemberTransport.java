@@ -152,6 +152,17 @@ public final class GrpcMemberTransport implements MemberTransport {
     }
 
     @Override
+    public CompletableFuture<Boolean> failsToConnect(String peer) {
+        PeerLink link = links.get(peer);
+        // The first attempt may have begun before the peer was listening.
+        return link == null
+                ? CompletableFuture.completedFuture(true)
+                : link.failsToConnect()
+                        .thenCompose(
+                                failed -> failed ? link.failsToConnect() : CompletableFuture.completedFuture(false));
+    }
+
+    @Override
     public PeerConnection connection(String peer) {
         PeerLink link = links.get(peer);
         return link != null ? link.connection() : PeerConnection.UNKNOWN;

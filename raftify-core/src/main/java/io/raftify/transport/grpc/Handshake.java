@@ -76,8 +76,10 @@ final class Handshake {
         }
         // A member that is about to join knows one of them, and is called by the leader.
         if (joinsFrom.isEmpty() && !members.contains(hello.getNodeId())) {
-            return refused(caller + " is not among the peers that " + nodeId + " knows: "
-                    + members.stream().sorted().toList());
+            return refused(
+                    caller + " is not among the peers that " + nodeId + " knows: "
+                            + members.stream().sorted().toList()
+                            + ". To add it, start it with an empty data directory and run 'raftify add', or set raftify.cluster.join=true");
         }
         if (!hello.getPeerId().equals(nodeId)) {
             return refused("this is " + nodeId + ", not " + wanted + ": the address that " + caller + " has for "

@@ -11,6 +11,8 @@ import io.raftify.transport.OutgoingCall;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -38,6 +40,11 @@ final class PeerLink {
 
     private final SoleProcess sole;
     private @Nullable OutgoingStream stream;
+    private @Nullable Future<?> nextDial;
+
+    /** Completes with whether the current or next connection attempt failed. */
+    private CompletableFuture<Boolean> attempt = new CompletableFuture<>();
+
     private boolean saidWaiting;
     private boolean closed;
 
@@ -121,7 +128,29 @@ final class PeerLink {
         });
     }
 
+    CompletableFuture<Boolean> failsToConnect() {
+        CompletableFuture<Boolean> failed = new CompletableFuture<>();
+        TransportThreads.run(loop, () -> {
+            if (closed || connection.connected()) {
+                failed.complete(closed);
+                return;
+            }
+            CompletableFuture<Void> unused = attempt.thenAccept(failed::complete);
+            if (nextDial != null && nextDial.cancel(false)) {
+                dial();
+            }
+        });
+        return failed;
+    }
+
+    private void endAttempt(boolean failed) {
+        CompletableFuture<Boolean> ended = attempt;
+        attempt = new CompletableFuture<>();
+        ended.complete(failed);
+    }
+
     private void dial() {
+        nextDial = null;
         if (!closed) {
             member.threads().dialling().execute(this::prepare);
         }
@@ -156,6 +185,7 @@ final class PeerLink {
         sole.answers(incarnation);
         saidWaiting = false;
         connection = new PeerConnection(address.toString(), true, null);
+        endAttempt(false);
         log.info("{} is connected to {} at {}", member.nodeId(), peer, address);
     }
 
@@ -195,7 +225,8 @@ final class PeerLink {
         // by chance, so that members do not keep in step
         long delay = ThreadLocalRandom.current()
                 .nextLong(TransportLimits.SHORTEST_PAUSE_MILLIS, TransportLimits.LONGEST_PAUSE_MILLIS);
-        loop.schedule(this::dial, delay, TimeUnit.MILLISECONDS);
+        nextDial = loop.schedule(this::dial, delay, TimeUnit.MILLISECONDS);
+        endAttempt(true);
     }
 
     void close() {
@@ -206,6 +237,7 @@ final class PeerLink {
                 stream.end(stopped);
             }
             connection = new PeerConnection(address.toString(), false, stopped.text());
+            endAttempt(true);
         });
     }
 }
