@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -73,6 +74,21 @@ class EditedBeanTests {
         assertThat(start(Original.class).available("pen")).isEqualTo(505);
         stop();
         assertThat(start(Validating.class).available("pen")).isEqualTo(505);
+    }
+
+    @Test
+    @Tag("slow")
+    void storedMapIsCheckedLikeHeapState() throws IOException {
+        String noSnapshot = "raftify.snapshot.shutdown-timeout=0s";
+        start(Original.class, noSnapshot).set("pen", 5);
+        stop();
+        start(Inventories.Stored.class).set("ink", 500);
+        kill();
+
+        assertThat(parked(Inventories.StoredAndCapping.class)).contains("inventory.stock");
+        Inventory stored = start(Inventories.Stored.class);
+        assertThat(stored.available("pen")).isEqualTo(5);
+        assertThat(stored.available("ink")).isEqualTo(500);
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.raftify.annotation.ReadConsistency;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
+import io.raftify.replication.StoredMap;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -62,6 +63,25 @@ final class Inventories {
         @Override
         Map<String, Integer> stock() {
             return stock;
+        }
+    }
+
+    static class Stored extends Inventory {
+
+        @ReplicatedState
+        private final StoredMap<String, Integer> stock = StoredMap.create();
+
+        @Override
+        Map<String, Integer> stock() {
+            return stock;
+        }
+    }
+
+    static class StoredAndCapping extends Stored {
+
+        @Override
+        int accepted(int quantity) {
+            return Math.min(quantity, 100);
         }
     }
 

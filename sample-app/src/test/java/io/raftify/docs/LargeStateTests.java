@@ -1,0 +1,42 @@
+package io.raftify.docs;
+
+import static io.raftify.test.RaftifyAssertions.assertThatBean;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftify.annotation.ReplicatedCommand;
+import io.raftify.annotation.ReplicatedQuery;
+import io.raftify.annotation.ReplicatedState;
+import io.raftify.replication.StoredMap;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The example in large-state.md. */
+class LargeStateTests {
+
+    static class Bank {
+
+        record Account(String owner, long cents) {}
+
+        @ReplicatedState
+        private final StoredMap<Long, Account> accounts = StoredMap.create();
+
+        @ReplicatedCommand("bank.open")
+        public boolean open(long id, String owner) {
+            return accounts.putIfAbsent(id, new Account(owner, 0)) == null;
+        }
+
+        @ReplicatedQuery
+        public List<Account> page(long afterId) {
+            return accounts.tailMap(afterId, false).values().stream().limit(50).toList();
+        }
+    }
+
+    @Test
+    void bankIsDeterministic() {
+        assertThatBean(Bank.class).isDeterministicUnder(bank -> {
+            bank.open(2, "b");
+            bank.open(1, "a");
+            assertThat(bank.page(1)).containsExactly(new Bank.Account("b", 0));
+        });
+    }
+}
