@@ -148,6 +148,8 @@ class WallsTests {
             .resideOutsideOfPackage("io.raftify.actuate..")
             .and()
             .doNotHaveSimpleName("RaftifyMetricsAutoConfiguration")
+            .and()
+            .doNotHaveSimpleName("RaftifyMonitoringAutoConfiguration")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.micrometer..")

@@ -1,6 +1,5 @@
 package io.raftify.actuate;
 
-import io.micrometer.core.instrument.Meter.MeterProvider;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
@@ -10,17 +9,16 @@ public final class CommandMetrics {
 
     public static final String PROPOSALS = "raftify.proposals";
 
-    private final MeterProvider<Timer> timers;
+    private final OutcomeTimers timers;
 
     public CommandMetrics(MeterRegistry registry) {
-        this.timers = Timer.builder(PROPOSALS)
-                .description("Commands called on this member")
-                .withRegistry(registry);
+        this.timers = new OutcomeTimers(
+                registry, Timer.builder(PROPOSALS).description("Commands called on this member"), "command");
     }
 
     /** Registers a series at zero, so that a monitoring system sees its first call as an increase. */
     public void register(String command, String outcome) {
-        timers.withTags("command", command, "outcome", outcome);
+        timers.get(command, outcome);
     }
 
     /**
@@ -31,6 +29,6 @@ public final class CommandMetrics {
      * @param duration until the caller learned of it
      */
     public void record(String command, String outcome, Duration duration) {
-        timers.withTags("command", command, "outcome", outcome).record(duration);
+        timers.get(command, outcome).record(duration);
     }
 }

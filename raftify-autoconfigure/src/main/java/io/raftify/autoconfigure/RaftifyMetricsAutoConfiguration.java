@@ -1,23 +1,34 @@
 package io.raftify.autoconfigure;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.raftify.actuate.BeanMetrics;
+import io.raftify.actuate.CallObservationMetrics;
+import io.raftify.actuate.ClusterMetrics;
 import io.raftify.actuate.CommandMetrics;
 import io.raftify.actuate.DivergenceMetrics;
+import io.raftify.actuate.PeerMetrics;
 import io.raftify.actuate.RaftMetrics;
+import io.raftify.actuate.TimingMetrics;
 import io.raftify.node.RaftNode;
+import io.raftify.replication.BeanStatistics;
+import io.raftify.replication.CallObserver;
 import io.raftify.replication.CommandListener;
+import io.raftify.replication.ObservedCall;
 import io.raftify.replication.ReplicatedBeans;
 import io.raftify.replication.ReplicatedMethod;
+import io.raftify.replication.ReplicatedStateMachine;
 import io.raftify.replication.StateDivergence;
-import java.util.Locale;
+import java.util.function.Consumer;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.context.event.ContextRefreshedEvent;
 
 /** Auto-configuration for the member's meters. */
@@ -40,18 +51,62 @@ public final class RaftifyMetricsAutoConfiguration {
     @Bean
     CommandListener raftCommandMetrics(MeterRegistry registry) {
         CommandMetrics metrics = new CommandMetrics(registry);
-        return (command, fate, duration) -> metrics.record(command, fate.name().toLowerCase(Locale.ROOT), duration);
+        return (command, fate, duration) -> metrics.record(command, OutcomeTag.of(fate), duration);
+    }
+
+    @Bean
+    ClusterMetrics raftClusterMetrics(RaftNode node, ObjectProvider<ReplicatedStateMachine> beans) {
+        ReplicatedStateMachine stateMachine = beans.getIfAvailable();
+        return new ClusterMetrics(node, () -> stateMachine == null ? null : stateMachine.refusal());
+    }
+
+    @Bean
+    @Lazy(false)
+    TimingMetrics raftTimingMetrics(RaftNode node, MeterRegistry registry) {
+        TimingMetrics metrics = new TimingMetrics(registry);
+        node.addTimingListener(metrics);
+        return metrics;
+    }
+
+    /** The peers are known only after the member has started. */
+    @Bean
+    ApplicationListener<ContextRefreshedEvent> raftPeerMetrics(RaftNode node, MeterRegistry registry) {
+        PeerMetrics metrics = new PeerMetrics(node, registry);
+        return event -> metrics.update();
+    }
+
+    @Bean
+    CallObserver raftCallMetrics(MeterRegistry registry) {
+        BeanMetrics metrics = new BeanMetrics(registry);
+        Consumer<ObservedCall> recording = call -> {
+            if (call.isCommand()) {
+                metrics.recordCommand(call.nanos());
+            } else {
+                metrics.recordQuery(call.name(), OutcomeTag.of(call.outcome()), call.nanos());
+            }
+        };
+        return call -> recording;
+    }
+
+    @Bean
+    static CallObservationMetrics raftCallObservationMetrics() {
+        return new CallObservationMetrics();
     }
 
     /** The commands are known only after all singletons were created. */
     @Bean
     ApplicationListener<ContextRefreshedEvent> raftCommandSeries(
-            MeterRegistry registry, ObjectProvider<ReplicatedBeans> beans) {
+            MeterRegistry registry, ObjectProvider<ReplicatedBeans> beans, ApplicationContext context) {
         CommandMetrics metrics = new CommandMetrics(registry);
         return event -> beans.ifAvailable(replicated -> {
+            if (!context.equals(event.getApplicationContext())) {
+                return; // A child context can be refreshed before the beans are known.
+            }
+            BeanStatistics statistics = new BeanStatistics(replicated);
+            new BeanMetrics(registry).register(statistics.queries(), statistics::stateSizes);
             for (ReplicatedMethod command : replicated.commands()) {
                 for (CommandListener.Outcome outcome : CommandListener.Outcome.values()) {
-                    metrics.register(command.command(), outcome.name().toLowerCase(Locale.ROOT));
+                    metrics.register(command.command(), OutcomeTag.of(outcome));
                 }
             }
         });

@@ -2,6 +2,7 @@ package io.raftify.replication;
 
 import java.lang.reflect.Method;
 import java.util.List;
+import java.util.Map;
 
 /** What monitoring may know about the replicated beans, once all singletons exist. Takes no lock on the state. Internal to raftify. */
 public final class BeanStatistics {
@@ -10,6 +11,11 @@ public final class BeanStatistics {
 
     public BeanStatistics(ReplicatedBeans beans) {
         this.beans = beans;
+    }
+
+    /** Bytes by bean, as of the last time that its state was serialized or restored. */
+    public Map<String, Long> stateSizes() {
+        return beans.state().sizes().byBean();
     }
 
     /** The names under which queries are observed. */

@@ -6,17 +6,42 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.context.annotation.ImportCandidates;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Import;
 
 /** Ours as an application has it: a Spring Boot context with the starter's auto-configuration and an annotated bean. */
 final class BeanMember implements Member {
 
+    /** How much of Spring Boot's observability is switched on. */
+    enum Monitoring {
+        NONE(".*\\.micrometer\\..*"),
+        /** A Prometheus registry and observations. */
+        METERS(".*\\.micrometer\\.tracing\\..*"),
+        /** Also a tracer that samples nothing. */
+        IDLE_TRACER("");
+
+        private final String excluded;
+
+        Monitoring(String excluded) {
+            this.excluded = excluded;
+        }
+
+        String excludedAutoConfigurations() {
+            return ImportCandidates.load(AutoConfiguration.class, null).getCandidates().stream()
+                    .filter(name -> name.matches(excluded))
+                    .collect(Collectors.joining(","));
+        }
+    }
+
+    private final Monitoring monitoring;
     private final Seat seat;
     private final ThreadFactory callers;
     private volatile @Nullable ConfigurableApplicationContext context;
@@ -24,6 +49,11 @@ final class BeanMember implements Member {
     private volatile @Nullable RaftNode node;
 
     BeanMember(Seat seat, ThreadFactory callers) {
+        this(seat, callers, Monitoring.NONE);
+    }
+
+    BeanMember(Seat seat, ThreadFactory callers, Monitoring monitoring) {
+        this.monitoring = monitoring;
         this.seat = seat;
         this.callers = callers;
     }
@@ -32,6 +62,8 @@ final class BeanMember implements Member {
     public void start() {
         List<String> arguments = new ArrayList<>(List.of(
                 "--spring.main.banner-mode=off",
+                "--spring.autoconfigure.exclude=" + monitoring.excludedAutoConfigurations(),
+                "--management.tracing.sampling.probability=0",
                 "--raftify.node-id=" + seat.name(),
                 "--raftify.data-dir=" + seat.directory(),
                 "--raftify.cluster.name=benchmark"));

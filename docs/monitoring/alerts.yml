@@ -1,0 +1,190 @@
+# Prometheus alert rules for raftify. The labels namespace (optional) and job identify a cluster.
+# Prefix each runbook_url with the address of your copy of the manual.
+groups:
+  - name: raftify
+    rules:
+      - alert: RaftifyQuorumLost
+        expr: max by (namespace, job) (raftify_failures_tolerated) < 0
+        for: 15s
+        labels:
+          severity: critical
+        annotations:
+          summary: "No member of {{ $labels.job }} reaches a quorum. Commands fail."
+          runbook_url: docs/troubleshooting.md#calls-fail-with-noleaderexception
+
+      - alert: RaftifyNoLeader
+        expr: max by (namespace, job) (raftify_has_leader) == 0 unless max by (namespace, job) (raftify_failures_tolerated) < 0
+        for: 30s
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.job }} has no leader. Commands fail."
+          runbook_url: docs/troubleshooting.md#no-leader-is-elected
+
+      - alert: RaftifyClusterDown
+        expr: count by (namespace, job) (last_over_time(raftify_ready[6h])) unless count by (namespace, job) (raftify_ready)
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "No member of {{ $labels.job }} can be scraped."
+          runbook_url: docs/troubleshooting.md#a-member-is-unreachable
+
+      - alert: RaftifyReplicasDiverged
+        expr: sum by (namespace, job) (raftify_divergences_total) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "Members of {{ $labels.job }} have had different state."
+          runbook_url: docs/troubleshooting.md#replicas-diverge
+
+      - alert: RaftifyApplyStalled
+        expr: raftify_index_applied < raftify_index_commit offset 1m and changes(raftify_index_applied[1m]) == 0 unless raftify_parked == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} has stopped applying committed commands."
+          runbook_url: docs/troubleshooting.md#a-command-hangs-or-stops-members
+
+      - alert: RaftifyDiskFull
+        expr: raftify_disk_full == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} is low on disk space and accepts no commands."
+          runbook_url: docs/troubleshooting.md#a-disk-is-full-or-failing
+
+      - alert: RaftifyQuorumAtRisk
+        expr: max by (namespace, job) (raftify_failures_tolerated) == 0 and max by (namespace, job) (raftify_voters) > 2
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.job }} will lose its quorum if one more voter fails."
+          runbook_url: docs/troubleshooting.md#a-member-is-unreachable
+
+      - alert: RaftifyPeerUnreachable
+        expr: raftify_peer_connected == 0
+        for: 3m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} cannot reach {{ $labels.peer }}."
+          runbook_url: docs/troubleshooting.md#a-member-is-unreachable
+
+      - alert: RaftifyMemberNotReady
+        expr: raftify_ready == 0 and on (namespace, job) raftify_has_leader == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} is not ready, although the cluster has a leader."
+          runbook_url: docs/troubleshooting.md#a-member-is-not-ready
+
+      - alert: RaftifyMemberParked
+        expr: raftify_parked == 1
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} cannot apply the log with its application version."
+          runbook_url: docs/troubleshooting.md#a-member-is-parked
+
+      - alert: RaftifyPeerLagging
+        expr: raftify_peer_lag > ignoring (peer) group_left () (100 + 10 * deriv(raftify_index_commit[5m])) and raftify_peer_connected == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.peer }} is more than ten seconds of commands behind {{ $labels.instance }}."
+          runbook_url: docs/troubleshooting.md#a-member-lags
+
+      - alert: RaftifyFrequentLeaderChanges
+        expr: max by (namespace, job) (increase(raftify_leader_changes_total[15m])) > 5
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.job }} keeps changing its leader."
+          runbook_url: docs/troubleshooting.md#the-leader-changes-often
+
+      - alert: RaftifyCommandsFailing
+        expr: sum by (namespace, job) (rate(raftify_proposals_seconds_count{outcome=~"rejected|unknown"}[5m])) / sum by (namespace, job) (rate(raftify_proposals_seconds_count[5m])) > 0.01
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Over 1 % of the commands of {{ $labels.job }} are rejected or time out."
+          runbook_url: docs/troubleshooting.md#calls-fail
+
+      - alert: RaftifyQueriesFailing
+        expr: sum by (namespace, job) (rate(raftify_queries_seconds_count{outcome=~"rejected|unknown"}[5m])) / sum by (namespace, job) (rate(raftify_queries_seconds_count[5m])) > 0.01
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Over 1 % of the queries of {{ $labels.job }} are rejected or time out."
+          runbook_url: docs/troubleshooting.md#calls-fail
+
+      - alert: RaftifySlowCalls
+        expr: histogram_quantile(0.99, rate(raftify_latency_seconds_bucket[5m])) > 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The p99 {{ $labels.kind }} latency on {{ $labels.instance }} is above 1 s."
+          runbook_url: docs/troubleshooting.md#calls-are-slow
+
+      - alert: RaftifySlowDisk
+        expr: histogram_quantile(0.99, rate(raftify_log_fsync_seconds_bucket[5m])) > 0.25
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The p99 fsync time on {{ $labels.instance }} is above 250 ms."
+          runbook_url: docs/troubleshooting.md#calls-are-slow
+
+      - alert: RaftifySnapshotsFailing
+        expr: increase(raftify_snapshot_failures_total[10m]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} could not write a snapshot."
+          runbook_url: docs/troubleshooting.md#snapshots-fail
+
+      - alert: RaftifyRepairNeeded
+        expr: sum without (stage) (raftify_repairs_total) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has needed a repair since it started."
+          runbook_url: docs/troubleshooting.md#self-repair
+
+      - alert: RaftifyClockWrong
+        expr: abs(raftify_clock_skew_seconds) > 1 or raftify_clock_lead_seconds > 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The clock or the cluster time of {{ $labels.instance }} is off by more than 1 s."
+          runbook_url: docs/troubleshooting.md#a-clock-is-wrong
+
+      - alert: RaftifyIdempotencyKeysEvicted
+        expr: min by (namespace, job) (increase(raftify_idempotency_evictions_total[10m])) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.job }} evicts idempotency keys early. Late retries are applied again."
+          runbook_url: docs/troubleshooting.md#idempotency-keys-are-evicted
+
+      - alert: RaftifyTimersOverdue
+        expr: min by (namespace, job, task) (raftify_timers_overdue_seconds) > 60
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The task {{ $labels.task }} of {{ $labels.job }} is over a minute late."
+          runbook_url: docs/troubleshooting.md#timers-are-overdue

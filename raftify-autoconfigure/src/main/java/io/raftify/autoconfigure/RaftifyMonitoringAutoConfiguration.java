@@ -1,0 +1,85 @@
+package io.raftify.autoconfigure;
+
+import io.micrometer.observation.ObservationRegistry;
+import io.raftify.actuate.CallObservation;
+import io.raftify.console.ActivityHistory;
+import io.raftify.console.RaftConsoleEndpoint;
+import io.raftify.node.RaftNode;
+import io.raftify.replication.BeanStatistics;
+import io.raftify.replication.CallObserver;
+import io.raftify.replication.ReplicatedBeans;
+import io.raftify.replication.ReplicatedStateMachine;
+import io.raftify.replication.SlowCallLog;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
+import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
+import org.springframework.boot.actuate.endpoint.web.PathMappedEndpoints;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
+
+/** Auto-configuration for observations, the slow-call log and the console. */
+@AutoConfiguration(
+        after = RaftifyAutoConfiguration.class,
+        afterName = "org.springframework.boot.micrometer.observation.autoconfigure.ObservationAutoConfiguration")
+@ConditionalOnBean({RaftNode.class, ReplicatedBeans.class})
+@EnableConfigurationProperties(MonitoringProperties.class)
+public final class RaftifyMonitoringAutoConfiguration {
+
+    @Bean
+    CallObserver raftSlowCallLog(RaftNode node, ReplicatedBeans beans, MonitoringProperties properties) {
+        SlowCallLog log = new SlowCallLog(
+                beans, properties.slowCallThreshold(), node.status().leaderId());
+        node.addListener(log);
+        node.addTimingListener(log);
+        return log::started;
+    }
+
+    @Bean
+    @ConditionalOnSingleCandidate(ObservationRegistry.class)
+    CallObserver raftCallObservations(ObservationRegistry registry) {
+        return call -> {
+            if (call.name().startsWith("raftify") && registry.getCurrentObservation() == null) {
+                return ended -> {}; // The library's background calls would each start a trace.
+            }
+            CallObservation observation = new CallObservation(registry, call.isCommand(), call.name());
+            return ended -> observation.stop(OutcomeTag.of(ended.outcome()), ended.failure());
+        };
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass({Endpoint.class, ConditionalOnAvailableEndpoint.class})
+    static class ConsoleConfiguration {
+
+        @Bean(initMethod = "start")
+        @Lazy(false)
+        @ConditionalOnAvailableEndpoint(RaftConsoleEndpoint.class)
+        ActivityHistory raftActivityHistory(RaftNode node) {
+            return new ActivityHistory(node);
+        }
+
+        @Bean
+        @ConditionalOnAvailableEndpoint
+        RaftConsoleEndpoint raftConsoleEndpoint(
+                RaftNode node,
+                ReplicatedBeans beans,
+                ObjectProvider<ReplicatedStateMachine> stateMachine,
+                ActivityHistory history,
+                ObjectProvider<HeapWatch> heap,
+                ObjectProvider<PathMappedEndpoints> endpoints) {
+            HeapWatch watch = heap.getIfAvailable();
+            return new RaftConsoleEndpoint(
+                    node,
+                    new BeanStatistics(beans),
+                    stateMachine.getIfAvailable(),
+                    history,
+                    () -> watch == null ? null : watch.warning(),
+                    endpoints);
+        }
+    }
+}

@@ -1,0 +1,315 @@
+package io.raftify.console;
+
+import io.raftify.actuate.Quorum;
+import io.raftify.console.ActivityHistory.Sample;
+import io.raftify.node.FormatStatus;
+import io.raftify.node.NodeStatus;
+import io.raftify.node.PeerStatus;
+import io.raftify.node.RaftNode;
+import io.raftify.node.RepairEvent;
+import io.raftify.node.Role;
+import io.raftify.node.StateAgreement;
+import io.raftify.replication.CommandInProgress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Says in plain words what is wrong and what to do. */
+final class Diagnosis {
+
+    /** About ten seconds. */
+    private static final int RECENT_SAMPLES = 5;
+
+    private static final Duration LONG_COMMAND = Duration.ofSeconds(2);
+    private static final Duration MAX_SKEW = Duration.ofSeconds(1);
+    private static final int SLOW_FSYNC_MILLIS = 250;
+
+    enum Severity {
+        CRITICAL,
+        WARNING,
+        NOTE
+    }
+
+    /** The {@code runbook} is a heading of docs/troubleshooting.md, and {@code member} is null for the whole cluster. */
+    record Finding(
+            Severity severity, @Nullable String member, String title, String detail, String action, String runbook) {}
+
+    private final NodeStatus status;
+    private final String self;
+    private final List<Sample> recent;
+    private final List<Finding> findings = new ArrayList<>();
+
+    Diagnosis(NodeStatus status, List<Sample> samples) {
+        this.status = status;
+        this.self = status.nodeId();
+        this.recent = samples.subList(Math.max(0, samples.size() - RECENT_SAMPLES), samples.size());
+    }
+
+    /** The most severe first. */
+    List<Finding> findings() {
+        return findings.stream().sorted(Comparator.comparing(Finding::severity)).toList();
+    }
+
+    /** Checks this member. The {@code refusal} is why its state must not be served. */
+    void checkMember(@Nullable String refusal) {
+        if (status.failure() != null || status.role() == Role.FAILED) {
+            add(
+                    Severity.CRITICAL,
+                    self,
+                    self + " has stopped after a failure",
+                    Objects.requireNonNullElse(status.failure(), "Its log has the cause"),
+                    "Fix the cause and restart it. Open another member's console for the state of the cluster.",
+                    "A member is not ready");
+        } else if (status.role() == Role.REMOVED) {
+            add(
+                    Severity.CRITICAL,
+                    self,
+                    self + " was removed from the cluster",
+                    "It serves no calls",
+                    "Stop it, or add it again with raftify add.",
+                    "A member is not ready");
+        } else if (status.role() == Role.STOPPED) {
+            add(
+                    Severity.CRITICAL,
+                    self,
+                    self + " is not running",
+                    "It is starting, shutting down or being repaired",
+                    "If this lasts, read its log.",
+                    "A member is not ready");
+        } else if (refusal != null) {
+            add(
+                    Severity.CRITICAL,
+                    self,
+                    self + " does not serve its state",
+                    refusal,
+                    "Fix the cause first. If the replicas have diverged, then run raftify repair on this member.",
+                    "A member is not ready");
+        } else if (status.parked() != null) {
+            parked(Severity.CRITICAL, self, status.parked());
+        } else if (status.leaderId() != null && !status.caughtUp()) {
+            add(
+                    Severity.WARNING,
+                    self,
+                    self + " is catching up",
+                    "It is not ready until it has applied what the others have",
+                    "Wait before you restart another member.",
+                    "A member lags");
+        }
+        String full = status.storage().full();
+        if (full != null) {
+            add(
+                    Severity.CRITICAL,
+                    self,
+                    self + " is low on disk space",
+                    full,
+                    "Free some space. No restart is needed.",
+                    "A disk is full or failing");
+        }
+        if (status.snapshotFailure() != null) {
+            // The reason can quote an exception of the application, and with it a value.
+            add(
+                    Severity.WARNING,
+                    self,
+                    self + " cannot write snapshots",
+                    "Its log and its restart time keep growing",
+                    "Fix the cause that the health detail snapshotFailure names.",
+                    "Snapshots fail");
+        }
+    }
+
+    void checkCluster() {
+        Quorum quorum = Quorum.of(status);
+        if (quorum == null) {
+            return;
+        }
+        String reach = self + " reaches " + quorum.available() + " of " + quorum.voters() + " voters, and "
+                + quorum.needed() + " are needed. ";
+        if (status.leaderId() == null && status.term() == 0) {
+            add(
+                    Severity.CRITICAL,
+                    null,
+                    "Waiting for the other members",
+                    "A member with an empty disk takes no part until it has heard from all others",
+                    "Start all members with the same peer list.",
+                    "A new cluster does not become ready");
+        } else if (status.leaderId() == null && quorum.failuresTolerated() < 0) {
+            add(
+                    Severity.CRITICAL,
+                    null,
+                    "No quorum",
+                    reach + "Commands and linearizable queries fail here",
+                    "Start the missing members with their data, or restore the network. Use raftify recover only if their data is permanently lost.",
+                    "Calls fail with NoLeaderException");
+        } else if (status.leaderId() == null) {
+            add(
+                    Severity.CRITICAL,
+                    null,
+                    "No leader",
+                    reach + "Calls wait for an election",
+                    "An election takes a few seconds. If this lasts, read the members' logs.",
+                    "No leader is elected");
+        } else if (quorum.failuresTolerated() <= 0 && quorum.available() < quorum.voters()) {
+            add(
+                    Severity.WARNING,
+                    null,
+                    "The quorum is at risk",
+                    reach + "The cluster may not survive another failure",
+                    "Do not restart or deploy another member until all are back.",
+                    "A member is unreachable");
+        } else if (quorum.failuresTolerated() == 0) {
+            add(
+                    Severity.NOTE,
+                    null,
+                    "No redundancy",
+                    "A cluster with fewer than three voters is unavailable while any of them is down",
+                    "For production, grow it to three voters with raftify add.",
+                    "A member is unreachable");
+        }
+        status.peers().forEach(this::checkPeer);
+    }
+
+    private void checkPeer(PeerStatus peer) {
+        String id = peer.nodeId();
+        Long applied = peer.appliedIndex();
+        if (peer.role() == Role.FAILED) {
+            add(
+                    Severity.WARNING,
+                    id,
+                    id + " has stopped after a failure",
+                    "It neither votes nor serves calls",
+                    "Open its console or log, fix the cause and restart it.",
+                    "A member is not ready");
+        } else if (!Quorum.isAvailable(peer)) {
+            add(
+                    Severity.WARNING,
+                    id,
+                    id + " is unreachable",
+                    peer.connected()
+                            ? "It is connected but does not answer"
+                            : "There is no connection to " + peer.address(),
+                    "Start it. If it is running, check its log and the network.",
+                    "A member is unreachable");
+        } else if (peer.parked() != null) {
+            parked(Severity.WARNING, id, peer.parked());
+        } else if (applied != null
+                && recent.size() == RECENT_SAMPLES
+                && applied < recent.get(0).commitIndex()) {
+            add(
+                    Severity.WARNING,
+                    id,
+                    id + " is lagging",
+                    "It has not applied entries that were committed several seconds ago",
+                    "After a restart, wait. Otherwise check its disk, CPU and network.",
+                    "A member lags");
+        }
+    }
+
+    private void parked(Severity severity, String id, String reason) {
+        add(
+                severity,
+                id,
+                id + " is parked and applies no commands",
+                reason,
+                "Unless the reason names another fix, restart it with the application version of the others.",
+                "A member is parked");
+    }
+
+    void checkCalls(@Nullable CommandInProgress running) {
+        if (running != null && running.duration().compareTo(LONG_COMMAND) > 0) {
+            add(
+                    Severity.CRITICAL,
+                    self,
+                    "A command blocks all calls",
+                    "'" + running.command() + "' in entry " + running.index() + " has been running for "
+                            + running.duration().toSeconds() + " s",
+                    "Find its stack trace in the log. If it never ends, deploy a fix to all members.",
+                    "A command hangs or stops members");
+        }
+        if (status.leaderId() != null && recent.stream().anyMatch(sample -> sample.failed() > 0)) {
+            add(
+                    Severity.WARNING,
+                    null,
+                    "Calls have failed",
+                    "In the last ten seconds, calls on " + self + " were rejected or timed out",
+                    "If this lasts, read the callers' exceptions, which name the cause.",
+                    "Calls fail");
+        }
+        long slow = recent.stream()
+                .filter(sample -> Objects.requireNonNullElse(sample.fsync().p99(), 0f) > SLOW_FSYNC_MILLIS)
+                .count();
+        if (slow > RECENT_SAMPLES / 2) {
+            add(
+                    Severity.WARNING,
+                    self,
+                    self + " has a slow disk",
+                    "Syncing the log repeatedly takes over " + SLOW_FSYNC_MILLIS + " ms",
+                    "Move other I/O off this disk, or use a faster one.",
+                    "Calls are slow");
+        }
+    }
+
+    void checkUpkeep(RaftNode node, @Nullable String heapWarning) {
+        RepairEvent repair = node.pendingRepair();
+        if (repair != null) {
+            add(
+                    Severity.WARNING,
+                    self,
+                    "Repair of " + self + ": " + repair.stage().name().toLowerCase(Locale.ROOT),
+                    repair.detail(),
+                    "Keep all other members running until it completes.",
+                    "Self-repair");
+        }
+        Duration skew = node.clockSkew();
+        if (skew != null && skew.abs().compareTo(MAX_SKEW) > 0) {
+            add(
+                    Severity.WARNING,
+                    self,
+                    "The clock of " + self + " is wrong",
+                    "It is " + skew.abs().toSeconds() + " s " + (skew.isNegative() ? "behind" : "ahead of")
+                            + " the majority",
+                    "Synchronize it with NTP.",
+                    "A clock is wrong");
+        }
+        if (heapWarning != null) {
+            add(
+                    Severity.WARNING,
+                    self,
+                    self + " is low on heap",
+                    heapWarning,
+                    "Restart one member at a time with a larger heap.",
+                    "The heap is nearly too small");
+        }
+        FormatStatus format = node.formatStatus();
+        if (format.upgradePending()) {
+            add(
+                    Severity.NOTE,
+                    null,
+                    "A format upgrade is pending",
+                    "The cluster is at level " + format.level() + ", and this version supports " + format.supported(),
+                    "Raise the level once all members are upgraded and you will not roll back.",
+                    "A format upgrade is pending");
+        }
+    }
+
+    void checkAgreement(StateAgreement agreement) {
+        if (agreement.kind() == StateAgreement.Kind.UNDECIDED) {
+            add(
+                    Severity.WARNING,
+                    null,
+                    "Replicas differ",
+                    agreement.detail(),
+                    "Start all members, so that a majority decides, and fix the command.",
+                    "Replicas diverge");
+        }
+    }
+
+    private void add(
+            Severity severity, @Nullable String member, String title, String detail, String action, String runbook) {
+        findings.add(
+                new Finding(severity, member, title, detail.endsWith(".") ? detail : detail + ".", action, runbook));
+    }
+}

@@ -1,0 +1,328 @@
+package io.raftify.autoconfigure;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationHandler;
+import io.micrometer.observation.ObservationRegistry;
+import io.raftify.annotation.IdempotencyKey;
+import io.raftify.annotation.ReplicatedCommand;
+import io.raftify.annotation.ReplicatedQuery;
+import io.raftify.annotation.ReplicatedState;
+import io.raftify.node.ClusterChange;
+import io.raftify.node.RaftNode;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.MDC;
+import org.springframework.boot.SpringBootConfiguration;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.annotation.Bean;
+
+/** Meters, observations and logs of one real member. */
+@NullMarked
+@ExtendWith(OutputCaptureExtension.class)
+class MonitoringTests {
+
+    private static final List<Observation.Context> observed = new CopyOnWriteArrayList<>();
+    private static final List<String> traces = new CopyOnWriteArrayList<>();
+    private static volatile boolean handlerFails;
+    private static Members members;
+    private static MeterRegistry registry;
+    private static Notes notes;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) {
+        members = new Members(
+                        1,
+                        directory,
+                        App.class,
+                        "raftify.monitoring.slow-call-threshold=50ms",
+                        "raftify.determinism.check=off")
+                .start();
+        lookUp();
+    }
+
+    private static void lookUp() {
+        registry = members.bean("n1", MeterRegistry.class);
+        notes = members.bean("n1", Notes.class);
+    }
+
+    @AfterAll
+    static void stop() {
+        members.close();
+    }
+
+    @BeforeEach
+    void reset() {
+        observed.clear();
+        traces.clear();
+        handlerFails = false;
+    }
+
+    @Test
+    void callsAreChildrenOfTheCallersObservation() {
+        Observation request = Observation.createNotStarted("request", members.bean("n1", ObservationRegistry.class));
+        request.observe(() -> {
+            notes.add("observed", "secret");
+            notes.addLater("secret").join();
+            notes.countLater().join();
+            assertThatThrownBy(() -> notes.get(-1)).isInstanceOf(IndexOutOfBoundsException.class);
+        });
+
+        assertThat(observed)
+                .allMatch(call -> request.equals(call.getParentObservation()))
+                .noneMatch(call -> call.toString().contains("secret"))
+                .map(call -> call.getName()
+                        + call.getLowCardinalityKeyValues().stream()
+                                .map(key -> key.getValue())
+                                .toList())
+                .containsExactly(
+                        "raftify.command[notes.add, value]",
+                        "raftify.command[notes.addLater, value]",
+                        "raftify.query[value, notes.countLater]",
+                        "raftify.query[exception, notes.get]");
+        assertThat(observed.get(3).getError()).isInstanceOf(IndexOutOfBoundsException.class);
+        assertThat(registry.get("raftify.queries")
+                        .tags("query", "notes.get", "outcome", "exception")
+                        .timer()
+                        .count())
+                .isOne();
+        assertThat(registry.get("raftify.queries")
+                        .tags("query", "notes.get", "outcome", "rejected")
+                        .timer()
+                        .count())
+                .isZero();
+        assertThat(registry.get("request").timer().count()).isOne();
+        assertThat(registry.find("raftify.command").meters()).isEmpty();
+    }
+
+    @Test
+    void failingHandlerDoesNotFailTheCall() {
+        handlerFails = true;
+
+        assertThat(notes.get(notes.add("handler", "kept"))).isEqualTo("kept");
+        assertThat(observed).hasSize(2);
+    }
+
+    @Test
+    void commandSeesOnlyItsOwnCallersValidTrace() {
+        addInTrace("abc123", "first");
+        notes.add("untraced", "text");
+        addInTrace("forged\nline", "second");
+        addInTrace("a".repeat(65), "third");
+
+        assertThat(traces).containsExactly("abc123/span", "null/null", "null/null", "null/null");
+    }
+
+    @Test
+    void retryInAnotherTraceIsAppliedOnce() {
+        assertThat(addInTrace("one", "retried")).isEqualTo(addInTrace("two", "retried"));
+        assertThat(traces).containsExactly("one/span");
+    }
+
+    private static int addInTrace(String trace, String key) {
+        MDC.setContextMap(Map.of("traceId", trace, "spanId", "span"));
+        try {
+            return notes.add(key, "text");
+        } finally {
+            MDC.clear();
+        }
+    }
+
+    @Test
+    void slowCallNamesWhatItWaitedFor(CapturedOutput output) {
+        // Repeated, because an earlier slow call may have used up this second's message.
+        await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
+            notes.work("secret");
+            assertThat(output.getAll())
+                    .containsPattern(
+                            "Slow command 'notes.work' took \\d+ ms \\(outcome value, leader n1\\): .*to commit and apply.* ms running 'notes.work'");
+        });
+        assertThat(output.getAll()).doesNotContain("secret");
+    }
+
+    @Test
+    void stepsAreTimedAndStateSizeSurvivesARestart() {
+        notes.add("large", "x".repeat(50_000));
+        members.bean("n1", RaftNode.class).snapshot().join();
+
+        for (String step : List.of("log.fsync", "commit", "apply", "snapshot.capture", "snapshot.write")) {
+            assertThat(registry.get("raftify." + step).timer().count()).as(step).isPositive();
+        }
+        double size = stateSize("notes");
+        assertThat(size).isBetween(50_000.0, 51_000.0);
+        assertThat(stateSize("other")).isBetween(1.0, 20.0);
+
+        members.stop("n1");
+        members.start("n1");
+        members.leader();
+        lookUp();
+
+        assertThat(stateSize("notes")).isEqualTo(size);
+        assertThat(registry.get("raftify.snapshot.install").timer().count()).isZero();
+        assertThat(registry.get("raftify.leader.changes").functionCounter().count())
+                .isZero();
+    }
+
+    private static double stateSize(String bean) {
+        return registry.get("raftify.state.size").tag("bean", bean).gauge().value();
+    }
+
+    @Test
+    @Tag("slow")
+    void metersFollowTheCluster(@TempDir Path directory) {
+        try (Members three = new Members(3, directory, App.class, "raftify.determinism.check=off").start()) {
+            String survivor = three.follower();
+            MeterRegistry meters = three.bean(survivor, MeterRegistry.class);
+            awaitGauges(
+                    meters,
+                    Map.of("has.leader", 1, "ready", 1, "voters", 3, "failures.tolerated", 1, "peer.connected", 2));
+            try (MDC.MDCCloseable unused = MDC.putCloseable("traceId", "everywhere")) {
+                three.bean(survivor, Notes.class).add("key", "text");
+            }
+            await().atMost(Duration.ofSeconds(60))
+                    .untilAsserted(() -> assertThat(traces).hasSize(3).containsOnly("everywhere/null"));
+
+            String former = three.leader();
+            three.stop(former);
+            awaitGauges(meters, Map.of("has.leader", 1, "failures.tolerated", 0, "peer.connected", 1));
+            await().atMost(Duration.ofSeconds(60))
+                    .until(() -> meters.get("raftify.leader.changes")
+                                    .functionCounter()
+                                    .count()
+                            > 0);
+
+            for (int i = 0; i < 3; i++) {
+                three.bean(survivor, Notes.class).addLater("text").join();
+                three.ids()
+                        .forEach(id -> three.bean(id, RaftNode.class).snapshot().join());
+            }
+            assertThat(meters.get("raftify.peer.lag")
+                            .tag("peer", former)
+                            .gauge()
+                            .value())
+                    .isPositive();
+            MeterRegistry restarted = three.start(former).getBean(MeterRegistry.class);
+            await().atMost(Duration.ofSeconds(60))
+                    .until(() ->
+                            restarted.get("raftify.snapshot.install").timer().count() > 0);
+
+            three.bean(survivor, RaftNode.class)
+                    .change(ClusterChange.remove(former), Duration.ofSeconds(60))
+                    .join();
+            await().atMost(Duration.ofSeconds(60))
+                    .until(() -> meters.find("raftify.peer.lag").gauges().size() == 1);
+
+            three.ids().stream().filter(id -> !id.equals(survivor)).forEach(three::stop);
+            awaitGauges(
+                    meters,
+                    Map.of("has.leader", 0, "ready", 0, "voters", 2, "failures.tolerated", -1, "peer.connected", 0));
+        }
+    }
+
+    private static void awaitGauges(MeterRegistry meters, Map<String, Integer> sums) {
+        await().atMost(Duration.ofSeconds(60))
+                .untilAsserted(() ->
+                        sums.forEach((name, sum) -> assertThat(meters.get("raftify." + name).gauges().stream()
+                                        .mapToDouble(Gauge::value)
+                                        .sum())
+                                .as(name)
+                                .isEqualTo(sum.doubleValue())));
+    }
+
+    @SpringBootConfiguration
+    @EnableAutoConfiguration
+    static class App {
+
+        @Bean
+        Notes notes() {
+            return new Notes();
+        }
+
+        @Bean
+        Other other() {
+            return new Other();
+        }
+
+        @Bean
+        ObservationHandler<Observation.Context> recorder() {
+            return new ObservationHandler<>() {
+                @Override
+                public boolean supportsContext(Observation.Context context) {
+                    return String.valueOf(context.getName()).startsWith("raftify.");
+                }
+
+                @Override
+                public void onStop(Observation.Context context) {
+                    observed.add(context);
+                    if (handlerFails) {
+                        throw new IllegalStateException("broken handler");
+                    }
+                }
+            };
+        }
+    }
+
+    static class Notes {
+
+        @ReplicatedState
+        private final List<String> texts = new ArrayList<>();
+
+        @ReplicatedCommand("notes.add")
+        public int add(@IdempotencyKey String key, String text) {
+            traces.add(MDC.get("traceId") + "/" + MDC.get("spanId"));
+            texts.add(text);
+            return texts.size() - 1;
+        }
+
+        @ReplicatedCommand("notes.addLater")
+        public CompletableFuture<Boolean> addLater(String text) {
+            return CompletableFuture.completedFuture(texts.add(text));
+        }
+
+        @ReplicatedCommand("notes.work")
+        public void work(String argument) throws InterruptedException {
+            Thread.sleep(60);
+        }
+
+        @ReplicatedQuery
+        public String get(int index) {
+            return texts.get(index);
+        }
+
+        @ReplicatedQuery
+        public CompletableFuture<Integer> countLater() {
+            return CompletableFuture.completedFuture(texts.size());
+        }
+    }
+
+    static class Other {
+
+        @ReplicatedState
+        private long count;
+
+        @ReplicatedCommand("other.next")
+        public long next() {
+            return ++count;
+        }
+    }
+}

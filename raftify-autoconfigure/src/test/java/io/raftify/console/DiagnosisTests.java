@@ -1,0 +1,108 @@
+package io.raftify.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftify.node.NodeStatus;
+import io.raftify.node.PeerStatus;
+import io.raftify.node.Role;
+import io.raftify.node.StorageStatus;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+@NullMarked
+class DiagnosisTests {
+
+    private static final PeerStatus HEALTHY = peer("n2", Role.FOLLOWER, 0, 100);
+    private static final PeerStatus FROZEN = peer("n3", Role.FOLLOWER, 30, 100);
+
+    @Test
+    void peerThatIsOnlyOneReportBehindIsHealthy() throws IOException {
+        assertThat(titles(Role.LEADER, "n1", HEALTHY, peer("n3", Role.FOLLOWER, 1, 90)))
+                .isEmpty();
+        assertThat(titles(Role.LEADER, "n1", HEALTHY, peer("n3", Role.FOLLOWER, 1, 10)))
+                .containsExactly("n3 is lagging");
+    }
+
+    @Test
+    void connectedPeerDoesNotCountIfItIsSilentOrFailed() throws IOException {
+        assertThat(titles(Role.LEADER, "n1", HEALTHY, FROZEN))
+                .containsExactly("The quorum is at risk", "n3 is unreachable");
+        assertThat(titles(Role.FOLLOWER, null, peer("n2", Role.FAILED, 0, 100), FROZEN))
+                .containsExactly("No quorum", "n2 has stopped after a failure", "n3 is unreachable");
+    }
+
+    @Test
+    void learnersDoNotCount() throws IOException {
+        assertThat(titles(Role.FOLLOWER, null, HEALTHY, FROZEN)).startsWith("No leader");
+        assertThat(titles(Role.LEARNER, null, HEALTHY, FROZEN)).startsWith("No quorum");
+        assertThat(titles(Role.FOLLOWER, null, peer("n2", Role.LEARNER, 0, 100), FROZEN))
+                .startsWith("No quorum");
+    }
+
+    @Test
+    void failedMemberDoesNotJudgeTheOthers() throws IOException {
+        assertThat(titles(Role.FAILED, null, HEALTHY, FROZEN)).containsExactly("n1 has stopped after a failure");
+    }
+
+    @Test
+    void singleMemberHasNoRedundancy() throws IOException {
+        assertThat(titles(Role.LEADER, "n1")).containsExactly("No redundancy");
+    }
+
+    private static PeerStatus peer(String id, Role role, int silentSeconds, long applied) {
+        return new PeerStatus(
+                id,
+                role != Role.LEARNER,
+                id + ":7400",
+                true,
+                role,
+                1L,
+                applied,
+                applied,
+                applied,
+                100 - applied,
+                null,
+                Duration.ofSeconds(silentSeconds),
+                null);
+    }
+
+    private static List<String> titles(Role role, @Nullable String leader, PeerStatus... peers) throws IOException {
+        NodeStatus status = new NodeStatus(
+                "n1",
+                "test",
+                role,
+                1,
+                leader,
+                1,
+                100,
+                100,
+                100,
+                0,
+                0,
+                null,
+                0,
+                true,
+                List.of(peers),
+                new StorageStatus("memory", "none", null, 1, 0, null),
+                null,
+                null);
+        LatencyHistogram.Summary idle = new LatencyHistogram().drain(1);
+        Diagnosis diagnosis = new Diagnosis(
+                status,
+                Collections.nCopies(5, new ActivityHistory.Sample(0, 50, true, 0, idle, idle, idle, idle, idle)));
+        diagnosis.checkMember(null);
+        diagnosis.checkCluster();
+        diagnosis.checkCalls(null);
+        assertThat(diagnosis.findings())
+                .map(finding -> "## " + finding.runbook())
+                .isSubsetOf(Files.readAllLines(Path.of("../docs/troubleshooting.md")));
+        return diagnosis.findings().stream().map(Diagnosis.Finding::title).toList();
+    }
+}

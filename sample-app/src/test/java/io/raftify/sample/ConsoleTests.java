@@ -1,0 +1,94 @@
+package io.raftify.sample;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.raftify.node.RaftException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+
+/** The console in a browser. Screenshots are left in the build directory. */
+@NullMarked
+@Tag("slow")
+class ConsoleTests {
+
+    private static final String MARKUP = "<img src=x onerror=alert(1)>";
+
+    @Test
+    void consoleFollowsTheClusterFromHealthyToDown(@TempDir Path work) throws Exception {
+        try (LocalTool driver = new LocalTool("chromedriver", "--port={port}");
+                Browser browser = new Browser(driver);
+                MembersInOneJvm members = new MembersInOneJvm(
+                        3, work, "--management.endpoints.web.path-mapping.raftconsole=cluster/console")) {
+            members.startAll();
+            String url = members.url("n1");
+            browser.open(url + "/actuator/cluster/console");
+            AtomicInteger show = new AtomicInteger();
+            await().atMost(Duration.ofMinutes(1))
+                    .ignoreExceptionsInstanceOf(RaftException.class)
+                    .until(() -> {
+                        members.sell("n1", show.incrementAndGet(), 1, "secret-" + show);
+                        members.boxOffice("n1").show(1);
+                        return browser.evaluate("document.querySelectorAll('#plots path[d*=L]').length")
+                                        .asInt()
+                                >= 9;
+                    });
+            browser.awaitText("#verdict", "Healthy");
+            browser.awaitText("#members", "n1", "n2", "n3", "Leader", "Ready");
+            browser.awaitText("#commands", "sell");
+            browser.awaitText("#state", "boxOffice");
+            browser.screenshot("console-healthy");
+            assertThat(browser.evaluate("fetch('?part=data').then(answer => answer.text())")
+                            .asString())
+                    .contains("sell")
+                    .doesNotContain("secret");
+            assertThat(browser.evaluate("fetch('', {method: 'POST'}).then(answer => answer.status)")
+                            .asInt())
+                    .isEqualTo(405);
+            assertThat(browser.evaluate("fetch('?part=../x').then(answer => answer.status)")
+                            .asInt())
+                    .isEqualTo(400);
+            assertThat(browser.evaluate("performance.getEntriesByType('resource').map(each => each.name)")
+                            .values())
+                    .isNotEmpty()
+                    .allMatch(each -> each.asString().startsWith(url + "/actuator/"));
+
+            members.stop("n3");
+            browser.awaitText("body", "Degraded", "The quorum is at risk", "n3 is unreachable");
+            browser.screenshot("console-degraded");
+
+            members.stop("n2");
+            browser.awaitText(
+                    "body", "Critical", "No quorum", "reaches 1 of 3 voters", "Start the missing members", "shaded");
+            browser.screenshot("console-no-quorum");
+            assertMarkupStaysText(browser);
+
+            members.stop("n1");
+            browser.awaitText("body", "Unknown", "This page is out of date");
+        }
+    }
+
+    /** Renders the member's real answer with every string replaced. */
+    private static void assertMarkupStaysText(Browser browser) throws Exception {
+        JsonNode texts = browser.evaluate("""
+                fetch('?part=data').then(answer => answer.text()).then(json => {
+                  const markup = arguments[0];
+                  const data = JSON.parse(json, (key, value) => typeof value === 'string' ? markup : value);
+                  showData({...data, stateBytes: {[markup]: 1}});
+                  showLocks({total: 1, locks: [{name: markup, member: markup, acquiredAt: markup, leaseMillis: 1, waiters: 0}]});
+                  showTimers({tasks: [{task: markup, kind: markup, pending: 1, overdueMillis: 0}]});
+                  return ['cluster', 'findings', 'members', 'commands', 'state', 'locks', 'timers']
+                    .map(id => document.getElementById(id).innerHTML.replace(/class="[^"]*"/g, ''));
+                })""", MARKUP);
+        assertThat(texts.values())
+                .hasSize(7)
+                .allSatisfy(
+                        html -> assertThat(html.asString()).contains("&lt;img").doesNotContain("<img"));
+    }
+}

@@ -1,0 +1,352 @@
+# For `promtool test rules`. Each series is healthy for 30 minutes; after that exactly one alert must fire.
+rule_files:
+  - ../../../../docs/monitoring/alerts.yml
+tests:
+  - name: RaftifyQuorumLost
+    interval: 1m
+    input_series:
+      - series: 'raftify_failures_tolerated{job="shop",instance="a"}'
+        values: 1x29 -1x30
+      - series: 'raftify_has_leader{job="shop",instance="a"}'
+        values: 1x29 0x30
+      - series: 'raftify_ready{job="shop",instance="a"}'
+        values: 1x29 0x30
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 55m
+        exp_samples:
+          - labels: '{alertname="RaftifyQuorumLost",job="shop"}'
+            value: 1
+
+  - name: RaftifyNoLeader
+    interval: 1m
+    input_series:
+      - series: 'raftify_has_leader{job="shop",instance="a"}'
+        values: 1x29 0x30
+      - series: 'raftify_failures_tolerated{job="shop",instance="a"}'
+        values: 1x60
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 55m
+        exp_samples:
+          - labels: '{alertname="RaftifyNoLeader",job="shop"}'
+            value: 1
+
+  - name: RaftifyClusterDown
+    interval: 1m
+    input_series:
+      - series: 'raftify_ready{job="shop",instance="a"}'
+        values: 1x29 stale
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 55m
+        exp_samples:
+          - labels: '{alertname="RaftifyClusterDown",job="shop"}'
+            value: 1
+
+  - name: RaftifyReplicasDiverged
+    interval: 1m
+    input_series:
+      - series: 'raftify_divergences_total{job="shop",instance="a"}'
+        values: 0x29 1x30
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 55m
+        exp_samples:
+          - labels: '{alertname="RaftifyReplicasDiverged",job="shop"}'
+            value: 1
+
+  - name: RaftifyApplyStalled
+    interval: 1m
+    input_series:
+      - series: 'raftify_index_applied{job="shop",instance="a"}'
+        values: 0+10x29 290x30
+      - series: 'raftify_index_commit{job="shop",instance="a"}'
+        values: 2+10x60
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 55m
+        exp_samples:
+          - labels: '{alertname="RaftifyApplyStalled",job="shop"}'
+            value: 1
+
+  - name: RaftifyDiskFull
+    interval: 1m
+    input_series:
+      - series: 'raftify_disk_full{job="shop",instance="a"}'
+        values: 0x29 1x30
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 55m
+        exp_samples:
+          - labels: '{alertname="RaftifyDiskFull",job="shop"}'
+            value: 1
+
+  - name: RaftifyQuorumAtRisk
+    interval: 1m
+    input_series:
+      - series: 'raftify_failures_tolerated{job="shop",instance="a"}'
+        values: 1x29 0x30
+      - series: 'raftify_failures_tolerated{job="shop",instance="b"}'
+        values: 1x29 -1x30
+      - series: 'raftify_voters{job="shop",instance="a"}'
+        values: 3x60
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 55m
+        exp_samples:
+          - labels: '{alertname="RaftifyQuorumAtRisk",job="shop"}'
+            value: 1
+
+  - name: RaftifyPeerUnreachable
+    interval: 1m
+    input_series:
+      - series: 'raftify_peer_connected{job="shop",instance="a",peer="n3"}'
+        values: 1x9 0 0 1x17 0x30
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 55m
+        exp_samples:
+          - labels: '{alertname="RaftifyPeerUnreachable",job="shop"}'
+            value: 1
+
+  - name: RaftifyMemberNotReady
+    interval: 1m
+    input_series:
+      - series: 'raftify_ready{job="shop",instance="a"}'
+        values: 1x29 0x30
+      - series: 'raftify_has_leader{job="shop",instance="b"}'
+        values: 1x60
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 55m
+        exp_samples:
+          - labels: '{alertname="RaftifyMemberNotReady",job="shop"}'
+            value: 1
+
+  - name: RaftifyMemberParked
+    interval: 1m
+    input_series:
+      - series: 'raftify_parked{job="shop",instance="a"}'
+        values: 0x29 1x30
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 55m
+        exp_samples:
+          - labels: '{alertname="RaftifyMemberParked",job="shop"}'
+            value: 1
+
+  - name: RaftifyPeerLagging
+    interval: 1m
+    input_series:
+      - series: 'raftify_peer_lag{job="shop",instance="a",peer="n3"}'
+        values: 30000x29 900000x30
+      - series: 'raftify_peer_connected{job="shop",instance="a",peer="n3"}'
+        values: 1x60
+      - series: 'raftify_index_commit{job="shop",instance="a"}'
+        values: 0+1800000x60
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 55m
+        exp_samples:
+          - labels: '{alertname="RaftifyPeerLagging",job="shop"}'
+            value: 1
+
+  - name: RaftifyFrequentLeaderChanges
+    interval: 1m
+    input_series:
+      - series: 'raftify_leader_changes_total{job="shop",instance="a"}'
+        values: 0x15 1 2 3x11 4+1x30
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 55m
+        exp_samples:
+          - labels: '{alertname="RaftifyFrequentLeaderChanges",job="shop"}'
+            value: 1
+
+  - name: RaftifyCommandsFailing
+    interval: 1m
+    input_series:
+      - series: 'raftify_proposals_seconds_count{job="shop",instance="a",outcome="rejected"}'
+        values: 0x29 1+1x30
+      - series: 'raftify_proposals_seconds_count{job="shop",instance="a",outcome="exception"}'
+        values: 0+10x60
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 55m
+        exp_samples:
+          - labels: '{alertname="RaftifyCommandsFailing",job="shop"}'
+            value: 1
+
+  - name: RaftifyQueriesFailing
+    interval: 1m
+    input_series:
+      - series: 'raftify_queries_seconds_count{job="shop",instance="a",outcome="rejected"}'
+        values: 0x29 1+1x30
+      - series: 'raftify_queries_seconds_count{job="shop",instance="a",outcome="exception"}'
+        values: 0+10x60
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 55m
+        exp_samples:
+          - labels: '{alertname="RaftifyQueriesFailing",job="shop"}'
+            value: 1
+
+  - name: RaftifySlowCalls
+    interval: 1m
+    input_series:
+      - series: 'raftify_latency_seconds_bucket{job="shop",instance="a",kind="command",le="0.01"}'
+        values: 0+100x29 2900x30
+      - series: 'raftify_latency_seconds_bucket{job="shop",instance="a",kind="command",le="1.0"}'
+        values: 0+100x29 2900x30
+      - series: 'raftify_latency_seconds_bucket{job="shop",instance="a",kind="command",le="2.5"}'
+        values: 0+100x60
+      - series: 'raftify_latency_seconds_bucket{job="shop",instance="a",kind="command",le="+Inf"}'
+        values: 0+100x60
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 55m
+        exp_samples:
+          - labels: '{alertname="RaftifySlowCalls",job="shop"}'
+            value: 1
+
+  - name: RaftifySlowDisk
+    interval: 1m
+    input_series:
+      - series: 'raftify_log_fsync_seconds_bucket{job="shop",instance="a",le="0.01"}'
+        values: 0+100x29 2900x30
+      - series: 'raftify_log_fsync_seconds_bucket{job="shop",instance="a",le="1.0"}'
+        values: 0+100x29 2900x30
+      - series: 'raftify_log_fsync_seconds_bucket{job="shop",instance="a",le="2.5"}'
+        values: 0+100x60
+      - series: 'raftify_log_fsync_seconds_bucket{job="shop",instance="a",le="+Inf"}'
+        values: 0+100x60
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 55m
+        exp_samples:
+          - labels: '{alertname="RaftifySlowDisk",job="shop"}'
+            value: 1
+
+  - name: RaftifySnapshotsFailing
+    interval: 1m
+    input_series:
+      - series: 'raftify_snapshot_failures_total{job="shop",instance="a"}'
+        values: 0x29 1+1x30
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 55m
+        exp_samples:
+          - labels: '{alertname="RaftifySnapshotsFailing",job="shop"}'
+            value: 1
+
+  - name: RaftifyRepairNeeded
+    interval: 1m
+    input_series:
+      - series: 'raftify_repairs_total{job="shop",instance="a",stage="started"}'
+        values: 0x29 1x30
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 55m
+        exp_samples:
+          - labels: '{alertname="RaftifyRepairNeeded",job="shop"}'
+            value: 1
+
+  - name: RaftifyClockWrong
+    interval: 1m
+    input_series:
+      - series: 'raftify_clock_skew_seconds{job="shop",instance="a"}'
+        values: 0.1x29 -3x30
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 55m
+        exp_samples:
+          - labels: '{alertname="RaftifyClockWrong",job="shop"}'
+            value: 1
+
+  - name: RaftifyIdempotencyKeysEvicted
+    interval: 1m
+    input_series:
+      - series: 'raftify_idempotency_evictions_total{job="shop",instance="a"}'
+        values: 0x29 1+1x30
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 55m
+        exp_samples:
+          - labels: '{alertname="RaftifyIdempotencyKeysEvicted",job="shop"}'
+            value: 1
+
+  - name: RaftifyTimersOverdue
+    interval: 1m
+    input_series:
+      - series: 'raftify_timers_overdue_seconds{job="shop",instance="a",task="expire"}'
+        values: 0x29 60+60x30
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 55m
+        exp_samples:
+          - labels: '{alertname="RaftifyTimersOverdue",job="shop"}'
+            value: 1
