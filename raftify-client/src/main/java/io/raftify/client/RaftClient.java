@@ -29,6 +29,11 @@ import java.util.function.Function;
  */
 public final class RaftClient implements AutoCloseable {
 
+    /** Members may drop a key with this prefix after five minutes. */
+    private static final String SHORT_LIVED_PREFIX = "raftify-retry:";
+
+    private static final Duration SHORT_LIVED_TIMEOUT = Duration.ofMinutes(2);
+
     private final List<Connection> members;
     private final Duration timeout;
 
@@ -78,7 +83,11 @@ public final class RaftClient implements AutoCloseable {
      * @throws CallFailedException if there is none
      */
     public String call(String command, String arguments) {
-        return call(command, arguments, UUID.randomUUID().toString());
+        return call(command, arguments, newKey());
+    }
+
+    private String newKey() {
+        return (timeout.compareTo(SHORT_LIVED_TIMEOUT) <= 0 ? SHORT_LIVED_PREFIX : "") + UUID.randomUUID();
     }
 
     /**
@@ -92,7 +101,7 @@ public final class RaftClient implements AutoCloseable {
         CallRequest request = CallRequest.newBuilder()
                 .setName(command)
                 .setArguments(arguments)
-                .setKey(key.isEmpty() ? UUID.randomUUID().toString() : key) // Each retry without a key would apply.
+                .setKey(key.isEmpty() ? newKey() : key) // Each retry without a key would apply.
                 .build();
         return send((member, nanosLeft) -> RaftServiceGrpc.newFutureStub(member)
                         .withDeadlineAfter(nanosLeft, TimeUnit.NANOSECONDS)

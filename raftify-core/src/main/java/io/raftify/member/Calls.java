@@ -9,6 +9,7 @@ import io.raftify.node.CallKey;
 import io.raftify.node.DiskFullException;
 import io.raftify.node.FormatVersion;
 import io.raftify.node.IdempotencyKeyReusedException;
+import io.raftify.node.KeyPolicy;
 import io.raftify.node.NoLeaderException;
 import io.raftify.node.NodeStoppedException;
 import io.raftify.node.OutcomeUnknownException;
@@ -117,6 +118,10 @@ final class Calls {
     }
 
     CompletableFuture<byte[]> propose(byte[] command, @Nullable CallKey key, Duration timeout) {
+        return propose(command, key, false, timeout);
+    }
+
+    CompletableFuture<byte[]> propose(byte[] command, @Nullable CallKey key, boolean shortLived, Duration timeout) {
         if (command.length > maxSize) {
             return CompletableFuture.failedFuture(new ProposalTooLargeException("Not proposed: the command has "
                     + command.length + " bytes, but at most " + maxSize + " are allowed."));
@@ -126,9 +131,15 @@ final class Calls {
             entry.setKey(Key.newBuilder()
                     .setName(ByteString.copyFrom(key.name()))
                     .setForm(key.form())
+                    .setShortLived(shortLived)
                     .setArguments(ByteString.copyFrom(key.arguments())));
         }
         return begin(new Call(entry, command.length, timeout));
+    }
+
+    CompletableFuture<Void> setKeyPolicy(KeyPolicy policy, Duration timeout) {
+        return begin(new Call(Entry.newBuilder().setKeyLimits(StoredKeys.limitsOf(policy)), 0, timeout))
+                .thenRun(() -> {});
     }
 
     CompletableFuture<byte[]> resolve(CommandId id, Duration timeout) {
@@ -136,8 +147,8 @@ final class Calls {
     }
 
     /** Appends an entry that only raises the format level. Having no command, it always completes exceptionally. */
-    CompletableFuture<byte[]> raiseFormatLevel(int level, Duration timeout) {
-        return begin(new Call(Entry.newBuilder().setFormatLevel(level), 0, timeout));
+    CompletableFuture<byte[]> raiseFormatLevel(int level, boolean tablesInHeap, Duration timeout) {
+        return begin(new Call(Entry.newBuilder().setFormatLevel(level).setTablesInHeap(tablesInHeap), 0, timeout));
     }
 
     /** Puts an entry into the log that changes nothing: it asks for a command that there never was. */
@@ -317,11 +328,18 @@ final class Calls {
                 case NOT_KEPT -> fail(unknown("It was applied, but what it came to is not kept any more."));
                 case RESOLVED ->
                     fail(new ProposalRejectedException(
-                            "Not applied: the outcome of the command was asked for before it was"
-                                    + " applied, and from then on it is not."));
+                            entry.hasKeyLimits()
+                                    ? "Key policy not changed: it needs format level 2. Run 'raftify upgrade' first."
+                                    : "Not applied: the outcome of the command was asked for before it was"
+                                            + " applied, and from then on it is not."));
                 case KEY_REUSED ->
                     fail(new IdempotencyKeyReusedException(
                             "Not applied: its idempotency key was used before, with other arguments."));
+                case KEYS_FULL ->
+                    fail(
+                            new OverloadedException(
+                                    "Not applied: the budget for idempotency keys is full, and all keys are"
+                                            + " younger than the guaranteed minimum. Retry later, or raise it with 'raftify keys --budget'."));
                 case FORGOTTEN -> forgotten(by);
                 case UNKNOWN, NOT_TAKEN -> tryAgain(by, reason);
                 case OVERLOADED -> refusedByLeader(by, reason, OverloadedException::new);

@@ -6,8 +6,10 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.raftify.member.wire.Entry;
 import io.raftify.node.CommittedCommand;
 import io.raftify.node.FormatVersion;
+import io.raftify.node.KeyPolicy;
 import io.raftify.node.StateMachine;
 import io.raftify.node.StateSnapshot;
+import io.raftify.node.StateTables;
 import io.raftify.node.StoredSnapshot;
 import io.raftify.node.UnsupportedEntryException;
 import java.io.ByteArrayOutputStream;
@@ -29,11 +31,25 @@ final class ExactlyOnce {
     private final FormatLevel format;
     private volatile LogTime time = new LogTime();
     private Sessions sessions = new Sessions();
-    private volatile KeyedOutcomes keyed = new KeyedOutcomes();
+    private volatile KeyStore keyed = new KeyedOutcomes();
+    private volatile boolean tablesInHeap = true;
+    private StateTables tables = StateTables.inMemory();
 
     ExactlyOnce(StateMachine stateMachine) {
         this.stateMachine = stateMachine;
         this.format = new FormatLevel(() -> FormatLevel.supportedByThisMember(stateMachine));
+    }
+
+    /** See {@link StateMachine#attach}. */
+    void attach(StateTables empty, boolean inHeap) {
+        tablesInHeap = inHeap;
+        tables = empty;
+        stateMachine.attach(empty);
+    }
+
+    /** Whether tables take heap space even from format level 2 on. Callable from any thread. */
+    boolean hasTablesInHeap() {
+        return tablesInHeap;
     }
 
     FormatLevel format() {
@@ -45,8 +61,8 @@ final class ExactlyOnce {
         return time.latest();
     }
 
-    /** The idempotency keys; another object after a restore. Callable from any thread. */
-    KeyedOutcomes keys() {
+    /** The idempotency keys; another object after a restore or a format upgrade. Callable from any thread. */
+    KeyStore keys() {
         return keyed;
     }
 
@@ -58,21 +74,26 @@ final class ExactlyOnce {
     Outcome apply(long index, long term, ByteBuffer bytes) {
         Entry entry = parse(index, bytes);
         format.apply(index, entry);
+        if (keyed instanceof KeyedOutcomes inHeap && format.current() >= FormatLevel.STORED_STATE) {
+            keyed = StoredKeys.takeOver(
+                    inHeap, tables, entry.getTablesInHeap() ? KeyPolicy.HEAP_DEFAULT : KeyPolicy.DEFAULT);
+        }
         long now = time.advance(entry.getProposer(), entry.getProposedAtMillis());
         sessions.expire(time.agreed());
-        keyed.expire(time.agreed());
+        keyed.expire(time);
         CommandId id = CommandId.of(entry);
         if (MigratedEntries.isMigrated(entry)) {
-            return MigratedEntries.apply(index, now, entry, sessions, keyed, () -> run(index, term, now, id, entry));
+            // Migrated entries precede any format upgrade.
+            return MigratedEntries.apply(
+                    index, now, entry, sessions, (KeyedOutcomes) keyed, () -> run(index, term, now, id, entry));
         }
         return switch (sessions.standing(id, index, now)) {
             case OVER -> sessions.outcome(id);
             case FORGOTTEN -> Outcome.of(Outcome.Kind.FORGOTTEN);
             case NEW -> {
-                // The id of a migrated session does not show whether the session has expired.
                 Outcome outcome = entry.hasCommand()
                         ? applyUnlessKeyIsKnown(index, term, now, id, entry)
-                        : Outcome.of(id.isMigrated() ? Outcome.Kind.FORGOTTEN : Outcome.Kind.RESOLVED);
+                        : applyWithoutCommand(id, entry);
                 sessions.keep(id, outcome, entry.getAnsweredBelow());
                 yield outcome;
             }
@@ -115,6 +136,15 @@ final class ExactlyOnce {
         return entry;
     }
 
+    private Outcome applyWithoutCommand(CommandId id, Entry entry) {
+        if (entry.hasKeyLimits() && keyed instanceof StoredKeys stored) {
+            stored.limit(entry.getKeyLimits());
+            return Outcome.of(Outcome.Kind.RESULT);
+        }
+        // The id of a migrated session does not show whether the session has expired.
+        return Outcome.of(id.isMigrated() ? Outcome.Kind.FORGOTTEN : Outcome.Kind.RESOLVED);
+    }
+
     private Outcome applyUnlessKeyIsKnown(long index, long term, long now, CommandId id, Entry entry) {
         Outcome before = entry.hasKey() ? keyed.find(entry.getKey()) : null;
         if (before == null && entry.hasKey()) {
@@ -122,6 +152,9 @@ final class ExactlyOnce {
         }
         if (before != null) {
             return before;
+        }
+        if (entry.hasKey() && !keyed.admit()) {
+            return Outcome.of(Outcome.Kind.KEYS_FULL);
         }
         Outcome outcome = run(index, term, now, id, entry);
         if (entry.hasKey()) {
@@ -156,20 +189,32 @@ final class ExactlyOnce {
 
     /** Replaces all by what {@link #snapshot} wrote, or changes nothing of it. */
     void restore(StoredSnapshot snapshot) throws IOException {
-        format.restore(snapshot, this::restoreContent);
+        format.restore(snapshot, content -> restoreContent(content, snapshot.tables()));
     }
 
-    private void restoreContent(StoredSnapshot snapshot) throws IOException {
+    private void restoreContent(StoredSnapshot snapshot, @Nullable StateTables ofSnapshot) throws IOException {
+        StateTables readTables = ofSnapshot != null ? ofSnapshot : StateTables.inMemory();
         try (DataInputStream in = new DataInputStream(snapshot.open())) {
             int length = in.readInt();
             LogTime readTime = LogTime.read(in);
             Sessions readSessions = Sessions.read(in);
-            KeyedOutcomes readKeyed = KeyedOutcomes.read(in);
-            stateMachine.restore(() -> {
-                InputStream own = snapshot.open();
-                own.skipNBytes(Integer.BYTES + (long) length);
-                return own;
+            int keys = in.readInt();
+            KeyStore readKeyed =
+                    keys == StoredKeys.MARKER ? StoredKeys.read(in, readTables) : KeyedOutcomes.read(in, keys);
+            stateMachine.restore(new StoredSnapshot() {
+                @Override
+                public InputStream open() throws IOException {
+                    InputStream own = snapshot.open();
+                    own.skipNBytes(Integer.BYTES + (long) length);
+                    return own;
+                }
+
+                @Override
+                public @Nullable StateTables tables() {
+                    return ofSnapshot;
+                }
             });
+            tables = readTables;
             time = readTime;
             sessions = readSessions;
             keyed = readKeyed;

@@ -59,9 +59,14 @@ final class FormatLevel {
 
     /** Makes a serialized entry raise the level. In protobuf, the last occurrence of a field wins. */
     static byte[] stamp(byte[] entry, int level) {
+        return stamp(entry, level, false);
+    }
+
+    static byte[] stamp(byte[] entry, int level, boolean tablesInHeap) {
         byte[] fields = Entry.newBuilder()
                 .setFormatVersion(LEVELED_VERSION)
                 .setFormatLevel(level)
+                .setTablesInHeap(tablesInHeap)
                 .build()
                 .toByteArray();
         return ByteBuffer.allocate(entry.length + fields.length)

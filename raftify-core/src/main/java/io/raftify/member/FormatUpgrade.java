@@ -116,7 +116,7 @@ final class FormatUpgrade {
             return entry;
         }
         if (complete) {
-            return FormatLevel.stamp(entry, common);
+            return FormatLevel.stamp(entry, common, state.hasTablesInHeap());
         }
         return System.nanoTime() - leadingSince < REPORT_WAIT_NANOS ? null : entry;
     }
@@ -198,7 +198,7 @@ final class FormatUpgrade {
         }
         // The entry has no command and so no result; the read tells whether it was applied.
         return calls.get()
-                .raiseFormatLevel(target, remaining(deadline))
+                .raiseFormatLevel(target, state.hasTablesInHeap(), remaining(deadline))
                 .handle((none, ended) -> ended)
                 .thenCompose(ended -> reads.readIndex(remaining(deadline)).handle((index, unread) -> {
                     if (level() < target) {

@@ -2,6 +2,8 @@ package io.raftify.member;
 
 import com.google.protobuf.ByteString;
 import io.raftify.member.wire.Key;
+import io.raftify.node.KeyBudget;
+import io.raftify.node.MigratedKeys;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -10,23 +12,24 @@ import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What became of commands that were called with a {@link io.raftify.node.CallKey}, whoever called them. Forgotten after a day
- * by the log's time, the oldest first when there are too many.
+ * by the log's time, the oldest first when there are too many. Used at format level 1; see {@link StoredKeys}.
  *
  * <p>Which keys are known follows from the log alone. How many bytes their outcomes have does not, so when there are too many
  * of those, results are dropped, oldest first, and their keys stay known.
  */
-final class KeyedOutcomes {
+final class KeyedOutcomes implements KeyStore {
 
     static final Duration KEPT = Duration.ofDays(1);
     static final int MOST = 100_000;
     static final long MOST_BYTES = 64L << 20;
 
     /** The first call with a key, and when it was applied, by the log's time. */
-    private record Kept(Key call, Outcome outcome, long since) {}
+    record Kept(Key call, Outcome outcome, long since) {}
 
     /** By the names of the keys, oldest first. */
     private final LinkedHashMap<ByteString, Kept> outcomes = new LinkedHashMap<>();
@@ -37,19 +40,36 @@ final class KeyedOutcomes {
     private long bytes;
     private long newestSince;
     private long evictedEarly;
-    private volatile Usage usage = new Usage(0, 0, 0);
+    private long droppedResults;
+    private volatile Usage usage = new Usage(0, 0, 0, new KeyBudget(null, MOST, 0, 0, 0));
 
-    /** For monitoring; not part of the replicated state. */
-    record Usage(int keys, long oldestSince, long evictedEarly) {}
-
-    /** Callable from any thread. */
-    Usage usage() {
+    @Override
+    public Usage usage() {
         return usage;
     }
 
     private void publishUsage() {
         long oldestSince = outcomes.isEmpty() ? 0 : outcomes.values().iterator().next().since;
-        usage = new Usage(outcomes.size(), oldestSince, evictedEarly);
+        usage = new Usage(
+                outcomes.size(), oldestSince, evictedEarly, new KeyBudget(null, MOST, bytes, 0, droppedResults));
+    }
+
+    @Override
+    public void expire(LogTime time) {
+        expire(time.agreed());
+    }
+
+    @Override
+    public boolean admit() {
+        return true;
+    }
+
+    /** Removes all keys, oldest first. This object must not be used afterward, except for {@link #usage()}. */
+    void drain(Consumer<Kept> receiver) {
+        whole.clear();
+        for (Iterator<Kept> oldestFirst = outcomes.values().iterator(); oldestFirst.hasNext(); oldestFirst.remove()) {
+            receiver.accept(oldestFirst.next());
+        }
     }
 
     void expire(long now) {
@@ -72,7 +92,8 @@ final class KeyedOutcomes {
     }
 
     /** What became of the first call with the key; null if this is the first. */
-    @Nullable Outcome find(Key call) {
+    @Override
+    public @Nullable Outcome find(Key call) {
         Kept kept = outcomes.get(call.getName());
         if (kept == null) {
             return null;
@@ -83,7 +104,8 @@ final class KeyedOutcomes {
     }
 
     /** Keeps the outcome of the first call with the key. */
-    void keep(Key inEntry, Outcome outcome, long now) {
+    @Override
+    public void keep(Key inEntry, Outcome outcome, long now) {
         // A copy: a view into the entry would keep the whole command for a day.
         Key call = Key.newBuilder()
                 .setName(ByteString.copyFrom(inEntry.getName().asReadOnlyByteBuffer()))
@@ -94,6 +116,7 @@ final class KeyedOutcomes {
         whole.add(call.getName());
         bytes += outcome.weight();
         while (bytes > MOST_BYTES) {
+            droppedResults++;
             outcomes.computeIfPresent(whole.remove(), (name, kept) -> {
                 bytes -= kept.outcome.weight();
                 return new Kept(kept.call, Outcome.of(Outcome.Kind.NOT_KEPT), kept.since);
@@ -103,11 +126,10 @@ final class KeyedOutcomes {
         publishUsage();
     }
 
-    /** The name of the oldest key; empty if there is none. */
-    ByteString oldestName() {
-        return outcomes.isEmpty()
-                ? ByteString.EMPTY
-                : outcomes.keySet().iterator().next();
+    /** Migrated keys are the oldest. */
+    @Override
+    public boolean hasMigratedKeys() {
+        return !outcomes.isEmpty() && outcomes.keySet().iterator().next().size() == MigratedKeys.NAME_BYTES;
     }
 
     int size() {
@@ -118,7 +140,8 @@ final class KeyedOutcomes {
         return bytes;
     }
 
-    void write(DataOutputStream out) throws IOException {
+    @Override
+    public void write(DataOutputStream out) throws IOException {
         out.writeInt(outcomes.size());
         for (Kept kept : outcomes.values()) {
             byte[] call = kept.call.toByteArray();
@@ -130,8 +153,11 @@ final class KeyedOutcomes {
     }
 
     static KeyedOutcomes read(DataInputStream in) throws IOException {
+        return read(in, in.readInt());
+    }
+
+    static KeyedOutcomes read(DataInputStream in, int count) throws IOException {
         KeyedOutcomes read = new KeyedOutcomes();
-        int count = in.readInt();
         for (int i = 0; i < count; i++) {
             Key call = Key.parseFrom(in.readNBytes(in.readInt()));
             long since = in.readLong();

@@ -4,6 +4,8 @@ import io.raftify.node.CallKey;
 import io.raftify.node.ClusterChange;
 import io.raftify.node.CommittedCommand;
 import io.raftify.node.FormatStatus;
+import io.raftify.node.KeyBudget;
+import io.raftify.node.KeyPolicy;
 import io.raftify.node.KeyRetention;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.NodeStoppedException;
@@ -234,6 +236,28 @@ final class Member implements RaftNode {
     public Map<String, String> warnings() {
         RunningMember member = runs.running();
         return member == null ? Map.of() : member.warnings();
+    }
+
+    @Override
+    public KeyBudget keyBudget() {
+        RunningMember member = runs.running();
+        return member == null ? KeyBudget.NONE : member.keyBudget();
+    }
+
+    @Override
+    public CompletableFuture<Void> setKeyPolicy(KeyPolicy policy, Duration timeout) {
+        Duration patience = bounded(timeout);
+        return serve(
+                member -> member.calls().setKeyPolicy(policy, patience),
+                absent -> new NodeStoppedException("Key policy not changed: " + absent + "."));
+    }
+
+    @Override
+    public CompletableFuture<byte[]> proposeWithShortLivedKey(byte[] command, CallKey key, Duration timeout) {
+        Duration patience = bounded(timeout);
+        return serve(
+                member -> member.calls().propose(command, key, true, patience),
+                absent -> new NodeStoppedException("Not applied: " + absent + "."));
     }
 
     @Override

@@ -67,9 +67,8 @@ public final class MigratedEntries {
     }
 
     /** The outcome of the call that used this entry's key before the migration, or null if there was none. */
-    static @Nullable Outcome findKey(Entry entry, KeyedOutcomes keyed, StateMachine stateMachine) {
-        // Migrated keys are the oldest, so this ends the search once they have expired.
-        if (keyed.oldestName().size() != MigratedKeys.NAME_BYTES || !(stateMachine instanceof MigratedKeys names)) {
+    static @Nullable Outcome findKey(Entry entry, KeyStore keyed, StateMachine stateMachine) {
+        if (!keyed.hasMigratedKeys() || !(stateMachine instanceof MigratedKeys names)) {
             return null;
         }
         byte[] name = names.migratedKeyName(entry.getCommand().toByteArray());
@@ -86,8 +85,12 @@ public final class MigratedEntries {
     }
 
     private static ByteString sha256(ByteString bytes) {
+        return ByteString.copyFrom(sha256().digest(bytes.toByteArray()));
+    }
+
+    static MessageDigest sha256() {
         try {
-            return ByteString.copyFrom(MessageDigest.getInstance("SHA-256").digest(bytes.toByteArray()));
+            return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("Every Java platform provides SHA-256", e);
         }

@@ -40,7 +40,9 @@ public record Outcome(Kind kind, byte[] result, String reason) {
         /** Not in the log: too few members have room on their disks. */
         DISK_FULL,
         /** Not in the log: it is too large. */
-        TOO_LARGE;
+        TOO_LARGE,
+        /** Never applied: its key is new, and no other key is old enough to make room for it. */
+        KEYS_FULL;
 
         private static final Kind[] ALL = values();
 

@@ -4,6 +4,7 @@ import io.raftify.member.wire.MemberQuery;
 import io.raftify.member.wire.MemberReport;
 import io.raftify.node.CommittedCommand;
 import io.raftify.node.FormatStatus;
+import io.raftify.node.KeyBudget;
 import io.raftify.node.KeyRetention;
 import io.raftify.node.NodeStartException;
 import io.raftify.node.NodeStatus;
@@ -408,6 +409,10 @@ final class RunningMember implements Replica, PeerRules {
 
     ClusterTime time() {
         return time;
+    }
+
+    KeyBudget keyBudget() {
+        return keys.budget();
     }
 
     KeyRetention keyRetention() {

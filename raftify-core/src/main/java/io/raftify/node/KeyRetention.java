@@ -6,8 +6,8 @@ import java.time.Duration;
  * The idempotency keys that a member retains. All commands share one capacity.
  *
  * @param keys how many are retained
- * @param oldestAge the age of the oldest by cluster time; zero if there is none
- * @param evictedEarly how many were evicted before they were a day old, in the entries applied since this member started
+ * @param oldestAge the age of the oldest by cluster time, not counting short-lived keys; zero if there is none
+ * @param evictedEarly how many were evicted before their retention ended, in the entries applied since this member started
  */
 public record KeyRetention(int keys, Duration oldestAge, long evictedEarly) {
 

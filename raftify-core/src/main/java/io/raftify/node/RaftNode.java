@@ -210,6 +210,27 @@ public interface RaftNode extends AutoCloseable {
         return KeyRetention.NONE;
     }
 
+    /** The limits on idempotency keys at this member's applied index, and their use. No I/O; callable in every state. */
+    default KeyBudget keyBudget() {
+        return KeyBudget.NONE;
+    }
+
+    /**
+     * Sets how the cluster retains idempotency keys, including those that it already has. Callable on any member.
+     *
+     * @param timeout from now, greater than zero
+     * @return fails as a proposal does, and with {@link ProposalRejectedException} at format level 1
+     */
+    default CompletableFuture<Void> setKeyPolicy(KeyPolicy policy, Duration timeout) {
+        return CompletableFuture.failedFuture(
+                new ProposalRejectedException("This member does not support key policies."));
+    }
+
+    /** Like {@link #propose(byte[], CallKey, Duration)}, for a key that is needed for at most five minutes. */
+    default CompletableFuture<byte[]> proposeWithShortLivedKey(byte[] command, CallKey key, Duration timeout) {
+        return propose(command, key, timeout);
+    }
+
     /**
      * The cluster's format level at this member's applied index. Inside {@link StateMachine#apply} it is the same on every member.
      * It is 1 before the member starts, and in a new cluster until the first command, which sets the level. Never blocks.

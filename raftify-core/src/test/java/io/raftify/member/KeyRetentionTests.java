@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 @NullMarked
 class KeyRetentionTests {
+
     private final Ledger ledger = new Ledger();
     private final ExactlyOnce state = new ExactlyOnce(ledger);
     private final KeyRetentionWatch watch = new KeyRetentionWatch("n1", state::keys, state::logTime);

@@ -1,0 +1,43 @@
+package io.raftify.node;
+
+import java.time.Duration;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * How long a cluster retains idempotency keys, from format level 2 on.
+ *
+ * @param retention the age at which a key expires, from one second to ten years
+ * @param minimum a younger key is never evicted; calls with new keys are rejected instead. From zero to the retention
+ * @param budgetBytes space on each member, half for keys and half for their results, from 64 KB to 512 GB
+ */
+@NullMarked
+public record KeyPolicy(Duration retention, Duration minimum, long budgetBytes) {
+
+    /** What each key is charged, whatever its size, so that all members admit the same keys. */
+    public static final int BYTES_PER_KEY = 256;
+
+    /** Applies until another policy is set. Part of the persistent format. */
+    public static final KeyPolicy DEFAULT = new KeyPolicy(Duration.ofDays(1), Duration.ofHours(1), 5L << 30);
+
+    /** Replaces {@link #DEFAULT} in a cluster that reaches format level 2 without LMDB. Part of the persistent format. */
+    public static final KeyPolicy HEAP_DEFAULT = new KeyPolicy(Duration.ofDays(1), Duration.ZERO, 128L << 20);
+
+    public KeyPolicy {
+        if (retention.compareTo(Duration.ofSeconds(1)) < 0 || retention.compareTo(Duration.ofDays(3650)) > 0) {
+            throw new IllegalArgumentException("The retention must be between 1s and 3650d, but is " + retention);
+        }
+        if (minimum.isNegative() || minimum.compareTo(retention) > 0) {
+            throw new IllegalArgumentException(
+                    "The minimum must be between 0s and the retention of " + retention + ", but is " + minimum);
+        }
+        if (budgetBytes < (64L << 10) || budgetBytes > (512L << 30)) {
+            throw new IllegalArgumentException(
+                    "The budget must be between 64KB and 512GB, but is " + budgetBytes + " bytes");
+        }
+    }
+
+    /** How many keys the budget holds. */
+    public long capacity() {
+        return budgetBytes / 2 / BYTES_PER_KEY;
+    }
+}
