@@ -5,6 +5,7 @@ import io.raftify.node.CommittedCommand;
 import io.raftify.replication.encoding.Sha256;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Random;
 import java.util.UUID;
@@ -81,6 +82,18 @@ final class AppliedContext implements CommandContext {
     public void publish(Object event) {
         check();
         effects.publish(event);
+    }
+
+    @Override
+    public void schedule(String task, String key, Duration delay) {
+        check();
+        effects.timers().schedule(task, key, delay, command);
+    }
+
+    @Override
+    public boolean cancel(String task, String key) {
+        check();
+        return effects.timers().cancel(task, key);
     }
 
     CommandEffects effects() {

@@ -3,6 +3,7 @@ package io.raftify.replication;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
+import io.raftify.annotation.ReplicatedTimer;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -108,9 +109,17 @@ record BeanScan(Map<Method, ReplicatedCommand> commands, Map<Method, ReplicatedQ
         }
         MergedAnnotations annotations = MergedAnnotations.from(declared);
         return Stream.concat(annotations.stream(ReplicatedCommand.class), annotations.stream(ReplicatedQuery.class))
-                .<Annotation>map(MergedAnnotation::synthesize)
+                .<Annotation>map(BeanScan::synthesize)
                 .distinct()
                 .toList();
+    }
+
+    /** A timer is a command with the timer's attributes. */
+    private static Annotation synthesize(MergedAnnotation<?> found) {
+        MergedAnnotation<?> root = found.getRoot();
+        return root.getType() == ReplicatedTimer.class
+                ? MergedAnnotation.of(ReplicatedCommand.class, root.asMap()).synthesize()
+                : found.synthesize();
     }
 
     private static Method ownMethod(CheckedBean bean, Method declared) {

@@ -121,7 +121,7 @@ final class CommandApplication {
     /** What fails this member is known to the gate before it lets queries in: the state may be half of a command. */
     private byte[] runOrCondemn(Prepared command, AppliedContext context) throws ThrownException {
         try {
-            return withStoredMaps(command, context);
+            return withEffects(command, context);
         } catch (ThrownException outcome) {
             throw outcome;
         } catch (Throwable ofThisMember) {
@@ -132,6 +132,22 @@ final class CommandApplication {
             beans.gate().condemn("applying entry " + context.index() + " failed: " + what);
             throw ofThisMember;
         }
+    }
+
+    private byte[] withEffects(Prepared command, AppliedContext context) throws ThrownException {
+        CommandEffects effects = context.effects();
+        if (!effects.begin(beans, command, context)) {
+            return encode(command, null);
+        }
+        byte[] result;
+        try {
+            result = withStoredMaps(command, context);
+        } catch (ThrownException thrown) {
+            effects.commit();
+            throw thrown;
+        }
+        effects.commit();
+        return result;
     }
 
     private byte[] withStoredMaps(Prepared command, AppliedContext context) throws ThrownException {

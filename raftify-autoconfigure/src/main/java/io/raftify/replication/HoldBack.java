@@ -196,7 +196,7 @@ public final class HoldBack implements RaftNodeListener {
             return null;
         }
         String different = beans.state().isBegun() ? differentStart() : null;
-        if (different != null) {
+        if (different != null && !isLibraryInUse(method)) {
             return refused(method, different, List.of(), List.of());
         }
         String codec = beans.codecs().primary().id();
@@ -210,22 +210,35 @@ public final class HoldBack implements RaftNodeListener {
         if (!differing.isEmpty()) {
             return refused(method, "the " + otherArguments(command, differing), differing, List.of());
         }
-        return beans.appliedCommands()
-                        .contains(new Applied(method.command(), method.version(), codec, method.beanName()))
-                ? null
-                : refusalOfNew(member, method, command);
+        return wasApplied(method) ? null : refusalOfNew(member, method, command);
     }
 
     private @Nullable UnsupportedCommandException refusalOfNew(
             RaftNode member, ReplicatedMethod method, String command) {
+        boolean task = method.equals(TaskHandlers.COMPLETE) || beans.tasks().timer(method.command()) != null;
+        if (task && method.version() == 1) {
+            // Every member that could apply the command that scheduled it has the handler.
+            return null;
+        }
+        boolean libraryInUse = isLibraryInUse(method);
+        List<ReplicatedMethod> together =
+                CallRules.isLibrary(method.beanClass()) ? commandsOf(method.beanName()) : List.of(method);
         NodeStatus status = member.status();
         List<String> lacking = new ArrayList<>();
         List<String> unheard = new ArrayList<>();
         for (PeerStatus peer : status.peers()) {
             PeerNames.Difference difference = builds.hear(member, peer.nodeId());
             if (difference == null) {
-                unheard.add(peer.nodeId());
-            } else if (difference.lacks().contains(command)) {
+                if (!task && !libraryInUse) {
+                    unheard.add(peer.nodeId());
+                }
+            } else if (libraryInUse) {
+                // A member that lacks an applied command is parked already.
+                if (difference.lacks().contains(command)
+                        && together.stream().noneMatch(each -> wasApplied(each) && lacks(difference, each))) {
+                    lacking.add(peer.nodeId());
+                }
+            } else if (together.stream().anyMatch(each -> lacks(difference, each))) {
                 lacking.add(peer.nodeId());
             }
         }
@@ -249,6 +262,38 @@ public final class HoldBack implements RaftNodeListener {
                 "the " + command + " is held back, since " + String.join(", and ", why) + ". " + remedy,
                 lacking,
                 unheard);
+    }
+
+    private boolean isLibraryInUse(ReplicatedMethod method) {
+        return CallRules.isLibrary(method.beanClass())
+                && beans.appliedCommands().uses(method.beanName());
+    }
+
+    private List<ReplicatedMethod> commandsOf(String bean) {
+        return beans.commands().stream()
+                .filter(each -> each.beanName().equals(bean))
+                .toList();
+    }
+
+    private boolean lacks(PeerNames.Difference peer, ReplicatedMethod method) {
+        return peer.lacks()
+                .contains(ApplicationBuild.name(
+                        method.command(),
+                        method.version(),
+                        beans.codecs().primary().id()));
+    }
+
+    private boolean wasApplied(ReplicatedMethod method) {
+        return beans.appliedCommands()
+                .contains(new Applied(
+                        method.command(),
+                        method.version(),
+                        beans.codecs().primary().id(),
+                        method.beanName()));
+    }
+
+    boolean isAnnouncedByPeer(String name) {
+        return builds.anyHas(name);
     }
 
     private static UnsupportedCommandException refused(

@@ -46,6 +46,8 @@ public final class ReplicatedBeans implements SmartInitializingSingleton {
 
     private final AppliedCommands appliedCommands = new AppliedCommands(this::canHold);
 
+    private final TaskHandlers tasks = new TaskHandlers();
+    private volatile RetiredBeans retired = new RetiredBeans(List.of());
     private volatile @Nullable Catalogue catalogue;
     private volatile @Nullable ApplicationBuild build;
 
@@ -81,6 +83,7 @@ public final class ReplicatedBeans implements SmartInitializingSingleton {
                 continue;
             }
             CheckedBean checked = new CheckedBean(displayName(name), type);
+            tasks.addEffects(checked, beanFactory);
             BeanScan scan = BeanScan.of(checked);
             boolean replicated = !scan.isEmpty() || StreamedState.class.isAssignableFrom(type);
             if (replicated && !isScopedProxy(name)) {
@@ -95,6 +98,8 @@ public final class ReplicatedBeans implements SmartInitializingSingleton {
                 found.add(bean);
             }
         }
+        tasks.finish(found.beans.values()).ifPresent(found::add);
+        retired = RetiredBeans.of(beanFactory, found.beans.values());
         proxied.refuseAllBut(found.byTarget.keySet());
         OtherContexts.refuseAbove(beanFactory);
         found.beans.values().forEach(this::refuseBesideAnotherStateMachine);
@@ -102,6 +107,7 @@ public final class ReplicatedBeans implements SmartInitializingSingleton {
         List<ReplicatedMethod> methods =
                 found.commands.values().stream().map(Target::method).toList();
         build = ApplicationBuild.of(beanFactory, methods, found.beans.values(), codecs, state.format());
+        tasks.names().forEach(task -> build().names().put(TaskHandlers.announcedName(task), ""));
         catalogue = found;
         beanFactory.getBeanProvider(HoldBack.class).ifAvailable(HoldBack::announce);
     }
@@ -172,7 +178,8 @@ public final class ReplicatedBeans implements SmartInitializingSingleton {
     }
 
     HistorySettings historySettings() {
-        return beanFactory.getBeanProvider(HistorySettings.class).getIfAvailable(() -> HistorySettings.NONE);
+        return retired.addTo(
+                beanFactory.getBeanProvider(HistorySettings.class).getIfAvailable(() -> HistorySettings.NONE));
     }
 
     RollbackPolicy rollback() {
@@ -194,6 +201,18 @@ public final class ReplicatedBeans implements SmartInitializingSingleton {
 
     StateGate gate() {
         return gate;
+    }
+
+    TaskHandlers tasks() {
+        return tasks;
+    }
+
+    RetiredBeans retired() {
+        return retired;
+    }
+
+    boolean isAnnouncedByPeer(String name) {
+        return beanFactory.getBean(HoldBack.class).isAnnouncedByPeer(name);
     }
 
     AfterApply afterApply() {
@@ -218,8 +237,11 @@ public final class ReplicatedBeans implements SmartInitializingSingleton {
 
     /** Of a command within another one, only the bean must be there: the outer command's build decides what was called. */
     private boolean canHold(Applied applied) {
-        if (build().isRetired(applied.command())) {
+        if (build().isRetired(applied.command()) || retired.contains(applied.bean())) {
             return true;
+        }
+        if (applied.isTask()) {
+            return tasks.has(applied.command());
         }
         Target command = command(applied.command());
         boolean known = command != null && applied.version() <= command.method().version();

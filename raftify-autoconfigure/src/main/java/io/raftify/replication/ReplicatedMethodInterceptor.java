@@ -3,6 +3,7 @@ package io.raftify.replication;
 import io.raftify.annotation.CommandContext;
 import io.raftify.replication.StateGate.Inside;
 import io.raftify.replication.upgrade.AppliedCommands.Applied;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -27,6 +28,10 @@ final class ReplicatedMethodInterceptor implements MethodInterceptor {
         this.beans = SingletonSupplier.of(beans);
         this.caller = SingletonSupplier.of(caller);
         this.reader = SingletonSupplier.of(reader);
+    }
+
+    CommandCaller caller() {
+        return caller.obtain();
     }
 
     @Override
@@ -89,7 +94,10 @@ final class ReplicatedMethodInterceptor implements MethodInterceptor {
         StateGate gate = beans.gate();
         Inside inside = gate.inside();
         if (inside == Inside.NOTHING && call.command() != null) {
-            beans.afterApply().beforeProposal(call.command());
+            CallRules.checkProposal(beans, call.command());
+        }
+        if (inside == Inside.COMMAND && gate.context() instanceof AppliedContext context) {
+            CallRules.checkNested(context.effects().command(), Objects.requireNonNull(invocation.getThis()));
         }
         if (inside == Inside.NOTHING || inside == Inside.COMMAND) {
             return inside == Inside.COMMAND;

@@ -203,6 +203,10 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         if (envelope.getGivenUp()) {
             return MigratedCommands.givenUp(committed.index(), envelope);
         }
+        CommandOutcome skipped = beans.retired().skip(committed.index(), envelope);
+        if (skipped != null) {
+            return skipped;
+        }
         CommandApplication.Prepared command = application.prepare(committed.index(), committed.proposer(), envelope);
         ReplicatedMethod method = command.method();
         beans.appliedCommands()

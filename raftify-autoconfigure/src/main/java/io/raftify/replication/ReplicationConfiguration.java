@@ -125,6 +125,17 @@ public final class ReplicationConfiguration {
     }
 
     @Bean
+    static TimerLifecycle raftTimerLifecycle(ConfigurableListableBeanFactory beanFactory, ReplicatedBeans beans) {
+        return new TimerLifecycle(beanFactory, beans);
+    }
+
+    @Bean
+    static PendingTimers raftPendingTimers(
+            ObjectProvider<RaftNode> node, ReplicatedBeans beans, TimerLifecycle lifecycle) {
+        return new PendingTimers(beans, new CommandAwareClock(node, beans.gate()), lifecycle.counts());
+    }
+
+    @Bean
     static HistoryGuard raftHistoryGuard(ConfigurableListableBeanFactory beanFactory, ReplicatedBeans beans) {
         return new HistoryGuard(beanFactory, beans);
     }

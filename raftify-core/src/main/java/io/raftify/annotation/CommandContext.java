@@ -1,5 +1,6 @@
 package io.raftify.annotation;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Random;
 import java.util.UUID;
@@ -48,5 +49,29 @@ public interface CommandContext {
      */
     default void publish(Object event) {
         throw new UnsupportedOperationException(getClass().getName() + " does not support events.");
+    }
+
+    /**
+     * Schedules a {@link ReplicatedTimer} or {@link LeaderEffect}, replacing a pending one with the same task and key. Like a state
+     * change, this survives an exception unless the command is atomic.
+     *
+     * @param task the name that the handler declares
+     * @param key passed to the handler; at most 256 bytes in UTF-8
+     * @param delay from {@link #time()}, rounded up to milliseconds; zero to 1,000 years
+     * @throws IllegalArgumentException if the task has no handler, or the key or delay is out of bounds
+     * @throws IllegalStateException if 100,000 timers and effects are pending
+     */
+    default void schedule(String task, String key, Duration delay) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not support timers.");
+    }
+
+    /**
+     * Cancels a timer or effect. A cancelled timer never fires; a due effect may already be running.
+     *
+     * @return whether it was pending
+     * @throws IllegalArgumentException if the task has no handler
+     */
+    default boolean cancel(String task, String key) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not support timers.");
     }
 }

@@ -176,6 +176,11 @@ public final class RaftCluster {
         time.advance(duration);
     }
 
+    /** Waits until the leader has run the timers and effects that are due; see {@link TestTime#awaitTimers()}. */
+    public void awaitTimers() {
+        time.awaitTimers(timeout);
+    }
+
     /** Closes the contexts of nodes, all at once, as a deployment does: a leader hands leadership over first. */
     public void stop(RaftClusterNode... leaving) {
         InParallel.forEach(List.of(leaving), node -> own(node).stop());

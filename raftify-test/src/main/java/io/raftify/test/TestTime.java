@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.context.ConfigurableApplicationContext;
 
 /**
  * Controls cluster time in a test. It is a bean in every context that has a test member, and the nodes of a {@link RaftCluster} share
@@ -14,6 +16,7 @@ public final class TestTime {
     private static final Duration LIMIT = Duration.ofDays(365_250);
 
     private final Map<String, Long> skewMillis = new ConcurrentHashMap<>();
+    private final DueTimers timers = new DueTimers();
     private volatile Duration advanced = Duration.ZERO;
 
     TestTime() {}
@@ -30,6 +33,24 @@ public final class TestTime {
                     + ": it only moves forward, and by at most 1,000 years in total.");
         }
         advanced = advanced.plus(duration);
+    }
+
+    /**
+     * Waits until every timer that is due has fired, and every effect that is due has completed or waits for its retry.
+     *
+     * @throws AssertionError if that takes more than 30 seconds
+     */
+    public void awaitTimers() {
+        awaitTimers(Duration.ofSeconds(30));
+    }
+
+    void awaitTimers(Duration timeout) {
+        timers.await(timeout);
+    }
+
+    @Autowired
+    void attach(ConfigurableApplicationContext context) {
+        timers.add(context);
     }
 
     void skew(String nodeId, Duration skew) {

@@ -41,6 +41,9 @@ public final class AppliedCommands implements LibraryState {
      */
     public record Applied(String command, int version, String codec, String bean) {
 
+        /** The name of the bean that holds timers and effects. */
+        public static final String TIMER_TABLE = "raftifyTimers";
+
         private static final Comparator<Applied> ORDER = Comparator.comparing(Applied::command)
                 .thenComparing(Applied::version)
                 .thenComparing(Applied::codec)
@@ -49,6 +52,15 @@ public final class AppliedCommands implements LibraryState {
         /** Lets no version of the command into the log, but its bean must be there wherever the state is restored. */
         public static Applied within(String command, String bean) {
             return new Applied(command, 0, "", bean);
+        }
+
+        /** A timer or effect of this task was scheduled. */
+        public static Applied task(String task) {
+            return within(task, TIMER_TABLE);
+        }
+
+        public boolean isTask() {
+            return isWithin() && bean.equals(TIMER_TABLE);
         }
 
         public boolean isWithin() {
@@ -68,6 +80,11 @@ public final class AppliedCommands implements LibraryState {
     /** Whether a command was applied to the bean, according to the snapshot that was read last. */
     public boolean snapshotUses(String bean) {
         return beansInSnapshot.contains(bean);
+    }
+
+    /** Whether any command was applied to the bean. */
+    public boolean uses(String bean) {
+        return first.keySet().stream().anyMatch(applied -> applied.bean().equals(bean));
     }
 
     public boolean isEmpty() {
@@ -120,12 +137,19 @@ public final class AppliedCommands implements LibraryState {
     }
 
     private static UnsupportedEntryException unknown(Applied applied, long index) {
+        if (applied.isTask()) {
+            return new UnsupportedEntryException("The snapshot may hold timers or effects of the task '"
+                    + applied.command() + "', first scheduled at entry " + index
+                    + ", and this application has no handler for it. Deploy a version that has one. To delete them, declare the bean new RetiredCommand(\""
+                    + applied.command() + "\"), or new RetiredBean(\"" + applied.bean() + "\") if no handler is left.");
+        }
         return new UnsupportedEntryException("The snapshot holds what the command '" + applied.command() + "'"
                 + (applied.isWithin() ? ", as part of another one," : " version " + applied.version())
                 + " did to the bean '" + applied.bean() + "', first at entry " + index
                 + ", and this application does not have " + (applied.isWithin() ? "the bean" : "both")
                 + ": deploy here a version that does. If the bean was renamed, give it its former name, as in @Component(\""
                 + applied.bean() + "\"); if the command was removed on purpose, say so by a bean: new RetiredCommand(\""
-                + applied.command() + "\").");
+                + applied.command() + "\"). If the whole bean was removed, new RetiredBean(\"" + applied.bean()
+                + "\") deletes its state.");
     }
 }

@@ -81,6 +81,20 @@ public final class PeerNames {
         return Arrays.equals(node.announced(peer, part), ownBytes);
     }
 
+    /** Whether any member that was heard of has the name, which need not be known here. */
+    public boolean anyHas(String name) {
+        int wanted = hash(name);
+        for (Difference peer : peers.values()) {
+            ByteBuffer hashes = ByteBuffer.wrap(peer.announced);
+            for (int at = 0; at + Long.BYTES <= hashes.limit(); at += Long.BYTES) {
+                if (hashes.getInt(at) == wanted) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
     /** The form that stands behind a name here, in words. */
     public String form(String name) {
         return own.getOrDefault(name, "");

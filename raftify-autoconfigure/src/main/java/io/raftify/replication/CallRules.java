@@ -1,0 +1,38 @@
+package io.raftify.replication;
+
+import io.raftify.annotation.LibraryBean;
+import org.springframework.util.ClassUtils;
+
+/** Rejects calls that would bypass a timer or cross the boundary of a {@link LibraryBean}. */
+final class CallRules {
+
+    private CallRules() {}
+
+    static boolean isLibrary(Class<?> beanClass) {
+        return beanClass.isAnnotationPresent(LibraryBean.class);
+    }
+
+    /** Whether remote clients may call the bean by name. */
+    static boolean isRemote(Class<?> beanClass) {
+        return !isLibrary(beanClass) && !beanClass.equals(TimerTable.class);
+    }
+
+    static void checkProposal(ReplicatedBeans beans, ReplicatedMethod command) {
+        if (beans.tasks().timer(command.command()) != null) {
+            throw new IllegalStateException(
+                    "The " + command
+                            + " is a @ReplicatedTimer, which only runs when it is due. Schedule it in a command with CommandContext.schedule.");
+        }
+        beans.afterApply().beforeProposal(command);
+    }
+
+    /** Checks a call of a command or query on the target from inside a command. */
+    static void checkNested(ReplicatedMethod outer, Object target) {
+        Class<?> inner = ClassUtils.getUserClass(BeanCheck.target(target));
+        if (!inner.equals(outer.beanClass()) && (isLibrary(inner) || isLibrary(outer.beanClass()))) {
+            throw new IllegalStateException(
+                    "The " + outer + " called " + inner.getSimpleName()
+                            + ", but commands cannot call into or out of a @LibraryBean: members with another version of the library would diverge. Make the call before or after the command.");
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** The actuator endpoint, health details and meters of timers, effects and events. */
+@NullMarked
+package io.raftify.timer;
+
+import org.jspecify.annotations.NullMarked;
