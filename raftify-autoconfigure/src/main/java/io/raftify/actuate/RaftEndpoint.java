@@ -125,11 +125,27 @@ public final class RaftEndpoint {
         /** Begins a new cluster of this member alone, which has to be named; what only the others have is lost. */
         RECOVER,
         /** Replaces this member's damaged or diverged data with that of the others. */
-        REPAIR
+        REPAIR,
+        /** Raises the cluster's format level to the highest that every member supports. */
+        UPGRADE
     }
 
     /** The status, with {@code "changed": false}. */
-    record Unchanged(@JsonUnwrapped RaftDescriptor status, boolean changed) {}
+    record Unchanged(@JsonUnwrapped RaftDescriptor status, boolean changed, String detail) {}
+
+    RaftNode node() {
+        return node;
+    }
+
+    /** Performs an action with the default timeout. */
+    public WebEndpointResponse<Object> act(
+            SecurityContext caller,
+            Action action,
+            @Nullable String nodeId,
+            @Nullable String address,
+            @Nullable Boolean learner) {
+        return act(caller, action, nodeId, address, learner, null);
+    }
 
     /**
      * Does it, and shows what is then there; each request is an audit event.
@@ -137,6 +153,7 @@ public final class RaftEndpoint {
      * @param nodeId the member that is meant
      * @param address of the member to be added, as host:port
      * @param learner whether the member to be added is not to vote
+     * @param timeoutMillis how long to wait for a change, repair or upgrade; 20 seconds at most, and by default
      * @return status 200; 409 if it was refused, 503 if not all of it is done yet, both with the reason
      */
     @WriteOperation
@@ -145,12 +162,14 @@ public final class RaftEndpoint {
             @Selector Action action,
             @Nullable String nodeId,
             @Nullable String address,
-            @Nullable Boolean learner) {
+            @Nullable Boolean learner,
+            @Nullable Long timeoutMillis) {
         String rejection = operators.rejection(caller);
         if (rejection != null) {
             return new WebEndpointResponse<>(Map.of("detail", rejection), 403);
         }
-        CompletableFuture<?> done = begin(action, nodeId, address, Boolean.TRUE.equals(learner));
+        CompletableFuture<?> done =
+                begin(action, nodeId, address, Boolean.TRUE.equals(learner), timeout(timeoutMillis));
         Map<String, Object> details = new TreeMap<>(Map.of("action", action));
         if (nodeId != null) {
             details.put("nodeId", nodeId);
@@ -158,7 +177,8 @@ public final class RaftEndpoint {
         WebEndpointResponse<Object> response;
         try {
             boolean changed = !Boolean.FALSE.equals(done.join());
-            response = new WebEndpointResponse<>(changed ? raft() : new Unchanged(raft(), false));
+            response = new WebEndpointResponse<>(
+                    changed ? raft() : new Unchanged(raft(), false, whyUnchanged(action, nodeId)));
         } catch (CompletionException failed) {
             Throwable why = failed.getCause();
             boolean open = why instanceof OutcomeUnknownException;
@@ -173,35 +193,52 @@ public final class RaftEndpoint {
         return response;
     }
 
+    private static Duration timeout(@Nullable Long millis) {
+        if (millis != null && millis < 1) {
+            throw invalid("'timeoutMillis' must be at least 1, but is " + millis);
+        }
+        return millis == null || millis > PATIENCE.toMillis() ? PATIENCE : Duration.ofMillis(millis);
+    }
+
+    private String whyUnchanged(Action action, @Nullable String nodeId) {
+        return switch (action) {
+            case REMOVE -> nodeId + " is not a member of the cluster. Check the name, unless it was removed earlier.";
+            case TRANSFER -> nodeId == null ? "this member is not the leader." : nodeId + " is already the leader.";
+            case REPAIR -> "this member's data is intact.";
+            case UPGRADE -> "no member offers a format level above " + node.formatLevel() + ".";
+            default -> "the cluster was already as requested.";
+        };
+    }
+
     private CompletableFuture<?> begin(
-            Action action, @Nullable String nodeId, @Nullable String address, boolean learner) {
+            Action action, @Nullable String nodeId, @Nullable String address, boolean learner, Duration timeout) {
+        Function<ClusterChange, CompletableFuture<Boolean>> change = wanted -> node.changeIfNeeded(wanted, timeout);
         try {
             return switch (action) {
                 case ADD -> {
                     String member = given("nodeId", nodeId);
                     PeerAddress where = PeerAddress.parse(given("address", address));
-                    yield change(learner ? ClusterChange.addLearner(member, where) : ClusterChange.add(member, where));
+                    yield change.apply(
+                            learner ? ClusterChange.addLearner(member, where) : ClusterChange.add(member, where));
                 }
-                case PROMOTE -> change(ClusterChange.promote(given("nodeId", nodeId)));
-                case DEMOTE -> change(ClusterChange.demote(given("nodeId", nodeId)));
-                case REMOVE -> change(ClusterChange.remove(given("nodeId", nodeId)));
-                case TRANSFER -> nodeId == null ? handOver() : change(ClusterChange.lead(nodeId));
+                case PROMOTE -> change.apply(ClusterChange.promote(given("nodeId", nodeId)));
+                case DEMOTE -> change.apply(ClusterChange.demote(given("nodeId", nodeId)));
+                case REMOVE -> change.apply(ClusterChange.remove(given("nodeId", nodeId)));
+                case TRANSFER -> nodeId == null ? handOver(timeout) : change.apply(ClusterChange.lead(nodeId));
                 case SNAPSHOT -> node.snapshot();
                 case RECOVER -> recover(given("nodeId", nodeId));
-                case REPAIR -> repair(nodeId);
+                case REPAIR -> repair(nodeId, timeout);
+                case UPGRADE -> node.upgradeFormat(timeout);
             };
         } catch (IllegalArgumentException | InvalidSettingException malformed) {
             throw invalid(String.valueOf(malformed.getMessage()));
         }
     }
 
-    private CompletableFuture<Boolean> change(ClusterChange change) {
-        return node.changeIfNeeded(change, PATIENCE);
-    }
-
-    private CompletableFuture<Void> handOver() {
-        return node.handOverLeadership(PATIENCE)
-                ? CompletableFuture.completedFuture(null)
+    private CompletableFuture<Boolean> handOver(Duration timeout) {
+        boolean led = node.status().leading();
+        return node.handOverLeadership(timeout)
+                ? CompletableFuture.completedFuture(led)
                 : CompletableFuture.failedFuture(new ProposalRejectedException("No other member can take over."));
     }
 
@@ -210,11 +247,11 @@ public final class RaftEndpoint {
         return node.recover();
     }
 
-    private CompletableFuture<Boolean> repair(@Nullable String nodeId) {
+    private CompletableFuture<Boolean> repair(@Nullable String nodeId, Duration timeout) {
         if (nodeId != null) {
             requireSelf(nodeId);
         }
-        return node.repair(PATIENCE);
+        return node.repair(timeout);
     }
 
     private void requireSelf(String nodeId) {

@@ -4,6 +4,7 @@ import io.raftify.node.NodeStatus;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RepairEvent;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
@@ -55,6 +56,8 @@ public final class RaftHealthIndicator extends AbstractHealthIndicator implement
         NodeStatus status = node.status();
         String refused = refusal.get();
         Readiness readiness = refused != null ? new Readiness(false, refused) : grace.readiness(status);
+        Map<String, String> warnings = node.warnings();
+        builder.withDetails(warnings);
         if (status.failure() != null || refused != null) {
             builder.down();
         } else if (readiness.ready()) {
@@ -67,7 +70,11 @@ public final class RaftHealthIndicator extends AbstractHealthIndicator implement
                 .withDetail("leader", status.leaderId() != null ? status.leaderId() : "none")
                 .withDetail("applied", status.appliedIndex())
                 .withDetail("commit", status.commitIndex())
-                .withDetail("reason", readiness.reason());
+                .withDetail(
+                        "reason",
+                        readiness.ready() || status.failure() != null || refused != null
+                                ? readiness.reason()
+                                : warnings.getOrDefault("restored", readiness.reason()));
         String full = status.storage().full();
         if (full != null) {
             // Reads go on, and another member may lead: no reason to take this one out of service.

@@ -61,7 +61,8 @@ public record Readiness(boolean ready, String reason) {
         boolean empty = status.term() == 0 && status.lastIndex() == 0 && status.snapshotIndex() == 0;
         return empty && !unheard.isEmpty() && status.storage().directory() != null
                 ? ". This member's disk is empty, so it takes no part before it has heard from "
-                        + String.join(", ", unheard) + ": the first start of a cluster needs all its members"
+                        + String.join(", ", unheard)
+                        + ": the first start of a cluster needs all its members. To join a running cluster instead, run 'raftify add'"
                 : "";
     }
 

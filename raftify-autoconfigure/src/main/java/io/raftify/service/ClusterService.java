@@ -7,6 +7,7 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.raftify.actuate.OperatorCheck;
 import io.raftify.actuate.RaftEndpoint;
+import io.raftify.actuate.RaftEndpointWebExtension;
 import io.raftify.client.wire.ChangeRequest;
 import io.raftify.client.wire.LogRequest;
 import io.raftify.client.wire.LogResponse;
@@ -83,7 +84,10 @@ final class ClusterService extends BeanService {
                     given(request.getAddress()),
                     request.getLearner());
             if (done.getStatus() == WebEndpointResponse.STATUS_OK) {
-                return show();
+                return show().toBuilder()
+                        .setUnchanged(
+                                JSON.valueToTree(done.getBody()).path("detail").asString(""))
+                        .build();
             }
             boolean notYet = done.getStatus() == WebEndpointResponse.STATUS_SERVICE_UNAVAILABLE;
             throw (notYet ? Status.UNAVAILABLE : Status.FAILED_PRECONDITION)
@@ -115,7 +119,8 @@ final class ClusterService extends BeanService {
     }
 
     private StatusResponse show() throws InvalidProtocolBufferException {
-        return copy(endpoint.raft(), StatusResponse.newBuilder()).build();
+        return copy(new RaftEndpointWebExtension(endpoint).raft(), StatusResponse.newBuilder())
+                .build();
     }
 
     /** Of what is shown over HTTP, that which the message has a field for. */

@@ -10,6 +10,7 @@ import io.raftify.node.RaftException;
 import io.raftify.node.UnsupportedEntryException;
 import io.raftify.replication.wire.CommandEnvelope;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -43,12 +44,18 @@ final class Describe {
 
     /** What was read, as JSON. */
     static JsonNode look(Path directory, Look look) {
+        if (Files.notExists(directory)) {
+            throw new Failure(Failure.NO_ANSWER, directory + " does not exist. Check the path.");
+        }
         try {
             return JSON.valueToTree(look.into(new MemberFiles(directory)));
         } catch (RaftException | UnsupportedEntryException refused) {
             throw new Failure(Failure.REFUSED, String.valueOf(refused.getMessage()));
         } catch (NoSuchFileException missing) {
-            throw new Failure(Failure.NO_ANSWER, "There is no " + missing.getFile());
+            throw new Failure(
+                    Failure.NO_ANSWER,
+                    directory + " is not a complete data directory: " + missing.getFile()
+                            + " is missing. Check the path against the member's raftify.data-dir.");
         } catch (IOException unreadable) {
             throw new Failure(Failure.NO_ANSWER, directory + " cannot be read: " + unreadable);
         }

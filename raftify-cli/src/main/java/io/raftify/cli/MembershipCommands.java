@@ -2,6 +2,7 @@ package io.raftify.cli;
 
 import static io.raftify.cli.Raftify.text;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -30,6 +31,13 @@ final class MembershipCommands {
                         "storage",
                         text(status.path("storage"), "type") + ", " + text(status.path("storage"), "sizeBytes")
                                 + " bytes");
+                if (status.has("format")) {
+                    table.row("format", format(status.path("format")));
+                }
+                status.path("warnings")
+                        .properties()
+                        .forEach(warning ->
+                                table.row(warning.getKey(), warning.getValue().asString()));
                 for (String trouble : new String[] {"failure", "parked", "snapshotFailure"}) {
                     if (!status.path(trouble).isNull()) {
                         table.row(trouble, text(status, trouble));
@@ -127,11 +135,46 @@ final class MembershipCommands {
         }
     }
 
+    @Command(
+            name = "upgrade",
+            description = "Raises the cluster's format level. Releases without that level can then no longer run.")
+    static final class Upgrade extends Subcommand {
+        @Override
+        void run(Raftify cli) {
+            Retry.untilDone(
+                    cli,
+                    "upgrade",
+                    Map.of(),
+                    (status, retried) -> cli.out()
+                            .println(
+                                    retried || status.path("changed").asBoolean(true)
+                                            ? "The cluster is now at format "
+                                                    + format(
+                                                            cli.member().get("").path("format")) + "."
+                                            : nothingChanged(status)));
+        }
+    }
+
+    private static String format(JsonNode format) {
+        String level = "level " + text(format, "level");
+        if (!format.path("upgradePending").asBoolean(false)) {
+            return level;
+        }
+        List<String> waitingFor =
+                format.path("waitingFor").valueStream().map(JsonNode::asString).toList();
+        return level + "; level " + text(format, "supported") + " is pending: run 'raftify upgrade'"
+                + (waitingFor.isEmpty() ? "" : " once it is supported by " + String.join(", ", waitingFor));
+    }
+
+    private static String nothingChanged(JsonNode status) {
+        return "Nothing changed: " + status.path("detail").asString("the cluster was already as requested.");
+    }
+
     private static void change(Raftify cli, String action, Map<String, ?> arguments) {
         Retry.untilDone(cli, action, arguments, (status, retried) -> {
             // After a retry, the earlier request may have made the change.
             if (!retried && !status.path("changed").asBoolean(true)) {
-                cli.out().println("Nothing changed: the cluster was already as requested.");
+                cli.out().println(nothingChanged(status));
             }
             showMembers(cli, status);
         });

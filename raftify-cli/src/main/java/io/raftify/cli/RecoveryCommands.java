@@ -34,22 +34,20 @@ final class RecoveryCommands {
         void run(Raftify cli) {
             JsonNode status = cli.member().get("");
             String nodeId = text(status, "nodeId");
-            cli.out()
-                    .println(nodeId + " has " + text(status, "lastIndex")
-                            + " entries, and begins a new cluster with them, alone.");
-            for (JsonNode peer : status.path("peers")) {
+            if (keep == null) {
                 cli.out()
-                        .println(text(peer, "nodeId")
-                                + (peer.path("lastIndex").isNull()
-                                        ? " was not heard of since " + nodeId + " started"
-                                        : " had " + text(peer, "lastIndex") + " entries when it was last heard")
-                                + "; what only it had is lost.");
+                        .println("Recovery would make " + nodeId
+                                + " the only member, and discard what only the others have.");
+                showLogs(cli, status);
             }
-            cli.out().println("They are refused when they come back, and join with empty data directories.");
             cli.member()
                     .post(
                             "recover",
                             Map.of("nodeId", keep != null ? keep : typed(cli, "Type " + nodeId + " to go on: ")));
+            if (keep != null) {
+                showLogs(cli, status);
+            }
+            cli.out().println("Former members are rejected until they start with empty data directories.");
             cli.out().println(nodeId + " leads a new cluster. Add members to it: raftify add");
             cli.out().flush();
         }
@@ -105,6 +103,18 @@ final class RecoveryCommands {
                                     status.path("changed").asBoolean(true)
                                             ? "Repaired. The old files are in repair/ in the member's data directory."
                                             : "The member's data is intact; there is nothing left to repair."));
+        }
+    }
+
+    private static void showLogs(Raftify cli, JsonNode status) {
+        String nodeId = text(status, "nodeId");
+        cli.out().println(nodeId + " has " + text(status, "lastIndex") + " entries.");
+        for (JsonNode peer : status.path("peers")) {
+            cli.out()
+                    .println(text(peer, "nodeId")
+                            + (peer.hasNonNull("lastIndex")
+                                    ? " last reported " + text(peer, "lastIndex") + " entries."
+                                    : " has not reported since " + nodeId + " started."));
         }
     }
 

@@ -19,12 +19,14 @@ final class Retry {
         String told = "";
         while (true) {
             try {
-                JsonNode status = cli.member().post(action, new TreeMap<>(arguments));
+                Map<String, Object> request = new TreeMap<>(arguments);
+                request.put("timeoutMillis", Math.max(PAUSE_MILLIS, millisUntil(deadline)));
+                JsonNode status = cli.member().post(action, request);
                 boolean retried = !told.isEmpty();
                 cli.print(status, () -> show.accept(status, retried));
                 return;
             } catch (Failure notYet) {
-                if (notYet.exitCode() != Failure.NOT_YET || System.nanoTime() - deadline > 0) {
+                if (notYet.exitCode() != Failure.NOT_YET || millisUntil(deadline) <= PAUSE_MILLIS) {
                     throw notYet;
                 }
                 String reason = String.valueOf(notYet.getMessage());
@@ -36,6 +38,10 @@ final class Retry {
                 pause();
             }
         }
+    }
+
+    private static long millisUntil(long deadline) {
+        return TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
     }
 
     static void pause() {

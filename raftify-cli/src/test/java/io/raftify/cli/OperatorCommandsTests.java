@@ -1,0 +1,114 @@
+package io.raftify.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.grpc.InsecureChannelCredentials;
+import io.raftify.actuate.RaftHealthIndicator;
+import io.raftify.cli.DataDirectories.Run;
+import io.raftify.client.RaftClient;
+import io.raftify.client.wire.ChangeRequest;
+import io.raftify.member.FreePorts;
+import io.raftify.node.ClusterChange;
+import io.raftify.node.PeerAddress;
+import io.raftify.node.RaftNode;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What the operator is told. */
+@NullMarked
+class OperatorCommandsTests {
+
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void requestsThatChangeNothingSayWhy() {
+        try (WebMember member = WebMember.start(directory, List.of());
+                RaftClient client =
+                        new RaftClient(List.of(member.service()), InsecureChannelCredentials.create(), TIMEOUT)) {
+            member.addName();
+            assertThat(member.succeeds("remove", "n9").out()).contains("Nothing changed: n9 is not a member");
+            assertThat(member.run("demote", "n9").err()).contains("n9 is not a member");
+            assertThat(member.succeeds("upgrade").out()).contains("Nothing changed");
+
+            Run recover = member.run("recover", "--keep=n1");
+            assertThat(recover.exitCode()).isEqualTo(Failure.REFUSED);
+            assertThat(recover.out()).isEmpty();
+
+            ChangeRequest remove = ChangeRequest.newBuilder()
+                    .setAction("remove")
+                    .setNodeId("n9")
+                    .build();
+            assertThat(client.ask(stub -> stub.change(remove)).getUnchanged()).contains("n9 is not a member");
+            ChangeRequest snapshot =
+                    ChangeRequest.newBuilder().setAction("snapshot").build();
+            assertThat(client.ask(stub -> stub.change(snapshot)).getUnchanged()).isEmpty();
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void memberStopsWaitingAtTheTimeoutOfTheCommand() {
+        try (WebMember member = WebMember.start(directory, List.of())) {
+            member.addName();
+            // Occupies the member for less than the endpoint's default timeout.
+            CompletableFuture<?> earlier = member.context()
+                    .getBean(RaftNode.class)
+                    .change(
+                            ClusterChange.add("n3", new PeerAddress("127.0.0.1", FreePorts.one())),
+                            Duration.ofSeconds(18));
+            Run add = member.run("add", "n2", "127.0.0.1:" + FreePorts.one(), "--timeout=1");
+            assertThat(add.exitCode()).isEqualTo(Failure.NOT_YET);
+            assertThat(earlier).isNotDone();
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void upgradeRaisesAPendingLevelThatABackupKeeps() {
+        Path data = directory.resolve("n1");
+        Path backup = directory.resolve("backup.zip");
+        try (WebMember member = WebMember.start(data, List.of(), "--raftify.format.max-level=1")) {
+            member.addName();
+        }
+        try (WebMember member = WebMember.start(data, List.of())) {
+            member.addName();
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(member.succeeds("status").out())
+                            .contains("level 1", "pending", "raftify upgrade"));
+            assertThat(member.succeeds("upgrade").out()).contains("level 2").doesNotContain("Nothing changed");
+            member.succeeds("backup", backup);
+        }
+        DataDirectories.succeeds("restore", backup, directory.resolve("new"));
+        try (WebMember member = WebMember.start(directory.resolve("new"), List.of())) {
+            RaftHealthIndicator health = member.context().getBean(RaftHealthIndicator.class);
+            assertThat(health.health().getDetails().get("restored")).asString().contains("raftify recover");
+            assertThat(member.succeeds("status").out())
+                    .contains("level 2", "raftify recover")
+                    .doesNotContain("pending");
+            member.succeeds("recover", "--keep=n1");
+            assertThat(health.health().getDetails()).doesNotContainKey("restored");
+            assertThat(member.addName()).isEqualTo(3);
+        }
+    }
+
+    @Test
+    void wrongPathIsNamedAsItWasGiven() {
+        Path missing = directory.resolve("missing");
+        assertThat(DataDirectories.run("verify", missing).err()).contains(missing + " does not exist");
+        for (String view : List.of("log", "metadata", "snapshot")) {
+            assertThat(DataDirectories.run("describe", view, missing).err()).contains(missing + " does not exist");
+        }
+        assertThat(DataDirectories.run("verify", directory).err())
+                .contains(directory + " is not a complete data directory");
+    }
+}
