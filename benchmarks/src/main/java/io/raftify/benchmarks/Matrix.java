@@ -49,6 +49,9 @@ final class Matrix {
                 new Cell(Operation.READ_ON_FOLLOWER, 0, 1),
                 new Cell(Operation.READ_ON_FOLLOWER, 0, 256),
                 new Cell(Operation.READ_LOCAL, 0, 1),
-                new Cell(Operation.MIXED, SMALL, 64));
+                new Cell(Operation.MIXED, SMALL, 64),
+                new Cell(Operation.LOCK_SEPARATE, 0, 64),
+                new Cell(Operation.LOCK_CONTENDED, 0, 64),
+                new Cell(Operation.LOCK_SPREAD, 0, 63));
     }
 }

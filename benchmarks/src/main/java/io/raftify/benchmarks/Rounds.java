@@ -83,14 +83,19 @@ final class Rounds implements AutoCloseable {
      */
     private void warmUp(Cluster cluster, List<Cell> cells) {
         Duration each = options.quick() ? options.warmUp() : FIRST_WARM_UP;
-        if (!options.quick()) {
+        if (!options.quick()
+                && !cells.stream().allMatch(cell -> cell.operation().locks())) {
             measure(cluster, MANY_WRITES, Duration.ZERO, LOAD_WARM_UP);
             // What runs once for each group, as the connections do, is still not compiled after large groups.
             measure(cluster, FEW_WRITES, Duration.ZERO, LOAD_WARM_UP.dividedBy(2));
             measure(cluster, MANY_READS, Duration.ZERO, LOAD_WARM_UP.dividedBy(6));
         }
         for (Cell cell : cells) {
-            measure(cluster, cell, Duration.ZERO, each);
+            measure(
+                    cluster,
+                    cell,
+                    Duration.ZERO,
+                    cell.operation().locks() && !options.quick() ? LOAD_WARM_UP.dividedBy(3) : each);
         }
     }
 

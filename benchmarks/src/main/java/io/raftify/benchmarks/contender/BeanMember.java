@@ -1,6 +1,8 @@
 package io.raftify.benchmarks.contender;
 
+import io.raftify.coordination.RaftLocks;
 import io.raftify.node.RaftNode;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -40,6 +42,8 @@ final class BeanMember implements Member {
                     .collect(Collectors.joining(","));
         }
     }
+
+    private static final Duration LEASE = Duration.ofSeconds(30);
 
     private final Monitoring monitoring;
     private final Seat seat;
@@ -104,6 +108,19 @@ final class BeanMember implements Member {
     @Override
     public CompletableFuture<?> localRead() {
         return CompletableFuture.completedFuture(started().localCount());
+    }
+
+    @Override
+    public CompletableFuture<?> lockAndUnlock(String name) throws Exception {
+        ConfigurableApplicationContext started = Objects.requireNonNull(context, "not started");
+        if (!started.containsBean("raftLocks")) {
+            return Member.super.lockAndUnlock(name);
+        }
+        started.getBean("raftLocks", RaftLocks.class)
+                .acquire(name, LEASE, LEASE)
+                .orElseThrow()
+                .close();
+        return CompletableFuture.completedFuture(name);
     }
 
     private RegisterBean started() {

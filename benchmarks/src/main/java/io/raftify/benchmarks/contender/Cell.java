@@ -14,7 +14,8 @@ public record Cell(Operation operation, int payload, int inFlight) implements Se
         String size = payload >= 1024 ? payload / 1024 + " KiB" : payload + " B";
         return switch (operation) {
             case WRITE, WRITE_ON_FOLLOWER, MIXED -> operation.text() + ", " + size + ", " + inFlight + " in flight";
-            case READ_ON_LEADER, READ_ON_FOLLOWER, READ_LOCAL -> operation.text() + ", " + inFlight + " in flight";
+            case READ_ON_LEADER, READ_ON_FOLLOWER, READ_LOCAL, LOCK_SEPARATE, LOCK_CONTENDED, LOCK_SPREAD ->
+                operation.text() + ", " + inFlight + " in flight";
         };
     }
 }

@@ -48,7 +48,7 @@ final class Floor implements Member {
         return switch (cell.operation()) {
             case WRITE -> commits(cell, warmUp, time);
             case READ_ON_LEADER -> new LoadLoop(this, cell, warmUp, time).run();
-            case WRITE_ON_FOLLOWER, READ_ON_FOLLOWER, READ_LOCAL, MIXED ->
+            case WRITE_ON_FOLLOWER, READ_ON_FOLLOWER, READ_LOCAL, MIXED, LOCK_SEPARATE, LOCK_CONTENDED, LOCK_SPREAD ->
                 Measurement.notOffered("the floor has commits and round trips only");
         };
     }

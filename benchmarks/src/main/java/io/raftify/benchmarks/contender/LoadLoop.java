@@ -46,7 +46,9 @@ final class LoadLoop {
     Measurement run() throws Exception {
         try {
             ThreadFactory callers = member.callers();
-            if (callers == null) {
+            if (callers == null && cell.operation().locks()) {
+                callFromThreads(Thread::new);
+            } else if (callers == null) {
                 callFromOneThread();
             } else {
                 callFromThreads(callers);
@@ -113,6 +115,9 @@ final class LoadLoop {
                 case WRITE, WRITE_ON_FOLLOWER -> member.write(value);
                 case READ_ON_LEADER, READ_ON_FOLLOWER -> member.read();
                 case READ_LOCAL -> member.localRead();
+                case LOCK_SEPARATE ->
+                    member.lockAndUnlock("lock-" + Thread.currentThread().getId());
+                case LOCK_CONTENDED, LOCK_SPREAD -> member.lockAndUnlock("lock");
                 case MIXED -> number % WRITE_EVERY == 0 ? member.write(value) : member.read();
             };
         } catch (UnsupportedOperationException notOffered) {

@@ -41,6 +41,20 @@ public record Measurement(
                         note);
     }
 
+    /** Adds what another member measured at the same time. */
+    public Measurement plus(Measurement other) {
+        Histogram both = new Histogram(3);
+        both.add(latencies);
+        both.add(other.latencies);
+        return new Measurement(
+                both,
+                seconds,
+                operations + other.operations,
+                failures + other.failures,
+                0,
+                note != null ? note : other.note);
+    }
+
     public boolean offered() {
         return operations > 0;
     }

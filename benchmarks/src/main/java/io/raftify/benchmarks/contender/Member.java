@@ -22,6 +22,11 @@ public interface Member extends AutoCloseable {
     /** What this member knows now. */
     CompletableFuture<?> localRead() throws Exception;
 
+    /** Acquires and releases a lock, blocking the calling thread. */
+    default CompletableFuture<?> lockAndUnlock(String name) throws Exception {
+        throw new UnsupportedOperationException("it has no lock");
+    }
+
     /** Makes the callers, if a call keeps its thread until the answer is there, so that each one in flight needs one; null if not. */
     default @Nullable ThreadFactory callers() {
         return null;

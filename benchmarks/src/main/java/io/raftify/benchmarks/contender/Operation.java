@@ -11,7 +11,12 @@ public enum Operation {
     /** Whatever this member knows, however old. */
     READ_LOCAL("local read", false),
     /** Four linearizable reads to one write, beside the leader. */
-    MIXED("4 linearizable reads to 1 write", true);
+    MIXED("4 linearizable reads to 1 write", true),
+    /** Acquires and releases a lock that no other caller uses. */
+    LOCK_SEPARATE("lock and unlock, separate locks", true),
+    LOCK_CONTENDED("lock and unlock, one lock", true),
+    /** The callers are divided among the three members. */
+    LOCK_SPREAD("lock and unlock, one lock, from all members", true);
 
     private final String text;
     private final boolean onLeader;
@@ -23,6 +28,10 @@ public enum Operation {
 
     public String text() {
         return text;
+    }
+
+    public boolean locks() {
+        return this == LOCK_SEPARATE || this == LOCK_CONTENDED || this == LOCK_SPREAD;
     }
 
     /** Whether the caller sits beside the leader. */

@@ -6,6 +6,12 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.framework.recipes.locks.InterProcessMutex;
+import org.apache.curator.retry.RetryOneTime;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs;
@@ -24,6 +30,7 @@ final class ZooKeeperMember implements Member {
     private final Seat seat;
     private final Server server = new Server();
     private @Nullable ZooKeeper client;
+    private @Nullable CuratorFramework curator;
 
     ZooKeeperMember(Seat seat) {
         this.seat = seat;
@@ -90,6 +97,32 @@ final class ZooKeeperMember implements Member {
         return answer;
     }
 
+    @Override
+    public CompletableFuture<?> lockAndUnlock(String name) throws Exception {
+        // One mutex for each caller: a shared one wakes all of its waiting threads at every release.
+        InterProcessMutex mutex = new InterProcessMutex(curator(), "/" + name);
+        if (!mutex.acquire(SESSION_MILLIS, TimeUnit.MILLISECONDS)) {
+            throw new TimeoutException(name + " was not acquired");
+        }
+        mutex.release();
+        return CompletableFuture.completedFuture(name);
+    }
+
+    private synchronized CuratorFramework curator() {
+        CuratorFramework open = curator;
+        if (open == null) {
+            open = CuratorFrameworkFactory.builder()
+                    .connectString(Seat.HOST + ":" + seat.port(seat.index(), 0))
+                    .sessionTimeoutMs(SESSION_MILLIS)
+                    .retryPolicy(new RetryOneTime(100))
+                    .ensembleTracker(false)
+                    .build();
+            open.start();
+            curator = open;
+        }
+        return open;
+    }
+
     private static void end(CompletableFuture<Object> answer, int code, @Nullable Object result) {
         KeeperException.Code known = KeeperException.Code.get(code);
         if (known == KeeperException.Code.OK) {
@@ -118,6 +151,9 @@ final class ZooKeeperMember implements Member {
     public void close() throws Exception {
         if (client != null) {
             client.close();
+        }
+        if (curator != null) {
+            curator.close();
         }
         server.close();
     }

@@ -93,7 +93,9 @@ public final class Cluster implements AutoCloseable {
         int leader = leader();
         int member = cell.operation().onLeader() ? leader : (leader + 1) % 3;
         List<Integer> measuring = new ArrayList<>(List.of(member));
-        if (contender == Contender.FLOOR && cell.operation() == Operation.WRITE) {
+        boolean spread = cell.operation() == Operation.LOCK_SPREAD;
+        Cell share = spread ? new Cell(cell.operation(), 0, Math.max(1, cell.inFlight() / 3)) : cell;
+        if (spread || (contender == Contender.FLOOR && cell.operation() == Operation.WRITE)) {
             measuring.addAll(List.of((member + 1) % 3, (member + 2) % 3));
         }
         long cpuBefore = cpuNanos();
@@ -102,7 +104,7 @@ public final class Cluster implements AutoCloseable {
             List<Integer> here =
                     measuring.stream().filter(process.members()::contains).toList();
             if (!here.isEmpty()) {
-                Request request = new Request.Measure(here, cell, warmUp, time);
+                Request request = new Request.Measure(here, share, warmUp, time);
                 CompletableFuture<@Nullable Object> answer =
                         CompletableFuture.supplyAsync(() -> process.ask(request), threads);
                 answers.add(here.contains(member) ? 0 : answers.size(), answer);
@@ -111,6 +113,10 @@ public final class Cluster implements AutoCloseable {
         answers.forEach(CompletableFuture::join);
         Measurement measurement =
                 (Measurement) Objects.requireNonNull(answers.get(0).join());
+        for (int i = 1; spread && i < answers.size(); i++) {
+            measurement = measurement.plus(
+                    (Measurement) Objects.requireNonNull(answers.get(i).join()));
+        }
         return measurement.withCpu(cpuNanos() - cpuBefore, warmUp.plus(time).toNanos() / 1e9);
     }
 

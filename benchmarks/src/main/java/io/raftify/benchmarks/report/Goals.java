@@ -41,6 +41,9 @@ final class Goals {
                 manyWrites(Contender.NODE, Contender.NODE_BASELINE, "≥ 0.95"),
                 manyWrites(Contender.BEAN, Contender.BEAN_BASELINE, "≥ 0.95"),
                 manyWrites(Contender.BEAN, Contender.ZOOKEEPER, "≥ 5"),
+                locks(new Cell(Operation.LOCK_SEPARATE, 0, 64), "≥ 3"),
+                locks(new Cell(Operation.LOCK_CONTENDED, 0, 64), "≥ 1"),
+                locks(new Cell(Operation.LOCK_SPREAD, 0, 63), "≥ 1"),
                 goal(
                         "linearizable read on the leader, 1 in flight: p50 of RaftNode ÷ round trip",
                         "≤ 3",
@@ -55,6 +58,16 @@ final class Goals {
                         large -> large.throughput() * LARGE_WRITES.payload(),
                         row(SMALL_WRITES, Contender.NODE),
                         small -> small.throughput() * SMALL_WRITES.payload()));
+    }
+
+    private Goal locks(Cell cell, String bar) {
+        return goal(
+                cell.text() + ": per second, RaftLocks ÷ Curator",
+                bar,
+                row(cell, Contender.BEAN),
+                RATE,
+                row(cell, Contender.ZOOKEEPER),
+                RATE);
     }
 
     private Goal oneWrite(Contender other, String bar) {

@@ -1,0 +1,60 @@
+package io.raftify.coordination;
+
+import io.github.bucket4j.distributed.proxy.generic.compare_and_swap.CompareAndSwapOperation;
+import io.github.bucket4j.distributed.remote.RemoteBucketState;
+import io.raftify.coordination.ValueTable.Operation;
+import io.raftify.coordination.ValueTable.Result;
+import io.raftify.node.OverloadedException;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/** The attempts of one batch to swap a bucket's state. Only the first one reads: a conflict returns the current state. */
+final class BucketUpdates implements CompareAndSwapOperation {
+
+    private static final int CONFLICTS_BEFORE_RESERVING = 2;
+    private static final Duration RETRY_LIMIT = Duration.ofSeconds(10);
+
+    private final Values values;
+    private final String key;
+    private final ToLongFunction<RemoteBucketState> ttlMillis;
+    private final long start = System.nanoTime();
+
+    private @Nullable String current;
+    private int conflicts;
+
+    BucketUpdates(Values values, String key, ToLongFunction<RemoteBucketState> ttlMillis) {
+        this.values = values;
+        this.key = key;
+        this.ttlMillis = ttlMillis;
+    }
+
+    @Override
+    public Optional<byte[]> getStateData(Optional<Long> timeoutNanos) {
+        if (conflicts == 0) {
+            current = values.get(key);
+        } else if (System.nanoTime() - start > RETRY_LIMIT.toNanos()) {
+            throw new OverloadedException("Bucket '" + key + "' was not updated: other members changed it during all "
+                    + conflicts + " attempts. Retry later, or spread the load over more keys.");
+        }
+        return Optional.ofNullable(current).map(Base64.getDecoder()::decode);
+    }
+
+    @Override
+    public boolean compareAndSwap(
+            byte @Nullable [] originalData, byte[] newData, RemoteBucketState newState, Optional<Long> timeoutNanos) {
+        Result result = values.write(
+                conflicts < CONFLICTS_BEFORE_RESERVING ? Operation.SWAP : Operation.SWAP_OR_RESERVE,
+                key,
+                current,
+                values.checkValue(Base64.getEncoder().encodeToString(newData)),
+                ttlMillis.applyAsLong(newState));
+        if (!result.written()) {
+            conflicts++;
+            current = result.found();
+        }
+        return result.written();
+    }
+}

@@ -1,0 +1,107 @@
+package io.raftify.coordination;
+
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A caller's view of its ticket. It counts from the moment a renewal was sent and ends after 80% of the lease, whereas the cluster
+ * counts the full lease from the moment the renewal was applied. Thread-safe.
+ */
+final class Claim {
+
+    /** Also bounds how late a caller learns of a change that reached its member inside a snapshot. */
+    private static final long MAX_RENEWAL_INTERVAL = TimeUnit.SECONDS.toNanos(10);
+
+    private final String owner;
+    private final String name;
+    private final CountDownLatch decided = new CountDownLatch(1);
+
+    private long ttlNanos;
+    private long renewedAt = System.nanoTime();
+    private long token;
+    private boolean submitted;
+    private boolean ended;
+    private long endedAt;
+
+    Claim(String owner, String name, long ttlMillis) {
+        this.owner = owner;
+        this.name = name;
+        this.ttlNanos = TimeUnit.MILLISECONDS.toNanos(ttlMillis);
+    }
+
+    String owner() {
+        return owner;
+    }
+
+    String name() {
+        return name;
+    }
+
+    synchronized long token() {
+        return token;
+    }
+
+    /** Allows renewals and releases, which must not overtake the request for the ticket. */
+    synchronized void markSubmitted() {
+        submitted = true;
+    }
+
+    synchronized void update(long status) {
+        if (status > LockTable.WAITING) {
+            token = status;
+            decided.countDown();
+        } else if (status < LockTable.WAITING) {
+            end();
+        }
+    }
+
+    synchronized void renewed(long sentAt, long minTtlMillis, long status) {
+        update(status);
+        if (alive()) {
+            renewedAt += Math.max(0, sentAt - renewedAt);
+            ttlNanos = Math.max(ttlNanos, TimeUnit.MILLISECONDS.toNanos(minTtlMillis));
+        }
+    }
+
+    synchronized void end() {
+        if (!ended) {
+            ended = true;
+            endedAt = System.nanoTime();
+            decided.countDown();
+        }
+    }
+
+    synchronized boolean alive() {
+        if (remainingNanos() <= 0) {
+            end();
+        }
+        return !ended;
+    }
+
+    synchronized boolean needsRenewal() {
+        return submitted && alive() && System.nanoTime() - renewedAt >= Math.min(ttlNanos / 4, MAX_RENEWAL_INTERVAL);
+    }
+
+    synchronized boolean needsRelease() {
+        return submitted && !alive();
+    }
+
+    /** Whether the ticket is due to expire anyway. */
+    synchronized boolean obsolete() {
+        return ended && System.nanoTime() - endedAt > ttlNanos;
+    }
+
+    /** Returns whether the lock is held, waiting until it is granted, the claim ends or the time is up. */
+    boolean awaitGrant(long nanos) throws InterruptedException {
+        long start = System.nanoTime();
+        long left = nanos;
+        while (left > 0 && alive() && !decided.await(Math.min(left, remainingNanos()), TimeUnit.NANOSECONDS)) {
+            left = nanos - (System.nanoTime() - start);
+        }
+        return token() != LockTable.WAITING && alive();
+    }
+
+    private synchronized long remainingNanos() {
+        return ttlNanos - ttlNanos / 5 - (System.nanoTime() - renewedAt);
+    }
+}

@@ -1,0 +1,64 @@
+package io.raftify.coordination;
+
+import io.raftify.node.NodeStoppedException;
+import io.raftify.node.OverloadedException;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+
+/** The claims of this process that need renewal or release. Thread-safe. */
+final class Claims implements LockTable.Listener, AutoCloseable {
+
+    private static final int MAX_CLAIMS = 2 * LockTable.MAX_TICKETS;
+
+    private final String process = UUID.randomUUID().toString();
+    private final AtomicLong sequence = new AtomicLong();
+    private final Map<String, Claim> byOwner = new ConcurrentHashMap<>();
+
+    private volatile boolean closed;
+
+    Claim create(String name, long ttlMillis) {
+        if (closed) {
+            throw new NodeStoppedException("Lock '" + name + "' was not acquired: the application is shutting down.");
+        }
+        if (byOwner.size() >= MAX_CLAIMS) {
+            throw new OverloadedException("Lock '" + name + "' was not acquired: this member has " + MAX_CLAIMS
+                    + " open lock requests. Check that the cluster has a quorum, and retry later.");
+        }
+        Claim claim = new Claim(sequence.incrementAndGet() + "@" + process, name, ttlMillis);
+        byOwner.put(claim.owner(), claim);
+        return claim;
+    }
+
+    /** Returns false if the claim was already removed. */
+    boolean remove(Claim claim) {
+        return byOwner.remove(claim.owner()) != null;
+    }
+
+    void releaseLater(Claim claim) {
+        claim.end();
+        claim.markSubmitted();
+        byOwner.put(claim.owner(), claim);
+    }
+
+    Stream<Claim> stream() {
+        return byOwner.values().stream();
+    }
+
+    @Override
+    public void statusChanged(String owner, long status) {
+        Claim claim = byOwner.get(owner);
+        if (claim != null) {
+            claim.update(status);
+        }
+    }
+
+    /** Wakes the waiters. Open leases are left to expire, because their holders may still be working. */
+    @Override
+    public void close() {
+        closed = true;
+        byOwner.values().forEach(Claim::end);
+    }
+}

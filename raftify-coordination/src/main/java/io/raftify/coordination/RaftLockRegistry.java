@@ -1,0 +1,195 @@
+package io.raftify.coordination;
+
+import io.raftify.coordination.LockClient.HeldLease;
+import java.time.Duration;
+import java.util.ConcurrentModificationException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import org.springframework.integration.support.locks.DistributedLock;
+import org.springframework.integration.support.locks.RenewableLockRegistry;
+
+/**
+ * Spring Integration's view of the {@link RaftLocks}. Keys are strings. Leases are renewed automatically, so a time to live only
+ * determines how long a lock outlives its member; it is rounded into the range from one second to one day.
+ *
+ * <p>Re-entering or finally unlocking a lost lock throws {@link ConcurrentModificationException}.
+ */
+public final class RaftLockRegistry implements RenewableLockRegistry<DistributedLock> {
+
+    private static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE);
+
+    private record HoldKey(String name, Thread thread) {}
+
+    private record Hold(HeldLease lease, long count) {}
+
+    private final LockClient client;
+    private final Duration defaultTtl;
+    private final Map<HoldKey, Hold> holds = new ConcurrentHashMap<>();
+
+    RaftLockRegistry(LockClient client, Duration defaultTtl) {
+        this.client = client;
+        this.defaultTtl = defaultTtl;
+    }
+
+    @Override
+    public FencedLock obtain(Object lockKey) {
+        return named(lockKey);
+    }
+
+    @Override
+    public void renewLock(Object lockKey) {
+        renewLock(lockKey, LockClient.MIN_TTL);
+    }
+
+    /** Renews the current thread's lease now. It can lengthen the time to live, but never shortens it. */
+    @Override
+    public void renewLock(Object lockKey, Duration ttl) {
+        NamedLock lock = named(lockKey);
+        if (!lock.hold().lease().extend(rounded(ttl))) {
+            throw new IllegalStateException(lock.lost());
+        }
+    }
+
+    private NamedLock named(Object lockKey) {
+        if (!(lockKey instanceof String name)) {
+            throw new IllegalArgumentException(
+                    "The lock key " + lockKey + " is not a String. Convert it to one that is equal on all members.");
+        }
+        return new NamedLock(Arguments.name("lock key", name));
+    }
+
+    private static Duration rounded(Duration ttl) {
+        if (ttl.isNegative() || ttl.isZero()) {
+            throw new IllegalArgumentException("The time to live of a lock must be positive, but is " + ttl + ".");
+        }
+        if (LockClient.supports(ttl)) {
+            return ttl;
+        }
+        return ttl.compareTo(LockClient.MIN_TTL) < 0 ? LockClient.MIN_TTL : LockClient.MAX_TTL;
+    }
+
+    private final class NamedLock implements FencedLock {
+
+        private final String name;
+
+        NamedLock(String name) {
+            this.name = name;
+        }
+
+        @Override
+        public void lock() {
+            lock(defaultTtl);
+        }
+
+        @Override
+        public void lock(Duration ttl) {
+            tryLockUninterruptibly(FOREVER, ttl);
+        }
+
+        @Override
+        public void lockInterruptibly() throws InterruptedException {
+            tryLock(FOREVER, defaultTtl);
+        }
+
+        @Override
+        public boolean tryLock() {
+            return tryLockUninterruptibly(Duration.ZERO, defaultTtl);
+        }
+
+        @Override
+        public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
+            return tryLock(Duration.ofNanos(unit.toNanos(time)), defaultTtl);
+        }
+
+        @Override
+        public boolean tryLock(Duration waitTime, Duration ttl) throws InterruptedException {
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
+            Hold hold = holds.get(key());
+            if (hold == null) {
+                Optional<HeldLease> lease = client.acquire(name, rounded(ttl), waitTime);
+                lease.ifPresent(held -> holds.put(key(), new Hold(held, 1)));
+                return lease.isPresent();
+            }
+            // The leader initiator confirms leadership by re-entering. It unlocks after an exception, but not after
+            // false.
+            if (!hold.lease().valid()) {
+                throw new ConcurrentModificationException(lost());
+            }
+            holds.put(key(), new Hold(hold.lease(), hold.count() + 1));
+            return true;
+        }
+
+        private boolean tryLockUninterruptibly(Duration wait, Duration ttl) {
+            boolean interrupted = false;
+            try {
+                while (true) {
+                    try {
+                        return tryLock(wait, ttl);
+                    } catch (InterruptedException deferred) {
+                        interrupted = true;
+                    }
+                }
+            } finally {
+                if (interrupted) {
+                    Thread.currentThread().interrupt();
+                }
+            }
+        }
+
+        @Override
+        public void unlock() {
+            Hold hold = hold();
+            if (hold.count() > 1) {
+                holds.put(key(), new Hold(hold.lease(), hold.count() - 1));
+                return;
+            }
+            holds.remove(key());
+            if (!hold.lease().unlock()) {
+                throw new ConcurrentModificationException(lost());
+            }
+        }
+
+        @Override
+        public long token() {
+            return hold().lease().token();
+        }
+
+        @Override
+        public boolean valid() {
+            Hold hold = holds.get(key());
+            return hold != null && hold.lease().valid();
+        }
+
+        @Override
+        public Condition newCondition() {
+            throw new UnsupportedOperationException("A distributed lock has no conditions.");
+        }
+
+        @Override
+        public String toString() {
+            return "FencedLock[" + name + "]";
+        }
+
+        private HoldKey key() {
+            return new HoldKey(name, Thread.currentThread());
+        }
+
+        private Hold hold() {
+            Hold hold = holds.get(key());
+            if (hold == null) {
+                throw new IllegalMonitorStateException("The current thread does not hold lock '" + name + "'.");
+            }
+            return hold;
+        }
+
+        private String lost() {
+            return "Lock '" + name
+                    + "' was lost: its lease ran out, or an operator released it. Another holder may have run at the same time.";
+        }
+    }
+}

@@ -1,0 +1,155 @@
+package io.raftify.coordination;
+
+import io.github.bucket4j.BucketExceptions;
+import io.github.bucket4j.TimeMeter;
+import io.github.bucket4j.distributed.proxy.ClientSideConfig;
+import io.github.bucket4j.distributed.proxy.generic.compare_and_swap.AbstractCompareAndSwapBasedProxyManager;
+import io.github.bucket4j.distributed.proxy.generic.compare_and_swap.AsyncCompareAndSwapOperation;
+import io.github.bucket4j.distributed.proxy.generic.compare_and_swap.CompareAndSwapOperation;
+import io.github.bucket4j.distributed.remote.CommandResult;
+import io.github.bucket4j.distributed.remote.RemoteBucketState;
+import io.github.bucket4j.distributed.remote.RemoteCommand;
+import io.github.bucket4j.distributed.remote.Request;
+import io.github.bucket4j.distributed.remote.commands.MultiCommand;
+import io.raftify.coordination.ValueTable.Space;
+import io.raftify.node.ClusterClock;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.util.ReflectionUtils;
+
+/** Cluster-wide Bucket4j buckets. Concurrent requests for a key on one member share a single compare-and-swap. */
+public final class RaftProxyManager extends AbstractCompareAndSwapBasedProxyManager<String> {
+
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(20);
+
+    private final ValueTable table;
+    private final Values values;
+    private final KeyedBatches<RemoteCommand<?>, CommandResult<?>> updates = new KeyedBatches<>(this::update);
+    private final KeyedBatches<String, String> removals = new KeyedBatches<>((key, requests) -> {
+        removeProxy(key);
+        return requests;
+    });
+
+    private RaftProxyManager(ValueTable table, ClientSideConfig config) {
+        super(config);
+        this.table = table;
+        this.values = new Values(
+                table,
+                Space.BUCKETS,
+                "bucket",
+                "Use fewer keys, or lower raftify.coordination.bucket4j.keep-after-refill.");
+    }
+
+    /**
+     * Creates a manager with custom settings. It uses cluster time unless they name a clock. Without an expiration strategy, buckets
+     * stay until they are removed.
+     */
+    public static RaftProxyManager create(BeanFactory beans, ClientSideConfig config) {
+        TimeMeter clock =
+                config.getClientSideClock().orElseGet(() -> new ClusterTimeMeter(beans.getBean(ClusterClock.class)));
+        return new RaftProxyManager(beans.getBean(ValueTable.class), config.withClientClock(clock));
+    }
+
+    @Override
+    public <T> CommandResult<T> execute(String key, Request<T> request) {
+        try {
+            return submitUpdate(
+                            key,
+                            request,
+                            getClientSideConfig().getRequestTimeoutNanos().isEmpty())
+                    .join();
+        } catch (CompletionException failure) {
+            ReflectionUtils.rethrowRuntimeException(failure.getCause());
+            throw failure;
+        }
+    }
+
+    @Override
+    public <T> CompletableFuture<CommandResult<T>> executeAsync(String key, Request<T> request) {
+        return submitUpdate(key, request, false);
+    }
+
+    @SuppressWarnings("unchecked") // A batch has one result for each command, in order.
+    private <T> CompletableFuture<CommandResult<T>> submitUpdate(String key, Request<T> request, boolean mayBlock) {
+        return submit(updates, key, request.getCommand(), mayBlock).thenApply(result -> (CommandResult<T>) result);
+    }
+
+    @Override
+    public void removeProxy(String key) {
+        values.remove(key);
+    }
+
+    @Override
+    protected CompletableFuture<Void> removeAsync(String key) {
+        return submit(removals, key, key, false).thenAccept(removed -> {});
+    }
+
+    private <Q, R> CompletableFuture<R> submit(KeyedBatches<Q, R> batches, String key, Q request, boolean mayBlock) {
+        try {
+            values.checkKey(key);
+            table.checkCaller();
+        } catch (RuntimeException rejected) {
+            return CompletableFuture.failedFuture(rejected);
+        }
+        long timeout = getClientSideConfig().getRequestTimeoutNanos().orElse(DEFAULT_TIMEOUT.toNanos());
+        return batches.submit(key, request, mayBlock)
+                .orTimeout(timeout, TimeUnit.NANOSECONDS)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        failure instanceof TimeoutException
+                                ? BucketExceptions.timeoutReached(timeout, timeout)
+                                : failure));
+    }
+
+    private List<CommandResult<?>> update(String key, List<RemoteCommand<?>> commands) {
+        MultiCommand batch = new MultiCommand(commands);
+        return super.execute(key, new Request<>(batch, getBackwardCompatibilityVersion(), getClientSideTime(), null))
+                .getData()
+                .getResults();
+    }
+
+    @Override
+    protected CompareAndSwapOperation beginCompareAndSwapOperation(String key) {
+        return new BucketUpdates(values, key, this::ttlMillis);
+    }
+
+    @Override
+    protected AsyncCompareAndSwapOperation beginAsyncCompareAndSwapOperation(String key) {
+        throw new UnsupportedOperationException("Asynchronous requests run in the same batches as synchronous ones.");
+    }
+
+    private long ttlMillis(RemoteBucketState state) {
+        return getClientSideConfig()
+                .getExpirationAfterWriteStrategy()
+                .map(strategy -> strategy.calculateTimeToLiveMillis(state, currentTimeNanos()))
+                .filter(millis -> millis > 0)
+                .orElse(ValueSpace.NEVER);
+    }
+
+    @Override
+    public boolean isAsyncModeSupported() {
+        return true;
+    }
+
+    @Override
+    public boolean isExpireAfterWriteSupported() {
+        return true;
+    }
+
+    private record ClusterTimeMeter(ClusterClock clock) implements TimeMeter {
+
+        @Override
+        public long currentTimeNanos() {
+            return TimeUnit.MILLISECONDS.toNanos(clock.millis());
+        }
+
+        @Override
+        public boolean isWallClockBased() {
+            return true;
+        }
+    }
+}

@@ -1,0 +1,160 @@
+package io.raftify.coordination;
+
+import io.github.bucket4j.distributed.ExpirationAfterWriteStrategy;
+import io.github.bucket4j.distributed.proxy.ClientSideConfig;
+import io.github.bucket4j.distributed.proxy.ProxyManager;
+import io.raftify.autoconfigure.RaftifyAutoConfiguration;
+import io.raftify.node.ClusterClock;
+import io.raftify.node.RaftNode;
+import io.raftify.replication.ReplicatedStateMachine;
+import net.javacrumbs.shedlock.core.LockProvider;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
+import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.SearchStrategy;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.DependsOn;
+import org.springframework.core.NativeDetector;
+import org.springframework.integration.metadata.MetadataStore;
+import org.springframework.integration.support.locks.LockRegistry;
+import org.springframework.util.ClassUtils;
+
+/** Auto-configuration for {@link RaftLocks} and the adapters. The replicated beans do not depend on which adapters are enabled. */
+@AutoConfiguration(after = RaftifyAutoConfiguration.class)
+@ConditionalOnBean(
+        value = {RaftNode.class, ReplicatedStateMachine.class},
+        search = SearchStrategy.CURRENT)
+@ConditionalOnBooleanProperty(name = "raftify.coordination.enabled", matchIfMissing = true)
+@EnableConfigurationProperties(CoordinationProperties.class)
+public final class RaftifyCoordinationAutoConfiguration {
+
+    RaftifyCoordinationAutoConfiguration(CoordinationProperties properties, ApplicationContext context) {
+        String integration = "org.springframework.integration.support.locks.DistributedLock";
+        if (properties.lockRegistry().enabled()) {
+            requireLibrary(context, "lock-registry", integration, "spring-integration-core");
+        }
+        if (properties.metadataStore().enabled()) {
+            requireLibrary(context, "metadata-store", integration, "spring-integration-core");
+        }
+        if (properties.shedlock().enabled()) {
+            requireLibrary(context, "shedlock", "net.javacrumbs.shedlock.core.LockProvider", "shedlock-spring");
+        }
+        if (properties.bucket4j().enabled()) {
+            requireLibrary(context, "bucket4j", "io.github.bucket4j.Bucket", "bucket4j_jdk17-core");
+        }
+    }
+
+    private static void requireLibrary(ApplicationContext context, String adapter, String type, String artifact) {
+        if (!NativeDetector.inNativeImage() && !ClassUtils.isPresent(type, context.getClassLoader())) {
+            throw new IllegalStateException("raftify.coordination." + adapter
+                    + ".enabled is true, but its library is missing. Add the dependency " + artifact + ".");
+        }
+    }
+
+    @Bean
+    Claims raftifyLockClaims() {
+        return new Claims();
+    }
+
+    // Snapshots contain the names of the next two beans.
+    @Bean
+    LockTable raftifyLocks(Claims claims) {
+        return new LockTable(claims);
+    }
+
+    @Bean
+    ValueTable raftifyValues(ClusterClock clock) {
+        return new ValueTable(clock);
+    }
+
+    @Bean
+    PeriodicTask raftifyLeaseExpiry(LockTable table, RaftNode node) {
+        return new PeriodicTask("raftify-lease-expiry", new LeaseExpiry(table, node));
+    }
+
+    @Bean
+    LockClient raftifyLockClient(LockTable table, Claims claims, RaftNode node) {
+        return new LockClient(table, claims, node);
+    }
+
+    @Bean
+    PeriodicTask raftifyLeaseRenewal(LockClient client) {
+        return new PeriodicTask("raftify-lease-renewal", client::maintain);
+    }
+
+    /** The dependency keeps leases renewed until the beans that use locks are destroyed. */
+    @Bean
+    @DependsOn("raftifyLeaseRenewal")
+    @ConditionalOnMissingBean
+    RaftLocks raftLocks(LockClient client) {
+        return (name, ttl, wait) -> client.acquire(name, ttl, wait).map(Lease.class::cast);
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(LockRegistry.class)
+    static class IntegrationConfiguration {
+
+        @Bean
+        @DependsOn("raftifyLeaseRenewal")
+        @ConditionalOnBooleanProperty("raftify.coordination.lock-registry.enabled")
+        @ConditionalOnMissingBean(LockRegistry.class)
+        RaftLockRegistry raftLockRegistry(LockClient client, CoordinationProperties properties) {
+            return new RaftLockRegistry(client, properties.lockRegistry().ttl());
+        }
+
+        /** Spring Integration looks up its default store by this name. */
+        @Bean
+        @ConditionalOnBooleanProperty("raftify.coordination.metadata-store.enabled")
+        @ConditionalOnMissingBean(MetadataStore.class)
+        RaftMetadataStore metadataStore(ValueTable table, CoordinationProperties properties) {
+            return new RaftMetadataStore(table, properties.metadataStore().retention());
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(LockProvider.class)
+    @ConditionalOnBooleanProperty("raftify.coordination.shedlock.enabled")
+    static class ShedLockConfiguration {
+
+        @Bean
+        @ConditionalOnMissingBean(LockProvider.class)
+        RaftLockProvider raftLockProvider(ValueTable table) {
+            return new RaftLockProvider(table);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(ProxyManager.class)
+    @ConditionalOnBooleanProperty("raftify.coordination.bucket4j.enabled")
+    static class Bucket4jConfiguration {
+
+        @Bean
+        @ConditionalOnMissingBean(ProxyManager.class)
+        RaftProxyManager raftProxyManager(BeanFactory beans, CoordinationProperties properties) {
+            ExpirationAfterWriteStrategy expiration = ExpirationAfterWriteStrategy.basedOnTimeForRefillingBucketUpToMax(
+                    properties.bucket4j().keepAfterRefill());
+            return RaftProxyManager.create(
+                    beans, ClientSideConfig.getDefault().withExpirationAfterWriteStrategy(expiration));
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass({Endpoint.class, ConditionalOnAvailableEndpoint.class})
+    static class EndpointConfiguration {
+
+        @Bean
+        @ConditionalOnAvailableEndpoint
+        RaftLocksEndpoint raftLocksEndpoint(
+                LockTable locks, LockClient client, ValueTable values, ApplicationContext context) {
+            return new RaftLocksEndpoint(locks, client, values, context);
+        }
+    }
+}

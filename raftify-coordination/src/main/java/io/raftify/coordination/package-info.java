@@ -1,0 +1,5 @@
+/** Cluster-wide locks, and adapters for Spring Integration, ShedLock and Bucket4j. */
+@NullMarked
+package io.raftify.coordination;
+
+import org.jspecify.annotations.NullMarked;

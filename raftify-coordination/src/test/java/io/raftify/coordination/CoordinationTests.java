@@ -1,0 +1,301 @@
+package io.raftify.coordination;
+
+import static io.raftify.coordination.TestApplication.MINUTE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.raftify.coordination.LockTable.Change;
+import io.raftify.node.OverloadedException;
+import io.raftify.test.RaftCluster;
+import io.raftify.test.RaftClusterNode;
+import io.raftify.test.RaftClusterTest;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.ConcurrentModificationException;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.IntStream;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.LockProvider;
+import net.javacrumbs.shedlock.core.SimpleLock;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.springframework.integration.leader.DefaultCandidate;
+import org.springframework.integration.metadata.ConcurrentMetadataStore;
+import org.springframework.integration.metadata.MetadataStore;
+import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
+
+@RaftClusterTest(
+        classes = {TestApplication.class, Examples.class},
+        properties = {
+            TestApplication.ALL_ADAPTERS,
+            "raftify.determinism.check=fail",
+            "raftify.proposal.timeout=20s",
+            "raftify.coordination.metadata-store.retention=7d"
+        },
+        timeout = "60s")
+class CoordinationTests {
+
+    private final RaftCluster cluster;
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final String name = UUID.randomUUID() + " <ü>/\uD800";
+
+    CoordinationTests(RaftCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    @BeforeAll
+    static void awaitAdmission(RaftCluster cluster) {
+        TestApplication.awaitAdmission(cluster);
+    }
+
+    @AfterEach
+    void stopThreads() {
+        threads.shutdownNow();
+    }
+
+    @Test
+    void waitersOnAllMembersGetTheLockInOrder() throws Exception {
+        Lease first = tryAcquire(0).orElseThrow();
+        List<Future<Long>> waiters = new ArrayList<>();
+        for (int i = 1; i <= 6; i++) {
+            waiters.add(waitOn(i));
+            awaitWaiters(i);
+        }
+        assertThat(tryAcquire(1)).isEmpty();
+        first.close();
+        first.close();
+        assertThat(first.valid()).isFalse();
+
+        List<Long> tokens = new ArrayList<>(List.of(first.token()));
+        for (Future<Long> waiter : waiters) {
+            tokens.add(waiter.get());
+        }
+        Examples.export(on(1, RaftLocks.class), tokens::add);
+        assertThat(tokens).hasSize(8).isSorted().doesNotHaveDuplicates();
+    }
+
+    @Test
+    void waitersThatTimeOutOrAreInterruptedLeaveTheQueue() throws Exception {
+        try (Lease lease = tryAcquire(0).orElseThrow()) {
+            assertThat(on(1, RaftLocks.class).acquire(name, Duration.ofDays(1), Duration.ofMillis(20)))
+                    .isEmpty();
+            awaitWaiters(0);
+            Future<Long> waiter = waitOn(2);
+            awaitWaiters(1);
+            threads.shutdownNow();
+            assertThatThrownBy(waiter::get).hasCauseInstanceOf(InterruptedException.class);
+            awaitWaiters(0);
+            assertThat(lease.valid()).isTrue();
+            Thread.currentThread().interrupt();
+        }
+        assertThat(Thread.interrupted()).isTrue();
+        tryAcquire(1).orElseThrow().close();
+    }
+
+    @Test
+    void fullQueueAndBadArgumentsAreRejected() {
+        RaftLocks locks = on(0, RaftLocks.class);
+        List<String> owners = IntStream.rangeClosed(0, LockTable.MAX_WAITERS)
+                .mapToObj(Integer::toString)
+                .toList();
+        on(0, LockTable.class).apply(new Change(LockTable.Operation.ENQUEUE, owners, name, 600_000, 0), null);
+        assertThatThrownBy(() -> locks.acquire(name, MINUTE, MINUTE))
+                .isInstanceOf(OverloadedException.class)
+                .hasMessageContaining("1000 waiters");
+        on(0, LockTable.class).apply(Change.release(owners), null);
+
+        assertThatThrownBy(() -> locks.acquire("x".repeat(513), MINUTE, MINUTE)).hasMessageContaining("limit is 512");
+        assertThatThrownBy(() -> locks.acquire(name, Duration.ZERO, MINUTE))
+                .hasMessageContaining("one second to one day");
+        assertThatThrownBy(() -> on(0, RaftLockRegistry.class).obtain(new Object()))
+                .hasMessageContaining("not a String");
+        assertThatThrownBy(() -> on(0, MetadataStore.class).put(name, null)).hasMessageContaining("must not be null");
+        assertThatThrownBy(() -> on(0, MetadataStore.class).put(name, "x".repeat(16_385)))
+                .hasMessageContaining("limit is 16384");
+        assertThatThrownBy(() -> Examples.allow(on(0, RaftProxyManager.class), "x".repeat(513)))
+                .isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void registryLockIsReentrantAndBelongsToItsThread() throws Exception {
+        RaftLockRegistry registry = on(0, RaftLockRegistry.class);
+        FencedLock lock = registry.obtain(name);
+        Thread.currentThread().interrupt();
+        lock.lock();
+        assertThat(Thread.interrupted()).isTrue();
+        long token = lock.token();
+        assertThat(registry.obtain(name).tryLock()).isTrue();
+        lock.unlock();
+        registry.renewLock(name, Duration.ofHours(1));
+
+        assertThat(holder().ticket().ttlMillis()).isEqualTo(3_600_000);
+        assertThat(lock.token()).isEqualTo(token);
+        assertThat(threads.submit(() -> lock.tryLock()).get()).isFalse();
+        assertThatThrownBy(threads.submit(lock::unlock)::get).hasCauseInstanceOf(IllegalMonitorStateException.class);
+        assertThat(tryAcquire(1)).isEmpty();
+        lock.unlock();
+        assertThat(lock.valid()).isFalse();
+        tryAcquire(1).orElseThrow().close();
+    }
+
+    @Test
+    void lostRegistryLockCannotBeReenteredOrUnlocked() {
+        RaftLockRegistry registry = on(0, RaftLockRegistry.class);
+        FencedLock lock = registry.obtain(name);
+        assertThat(lock.tryLock()).isTrue();
+        on(1, LockClient.class).releaseTicket(holder().ticket().owner());
+
+        assertThatThrownBy(() -> registry.renewLock(name)).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(lock::tryLock).isInstanceOf(ConcurrentModificationException.class);
+        assertThatThrownBy(lock::unlock).isInstanceOf(ConcurrentModificationException.class);
+        assertThat(lock.tryLock()).isTrue();
+        lock.unlock();
+    }
+
+    @Test
+    void metadataIsSharedAndExpiresAfterItsRetention() {
+        ConcurrentMetadataStore one = on(0, ConcurrentMetadataStore.class);
+        ConcurrentMetadataStore other = on(1, ConcurrentMetadataStore.class);
+        assertThat(one.replace(name, "", "a")).isFalse();
+        assertThat(one.putIfAbsent(name, "")).isNull();
+        assertThat(other.putIfAbsent(name, "b")).isEmpty();
+        assertThat(other.replace(name, "b", "c")).isFalse();
+        assertThat(other.replace(name, "", "c")).isTrue();
+        assertThat(one.remove(name)).isEqualTo("c");
+        assertThat(other.remove(name)).isNull();
+
+        one.put(name, "d");
+        cluster.advance(Duration.ofDays(6));
+        assertThat(other.get(name)).isEqualTo("d");
+        cluster.advance(Duration.ofDays(2));
+        assertThat(other.get(name)).isNull();
+        assertThat(other.putIfAbsent(name, "e")).isNull();
+    }
+
+    @Test
+    void schedulerLockRunsATaskOnceDespiteAWrongClock() {
+        cluster.skew(cluster.leader(), Duration.ofHours(1));
+        List<Examples.Reports> reports = cluster.nodes().stream()
+                .map(node -> node.bean(Examples.Reports.class))
+                .toList();
+        for (int run = 1; run <= 2; run++) {
+            reports.forEach(Examples.Reports::sendReport);
+            assertThat(reports.stream().mapToInt(Examples.Reports::sent).sum()).isEqualTo(run);
+            cluster.advance(Duration.ofMinutes(6));
+        }
+    }
+
+    @Test
+    void lateShedLockUnlockDoesNotReleaseTheNextHolder() {
+        LockConfiguration task = new LockConfiguration(Instant.EPOCH, name, MINUTE, Duration.ZERO);
+        SimpleLock overrun = on(0, LockProvider.class).lock(task).orElseThrow();
+        cluster.advance(Duration.ofMinutes(2));
+        assertThat(on(0, LockProvider.class).lock(task)).isPresent();
+        overrun.unlock();
+        assertThat(on(1, LockProvider.class).lock(task)).isEmpty();
+    }
+
+    @Test
+    void quotaIsExactAcrossMembersAndRefillsInClusterTime() throws Exception {
+        List<Callable<Long>> callers = new ArrayList<>();
+        for (int i = 0; i < 30; i++) {
+            RaftProxyManager buckets = on(i, RaftProxyManager.class);
+            callers.add(() -> IntStream.range(0, 5)
+                    .filter(call -> Examples.allow(buckets, name))
+                    .count());
+        }
+        long allowed = 0;
+        for (Future<Long> caller : threads.invokeAll(callers)) {
+            allowed += caller.get();
+        }
+        assertThat(allowed).isEqualTo(100);
+        cluster.advance(Duration.ofHours(23));
+        assertThat(Examples.allow(on(0, RaftProxyManager.class), name)).isFalse();
+        cluster.advance(Duration.ofMinutes(62));
+        assertThat(Examples.allow(on(0, RaftProxyManager.class), name)).isTrue();
+    }
+
+    @Test
+    @Tag("slow")
+    void leaseIsRenewedAcrossAFailover() throws Exception {
+        RaftLocks locks = cluster.follower().bean(RaftLocks.class);
+        try (Lease lease = locks.acquire(name, Duration.ofSeconds(10), MINUTE).orElseThrow()) {
+            cluster.kill(cluster.leader());
+            assertThat(cluster.awaitLeader().bean(RaftLocks.class).acquire(name, MINUTE, Duration.ofSeconds(9)))
+                    .isEmpty();
+            assertThat(lease.valid()).isTrue();
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void partitionedLeaderInitiatorResignsFirstAndCanLeadAgain() {
+        RaftClusterNode victim = cluster.follower();
+        LockRegistryLeaderInitiator first = initiator(victim);
+        LockRegistryLeaderInitiator second = initiator(cluster.leader());
+        try {
+            first.start();
+            await().atMost(MINUTE).until(() -> first.getContext().isLeader());
+            second.start();
+            cluster.cut(victim);
+            await().pollInterval(Duration.ofMillis(5))
+                    .atMost(MINUTE)
+                    .until(() -> second.getContext().isLeader());
+            assertThat(first.getContext().isLeader()).isFalse();
+
+            cluster.heal();
+            second.stop();
+            await().atMost(MINUTE).until(() -> first.getContext().isLeader());
+        } finally {
+            first.destroy();
+            second.destroy();
+        }
+    }
+
+    private LockRegistryLeaderInitiator initiator(RaftClusterNode node) {
+        RaftLockRegistry registry = new RaftLockRegistry(node.bean(LockClient.class), Duration.ofSeconds(5));
+        LockRegistryLeaderInitiator initiator =
+                new LockRegistryLeaderInitiator(registry, new DefaultCandidate(node.id(), name));
+        initiator.setHeartBeatMillis(100);
+        return initiator;
+    }
+
+    private <T> T on(int member, Class<T> type) {
+        return cluster.nodes().get(member % 3).bean(type);
+    }
+
+    private Optional<Lease> tryAcquire(int member) throws InterruptedException {
+        return on(member, RaftLocks.class).acquire(name, MINUTE, Duration.ZERO);
+    }
+
+    private Future<Long> waitOn(int member) {
+        return threads.submit(() -> {
+            try (Lease lease = on(member, RaftLocks.class)
+                    .acquire(name, Duration.ofDays(1), MINUTE)
+                    .orElseThrow()) {
+                return lease.token();
+            }
+        });
+    }
+
+    private LockTable.Holder holder() {
+        return on(0, LockTable.class).holders().stream()
+                .filter(holder -> holder.ticket().name().equals(name))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private void awaitWaiters(int count) {
+        await().pollInterval(Duration.ofMillis(5)).atMost(MINUTE).until(() -> holder().waiters() == count);
+    }
+}
