@@ -15,6 +15,7 @@ final class Subcommands {
             Backup.class,
             Call.class,
             Describe.class,
+            LockCommands.class,
             Log.class,
             MembershipCommands.class,
             Migrate.class,

@@ -17,6 +17,16 @@ public enum Contender {
             "@ReplicatedCommand on a Spring bean, a thread per call",
             "synced",
             "the caller is in the member's JVM; a call keeps its thread"),
+    BEAN_METERS(
+            "raftify, annotated bean, meters",
+            "as the annotated bean, with a Prometheus registry and observations",
+            "synced",
+            "the caller is in the member's JVM; a call keeps its thread"),
+    BEAN_TRACER(
+            "raftify, annotated bean, meters and idle tracer",
+            "as with meters, plus Brave with a sampling probability of 0",
+            "synced",
+            "the caller is in the member's JVM; a call keeps its thread"),
     BEAN_VIRTUAL(
             "raftify, annotated bean, virtual threads",
             "as the annotated bean; each caller is a virtual thread, which needs Java 21",
@@ -131,6 +141,8 @@ public enum Contender {
         return switch (this) {
             case FLOOR -> new Floor(seat);
             case BEAN, BEAN_BASELINE -> new BeanMember(seat, Thread::new);
+            case BEAN_METERS -> new BeanMember(seat, Thread::new, BeanMember.Monitoring.METERS);
+            case BEAN_TRACER -> new BeanMember(seat, Thread::new, BeanMember.Monitoring.IDLE_TRACER);
             case BEAN_VIRTUAL ->
                 new BeanMember(
                         seat,
