@@ -1,14 +1,19 @@
 package io.raftify.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.raftify.annotation.IdempotencyKey;
 import io.raftify.annotation.ReadConsistency;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.node.OutcomeUnknownException;
 import io.raftify.node.ProposalRejectedException;
+import io.raftify.node.RaftException;
 import io.raftify.replication.CommandOutcomes;
+import io.raftify.replication.StoredMap;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,7 +23,10 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -43,6 +51,9 @@ class SharedObjectsRigTests {
     private static final int CLIENTS = 4;
     private static final int CALLS = 60;
 
+    private record Given(UUID key, long order, String customer, long result) {}
+
+    private final List<Given> acknowledged = new CopyOnWriteArrayList<>();
     private final LongAdder applied = new LongAdder();
     private final Queue<OutcomeUnknownException> unknown = new ConcurrentLinkedQueue<>();
 
@@ -61,6 +72,16 @@ class SharedObjectsRigTests {
             String what = "round " + round + ", " + fault + ", seed " + seed;
             System.out.println(what + ": " + applied.sum() + " changes");
             for (RaftClusterNode node : cluster.nodes()) {
+                for (int retry = 0; retry < Math.min(10, acknowledged.size()); retry++) {
+                    Given given = acknowledged.get(random.nextInt(acknowledged.size()));
+                    long result = await().atMost(Duration.ofMinutes(1))
+                            .pollDelay(Duration.ZERO)
+                            .ignoreExceptionsInstanceOf(RaftException.class)
+                            .until(
+                                    () -> node.bean(Orders.class).give(given.key(), given.order(), given.customer()),
+                                    Objects::nonNull);
+                    assertThat(result).as("%s, retry on %s", what, node.id()).isEqualTo(given.result());
+                }
                 assertThat(node.bean(Orders.class).problem())
                         .as(what + ", " + node.id())
                         .isEmpty();
@@ -105,7 +126,13 @@ class SharedObjectsRigTests {
                     cluster.nodes().get(random.nextInt(cluster.nodes().size()));
             long order = random.nextInt(40);
             String customer = "c" + random.nextInt(5);
-            count(() -> node.bean(Orders.class).give(order, customer));
+            UUID key = new UUID(random.nextLong(), random.nextLong());
+            if (random.nextInt(8) == 0) {
+                count(() -> node.bean(Orders.class).giveAndFail(order, customer));
+            } else {
+                count(() -> acknowledged.add(
+                        new Given(key, order, customer, node.bean(Orders.class).give(key, order, customer))));
+            }
         }
     }
 
@@ -118,7 +145,7 @@ class SharedObjectsRigTests {
             change.make();
             applied.increment();
         } catch (ProposalRejectedException | IllegalStateException notApplied) {
-            // By a member that is stopped, too.
+            // By a member that is stopped, too, or rolled back.
         } catch (OutcomeUnknownException later) {
             unknown.add(later);
         } catch (Exception unexpected) {
@@ -159,8 +186,22 @@ class SharedObjectsRigTests {
         @ReplicatedState
         private long changes;
 
+        /** Repeats {@link Order#given}, so the two differ if they are ever at different log indexes. */
+        @ReplicatedState
+        private final StoredMap<Long, Integer> timesGiven = StoredMap.create();
+
         @ReplicatedCommand("orders.give")
-        public long give(long id, String to) {
+        public long give(@IdempotencyKey UUID key, long id, String to) {
+            return assign(id, to);
+        }
+
+        @ReplicatedCommand(value = "orders.give-and-fail", atomic = true)
+        public long giveAndFail(long id, String to) {
+            throw new IllegalStateException("rolling back change " + assign(id, to));
+        }
+
+        private long assign(long id, String to) {
+            timesGiven.merge(id, 1, Integer::sum);
             Order order = byId.computeIfAbsent(id, Order::new);
             if (order.customer != null) {
                 order.customer.orders.remove(order);
@@ -190,8 +231,13 @@ class SharedObjectsRigTests {
                     }
                 }
             }
+            Map<Long, Integer> inHeap = new TreeMap<>();
             for (Order order : byId.values()) {
                 given += order.given;
+                inHeap.put(order.id, order.given);
+            }
+            if (!inHeap.equals(timesGiven)) {
+                return "the heap has " + inHeap + ", but the stored map " + new TreeMap<>(timesGiven);
             }
             boolean lastIsOne = last == null || byId.get(last.id) == last;
             return owned == byId.size() && given == changes && lastIsOne

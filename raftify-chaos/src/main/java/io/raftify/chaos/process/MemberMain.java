@@ -58,6 +58,7 @@ public final class MemberMain implements SmartLifecycle {
 
     private final RaftNode node;
     private final SharedObjects objects;
+    private final KeyedChanges changes;
     private final Path socket;
     private final Set<Long> led = new ConcurrentSkipListSet<>();
     // Calls end on the member's threads, which must wait neither for the rig to read nor for a cold JVM's first JSON.
@@ -69,6 +70,7 @@ public final class MemberMain implements SmartLifecycle {
     MemberMain(RaftNode node, SharedObjects objects, @Value("${" + SOCKET + "}") Path socket) {
         this.node = node;
         this.objects = objects;
+        this.changes = new KeyedChanges(objects);
         this.socket = socket;
         String name = node.status().nodeId();
         node.addListener(new RaftNodeListener() {
@@ -172,7 +174,7 @@ public final class MemberMain implements SmartLifecycle {
         return WatchedCall.begin(node.status().nodeId(), action, deadline, () -> switch (action.verb()) {
             case READ -> objects.read(action);
             case LEASE_READ -> objects.leaseRead(action);
-            default -> objects.change(request.id(), action, null);
+            default -> changes.change(request.id(), action);
         });
     }
 

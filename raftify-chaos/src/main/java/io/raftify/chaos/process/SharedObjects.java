@@ -9,6 +9,7 @@ import io.raftify.annotation.ReplicatedState;
 import io.raftify.chaos.history.Action;
 import io.raftify.chaos.history.ObjectKind.Step;
 import io.raftify.chaos.round.Subject;
+import io.raftify.replication.StoredMap;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -61,9 +63,25 @@ class SharedObjects {
     @ReplicatedState
     private long digest;
 
+    /** How often commands have written one row, and the index of the last. */
+    record Slot(long writes, long index) {}
+
+    private static final int SLOTS = 2_000;
+
+    /** Never reset, so that rows outlive many snapshots. The two heap fields below hold its sums. */
+    @ReplicatedState
+    private final StoredMap<Long, Slot> slots = StoredMap.create();
+
+    @ReplicatedState
+    private long slotWrites;
+
+    @ReplicatedState
+    private long slotIndexes;
+
     /** @return a promise, so that a client need not wait before its next call */
     @ReplicatedCommand("objects.change")
-    public CompletableFuture<String> change(long id, Action action, @Nullable CommandContext context) {
+    public CompletableFuture<String> change(
+            long id, Action action, @IdempotencyKey @Nullable UUID key, @Nullable CommandContext context) {
         if (!applied.add(id)) {
             appliedTwice.add(id);
         }
@@ -97,6 +115,29 @@ class SharedObjects {
         long index = Objects.requireNonNull(context, "every command has one").index();
         digest = (digest * 31 + done.hashCode()) * 31 + index;
         digests.put(index, digest);
+        Slot before = slots.getOrDefault(index % SLOTS, new Slot(0, 0));
+        slots.put(index % SLOTS, new Slot(before.writes() + 1, index));
+        slotWrites++;
+        slotIndexes += index - before.index();
+        Slot removed = index % 5 == 0 ? slots.remove(Math.floorMod(digest, (long) SLOTS)) : null;
+        if (removed != null) {
+            slotWrites -= removed.writes();
+            slotIndexes -= removed.index();
+        }
+    }
+
+    /** Null unless the stored map and the heap were ever restored to different log indexes. */
+    private @Nullable String storedMapOffence() {
+        long writes = 0;
+        long indexes = 0;
+        for (Slot slot : slots.values()) {
+            writes += slot.writes();
+            indexes += slot.index();
+        }
+        return writes == slotWrites && indexes == slotIndexes
+                ? null
+                : "the stored map has %d writes with index sum %d, but the heap has %d with %d"
+                        .formatted(writes, indexes, slotWrites, slotIndexes);
     }
 
     /** Which object is not the same one wherever it is held; null if all are. */
@@ -156,6 +197,8 @@ class SharedObjects {
 
     @ReplicatedQuery(ReadConsistency.LOCAL)
     public Subject.Applied applied() {
-        return new Subject.Applied(Set.copyOf(applied), List.copyOf(appliedTwice), offence());
+        String offence = offence();
+        return new Subject.Applied(
+                Set.copyOf(applied), List.copyOf(appliedTwice), offence != null ? offence : storedMapOffence());
     }
 }
