@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * <tr><td>{@value #CLOCK_LEAD}</td><td>time gauge</td><td></td><td>{@link RaftNode#clusterTimeLead()}; NaN while unknown</td></tr>
  * <tr><td>{@value #KEYS}</td><td>gauge</td><td></td><td>idempotency keys that are retained</td></tr>
  * <tr><td>{@value #OLDEST_KEY_AGE}</td><td>time gauge</td><td></td><td>the age of the oldest of them</td></tr>
- * <tr><td>{@value #KEY_EVICTIONS}</td><td>counter</td><td></td><td>keys evicted before they were a day old</td></tr>
+ * <tr><td>{@value #KEY_EVICTIONS}</td><td>counter</td><td></td><td>keys evicted before their retention ended</td></tr>
  * <tr><td>{@value CommandMetrics#PROPOSALS}</td><td>timer</td><td>{@code command}, {@code outcome}: value, exception,
  * rejected, unknown</td><td>commands called on this member; see {@link CommandMetrics}</td></tr>
  * </table>
@@ -61,6 +61,10 @@ public final class RaftMetrics implements MeterBinder {
     public static final String KEYS = "raftify.idempotency.keys";
     public static final String OLDEST_KEY_AGE = "raftify.idempotency.oldest.age";
     public static final String KEY_EVICTIONS = "raftify.idempotency.evictions";
+    public static final String KEY_CAPACITY = "raftify.idempotency.capacity";
+    public static final String KEY_REJECTIONS = "raftify.idempotency.rejections";
+    public static final String KEY_RESULTS_SIZE = "raftify.idempotency.results.size";
+    public static final String KEY_RESULTS_DROPPED = "raftify.idempotency.results.dropped";
     public static final String REPAIRS = "raftify.repairs";
 
     private final RaftNode node;
@@ -129,7 +133,22 @@ public final class RaftMetrics implements MeterBinder {
                 .description("The age of the oldest idempotency key that is retained")
                 .register(registry);
         FunctionCounter.builder(KEY_EVICTIONS, node, each -> each.keyRetention().evictedEarly())
-                .description("Idempotency keys evicted before they were a day old")
+                .description("Idempotency keys evicted before their retention ended")
+                .register(registry);
+        Gauge.builder(KEY_CAPACITY, node, each -> (double) each.keyBudget().capacity())
+                .description("Idempotency keys that fit the budget")
+                .register(registry);
+        FunctionCounter.builder(
+                        KEY_REJECTIONS, node, each -> (double) each.keyBudget().rejectedCalls())
+                .description("Calls rejected because the budget had no room for their key")
+                .register(registry);
+        Gauge.builder(KEY_RESULTS_SIZE, node, each -> (double) each.keyBudget().resultBytes())
+                .baseUnit("bytes")
+                .description("Size of the results that are retained for idempotency keys")
+                .register(registry);
+        FunctionCounter.builder(KEY_RESULTS_DROPPED, node, each ->
+                        (double) each.keyBudget().droppedResults())
+                .description("Results dropped for lack of space while their keys were retained")
                 .register(registry);
     }
 

@@ -4,6 +4,7 @@ import io.raftify.actuate.OperatorCheck;
 import io.raftify.actuate.RaftBackupEndpoint;
 import io.raftify.actuate.RaftDescriptor.CommandDescriptor;
 import io.raftify.actuate.RaftEndpoint;
+import io.raftify.actuate.RaftKeysEndpoint;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.HoldBack;
 import io.raftify.replication.ReplicatedBeans;
@@ -43,6 +44,13 @@ public final class RaftifyEndpointAutoConfiguration {
     @ConditionalOnAvailableEndpoint
     RaftBackupEndpoint raftBackupEndpoint(RaftNode node, ApplicationContext context) {
         return new RaftBackupEndpoint(node, OperatorCheck.of(context));
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    @ConditionalOnAvailableEndpoint
+    RaftKeysEndpoint raftKeysEndpoint(RaftNode node, ApplicationContext context) {
+        return new RaftKeysEndpoint(node, context, OperatorCheck.of(context));
     }
 
     private static CommandDescriptor describe(ReplicatedMethod method, HoldBack holdBack) {

@@ -16,6 +16,7 @@ final class Subcommands {
             Call.class,
             Describe.class,
             LockCommands.class,
+            Keys.class,
             Log.class,
             MembershipCommands.class,
             Migrate.class,
