@@ -12,7 +12,6 @@ import io.raftify.replication.wire.CommandEnvelope;
 import io.raftify.replication.wire.CommandOutcome;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,6 +50,7 @@ final class CommandApplication {
             ByteString seed,
             boolean atomic,
             boolean migrated,
+            CommandEnvelope envelope,
             @Nullable Object[] arguments) {
 
         ReplicatedMethod method() {
@@ -82,6 +82,7 @@ final class CommandApplication {
                     envelope.getSeed(),
                     envelope.getAtomic(),
                     envelope.getMigrated(),
+                    envelope,
                     dataLoss.arguments(
                             index,
                             () -> beans.build().upcasters().arguments(index, proposer, envelope, method, codec)));
@@ -169,7 +170,7 @@ final class CommandApplication {
         try {
             before = command.migrated()
                     ? new MigratedRollback(beans.state())
-                    : new StateImage(beans.state().inHeap(), List.of()).copy();
+                    : beans.atomicScopes().copy(command.method(), command.envelope());
         } catch (UnwritableStateException cannotBePutBack) {
             // The state alone decides that, so it is so on every member.
             throw new ThrownException(cannotBePutBack);

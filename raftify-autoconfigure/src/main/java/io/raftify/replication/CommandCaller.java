@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Takes a call of a command to the log and brings back what became of it. */
@@ -40,6 +41,7 @@ final class CommandCaller {
     private final OutcomeReader reader;
     private final ThrownHere thrownHere;
     private final RollbackPolicy rollback;
+    private final Supplier<AtomicScopes> scopes;
     private final Duration timeout;
     private final List<CommandListener> listeners;
     private List<CallObserver> observers = List.of();
@@ -65,6 +67,7 @@ final class CommandCaller {
         this.reader = new OutcomeReader(beans.codecs());
         this.thrownHere = beans.thrownHere();
         this.rollback = beans.rollback();
+        this.scopes = beans::atomicScopes;
         this.timeout = timeout;
         this.outcomes = outcomes;
         this.listeners = listeners;
@@ -185,8 +188,12 @@ final class CommandCaller {
             }
             CallerTrace.attach(command);
             observed.prepared();
+            scopes.get().describe(method, command, node);
             thrownHere.await(seed);
-            return node.propose(command.build().toByteArray(), key, timeout);
+            byte[] bytes = command.build().toByteArray();
+            return key != null && declaredKey == null && KeyedCalls.isShortLived(JsonCalls.key())
+                    ? node.proposeWithShortLivedKey(bytes, key, timeout)
+                    : node.propose(bytes, key, timeout);
         }
 
         private @Nullable CallKey key(@Nullable Object[] written, byte[] payload) {

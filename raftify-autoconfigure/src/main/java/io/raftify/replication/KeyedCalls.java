@@ -20,6 +20,9 @@ import tools.jackson.databind.ObjectWriter;
  */
 final class KeyedCalls {
 
+    /** Marks the key of a remote call that only its own retries use, as {@code RaftClient} generates them. */
+    private static final String SHORT_LIVED_PREFIX = "raftify-retry:";
+
     private final CborFormat format;
     private final Map<Type, ObjectWriter> writers = new ConcurrentHashMap<>();
 
@@ -56,6 +59,10 @@ final class KeyedCalls {
         HashedOutput out = new HashedOutput();
         write(type, key, out);
         return out.wholeHash();
+    }
+
+    static boolean isShortLived(@Nullable String remoteKey) {
+        return remoteKey != null && remoteKey.startsWith(SHORT_LIVED_PREFIX);
     }
 
     /** Of all arguments: 32 bytes. */

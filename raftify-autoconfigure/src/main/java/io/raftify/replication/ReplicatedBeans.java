@@ -50,6 +50,7 @@ public final class ReplicatedBeans implements SmartInitializingSingleton {
     private volatile RetiredBeans retired = new RetiredBeans(List.of());
     private volatile @Nullable Catalogue catalogue;
     private volatile @Nullable ApplicationBuild build;
+    private volatile @Nullable AtomicScopes atomicScopes;
 
     ReplicatedBeans(
             ConfigurableListableBeanFactory beanFactory,
@@ -104,6 +105,7 @@ public final class ReplicatedBeans implements SmartInitializingSingleton {
         OtherContexts.refuseAbove(beanFactory);
         found.beans.values().forEach(this::refuseBesideAnotherStateMachine);
         beginState(found.beans);
+        atomicScopes = new AtomicScopes(state, found.beans.values());
         List<ReplicatedMethod> methods =
                 found.commands.values().stream().map(Target::method).toList();
         build = ApplicationBuild.of(beanFactory, methods, found.beans.values(), codecs, state.format());
@@ -184,6 +186,10 @@ public final class ReplicatedBeans implements SmartInitializingSingleton {
 
     RollbackPolicy rollback() {
         return rollback;
+    }
+
+    AtomicScopes atomicScopes() {
+        return Objects.requireNonNull(atomicScopes, "The replicated beans are not known yet");
     }
 
     Codecs codecs() {

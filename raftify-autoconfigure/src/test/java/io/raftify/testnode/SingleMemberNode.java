@@ -50,6 +50,7 @@ public final class SingleMemberNode implements RaftNode {
 
     private final Map<String, byte[]> announced = new ConcurrentHashMap<>();
     private final List<RaftNodeListener> listeners = new CopyOnWriteArrayList<>();
+    private volatile int formatLevel = 2;
     private volatile boolean running;
     private volatile long applied;
     private volatile @Nullable String failure;
@@ -61,6 +62,15 @@ public final class SingleMemberNode implements RaftNode {
     public SingleMemberNode(String nodeId, StateMachine stateMachine) {
         this.nodeId = nodeId;
         this.stateMachine = stateMachine;
+    }
+
+    public void setFormatLevel(int level) {
+        formatLevel = level;
+    }
+
+    @Override
+    public int formatLevel() {
+        return formatLevel;
     }
 
     /** From now on, changes what {@link #status()} says. */

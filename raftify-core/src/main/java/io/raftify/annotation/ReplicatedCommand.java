@@ -54,7 +54,7 @@ public @interface ReplicatedCommand {
     String timeout() default "";
 
     /**
-     * Whether an exception puts back everything that the command had changed. For that the state of all replicated beans is
+     * Whether an exception puts back everything that the command had changed. For that the heap state that it can reach is
      * copied before the command, which takes time in proportion to its size, on every member. A command that is called by
      * another command is part of that one, whose declaration counts. It may be changed at any time: entries in the log keep what they
      * were proposed with. The property {@code raftify.proposal.atomic=true} makes every command atomic.

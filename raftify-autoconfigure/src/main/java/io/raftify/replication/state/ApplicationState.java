@@ -49,6 +49,11 @@ public final class ApplicationState {
         return new ApplicationState(this, List.of(new BeanState(bean.name(), bean.type(), List.of(field), null)));
     }
 
+    /** A view of parts of the beans. */
+    ApplicationState only(List<BeanState> parts) {
+        return new ApplicationState(this, parts);
+    }
+
     /** A view without the stored maps, which roll themselves back. */
     public ApplicationState inHeap() {
         return new ApplicationState(

@@ -18,13 +18,13 @@ public record BeanState(
         List<StateField> fields,
         @Nullable StreamedPart streamed) {
 
-    /** The same without the stored maps. */
+    /** The same without the stored maps and the timer table, which need no copy for a rollback. */
     BeanState inHeap() {
         return new BeanState(
                 name,
                 type,
                 fields.stream().filter(field -> field.stored() == null).toList(),
-                streamed);
+                streamed != null && streamed.isBounded() ? null : streamed);
     }
 
     /** The types of the fields in words, as they stand in snapshots, by the fields' names. */

@@ -1,0 +1,240 @@
+package io.raftify.replication.bytecode;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.objectweb.asm.ClassReader;
+import org.objectweb.asm.ConstantDynamic;
+import org.objectweb.asm.Handle;
+import org.objectweb.asm.Opcodes;
+import org.objectweb.asm.Type;
+import org.objectweb.asm.tree.AbstractInsnNode;
+import org.objectweb.asm.tree.ClassNode;
+import org.objectweb.asm.tree.FieldInsnNode;
+import org.objectweb.asm.tree.InvokeDynamicInsnNode;
+import org.objectweb.asm.tree.LdcInsnNode;
+import org.objectweb.asm.tree.MethodInsnNode;
+import org.objectweb.asm.tree.MethodNode;
+import org.objectweb.asm.tree.TypeInsnNode;
+
+/**
+ * All code that a method can run, by rapid type analysis: a virtual call leads to every class known to have an instance. Unlike
+ * {@link Program}, it never skips a call; what it cannot follow throws {@link UnknownReachException}. It initializes no class.
+ */
+@NullMarked
+public final class CallGraph {
+
+    private static final int MAX_METHODS = 2_000;
+
+    private static final String LAMBDAS = "java/lang/invoke/LambdaMetafactory";
+    private static final Set<String> BOOTSTRAPS = Set.of(
+            LAMBDAS,
+            "java/lang/invoke/StringConcatFactory",
+            "java/lang/runtime/ObjectMethods",
+            "java/lang/runtime/SwitchBootstraps");
+
+    /** A field that the code reads or writes. */
+    public record Access(Field field, boolean write) {}
+
+    /** Parsed class files, which several graphs on one thread can share. */
+    public static final class ClassFiles {
+        private final Map<Class<?>, ClassNode> parsed = new HashMap<>();
+
+        private List<MethodNode> methodsOf(Class<?> type) {
+            return parsed.computeIfAbsent(type, ClassFiles::parse).methods;
+        }
+
+        private static ClassNode parse(Class<?> type) {
+            try (InputStream in = type.getResourceAsStream("/" + Type.getInternalName(type) + ".class")) {
+                ClassNode node = new ClassNode();
+                new ClassReader(in).accept(node, ClassReader.SKIP_FRAMES | ClassReader.SKIP_DEBUG);
+                return node;
+            } catch (IOException unreadable) {
+                throw new UnknownReachException(type.getName() + " has no readable class file");
+            }
+        }
+    }
+
+    private record Signature(Class<?> owner, String name, String descriptor) {}
+
+    private record Body(Class<?> owner, MethodNode method) {}
+
+    private final ClassFiles files;
+    private final Consumer<Access> listener;
+    private final Set<Class<?>> instantiated = new LinkedHashSet<>();
+    private final Set<Signature> virtualCalls = new LinkedHashSet<>();
+    private final Set<Body> found = new HashSet<>();
+    private final Deque<Body> unread = new ArrayDeque<>();
+
+    /** @param listener must {@link #instantiate} the class of every existing object that a field can yield */
+    public CallGraph(ClassFiles files, Consumer<Access> listener) {
+        this.files = files;
+        this.listener = listener;
+    }
+
+    /** Adds an instance method as an entry point. */
+    public void call(Method method) {
+        callVirtual(signatureOf(method));
+    }
+
+    private static Signature signatureOf(Method method) {
+        return new Signature(method.getDeclaringClass(), method.getName(), Type.getMethodDescriptor(method));
+    }
+
+    /** Records that the code can hold an instance of exactly this class, or any constant of this enum. */
+    public void instantiate(Class<?> type) {
+        if (type.isPrimitive() || type.isArray() || LibraryCode.contains(type) || !instantiated.add(type)) {
+            return;
+        }
+        virtualCalls.forEach(call -> dispatch(call, type));
+        // Library code can call whatever a library type declares.
+        supertypes(type)
+                .filter(LibraryCode::contains)
+                .flatMap(library -> Stream.of(library.getDeclaredMethods()))
+                .filter(method -> !Modifier.isStatic(method.getModifiers()))
+                .forEach(method -> dispatch(signatureOf(method), type));
+        if (type.isEnum() && !Modifier.isFinal(type.getModifiers())) {
+            if (!type.isSealed()) {
+                throw new UnknownReachException("the constants of " + type.getName() + " have unlisted classes");
+            }
+            Stream.of(type.getPermittedSubclasses()).forEach(this::instantiate);
+        }
+    }
+
+    /** Reads all methods that have become reachable. */
+    public void complete() {
+        while (!unread.isEmpty()) {
+            Body body = unread.remove();
+            if (found.size() > MAX_METHODS) {
+                throw new UnknownReachException("it can run more than " + MAX_METHODS + " methods");
+            }
+            if (Modifier.isNative(body.method().access)) {
+                throw new UnknownReachException(body.owner().getName() + "." + body.method().name + " is native");
+            }
+            body.method().instructions.forEach(instruction -> visit(body.owner(), instruction));
+        }
+    }
+
+    private void visit(Class<?> from, AbstractInsnNode instruction) {
+        int opcode = instruction.getOpcode();
+        if (instruction instanceof MethodInsnNode call) {
+            invoke(
+                    new Signature(load(from, call.owner), call.name, call.desc),
+                    opcode == Opcodes.INVOKEVIRTUAL || opcode == Opcodes.INVOKEINTERFACE);
+        } else if (instruction instanceof FieldInsnNode field) {
+            access(load(from, field.owner), field.name, opcode == Opcodes.PUTFIELD || opcode == Opcodes.PUTSTATIC);
+        } else if (instruction instanceof TypeInsnNode type && opcode == Opcodes.NEW) {
+            instantiate(load(from, type.desc));
+        } else if (instruction instanceof LdcInsnNode constant) {
+            visitConstant(from, constant.cst);
+        } else if (instruction instanceof InvokeDynamicInsnNode dynamic) {
+            if (!BOOTSTRAPS.contains(dynamic.bsm.getOwner())) {
+                throw new UnknownReachException(from.getName() + " links calls at run time");
+            }
+            if (dynamic.bsm.getOwner().equals(LAMBDAS)) {
+                instantiate(load(from, Type.getReturnType(dynamic.desc).getInternalName()));
+            }
+            Stream.of(dynamic.bsmArgs).forEach(argument -> visitConstant(from, argument));
+        }
+    }
+
+    private void visitConstant(Class<?> from, Object constant) {
+        if (constant instanceof ConstantDynamic) {
+            throw new UnknownReachException(from.getName() + " links constants at run time");
+        } else if (constant instanceof Type type && type.getSort() == Type.OBJECT) {
+            // An enum's class yields its constants, and an interface may be a further one of a lambda.
+            Class<?> named = load(from, type.getInternalName());
+            if (named.isEnum() || named.isInterface()) {
+                instantiate(named);
+            }
+        } else if (constant instanceof Handle handle) {
+            Class<?> owner = load(from, handle.getOwner());
+            int tag = handle.getTag();
+            if (tag <= Opcodes.H_PUTSTATIC) {
+                access(owner, handle.getName(), tag >= Opcodes.H_PUTFIELD);
+                return;
+            }
+            if (tag == Opcodes.H_NEWINVOKESPECIAL) {
+                instantiate(owner);
+            }
+            invoke(
+                    new Signature(owner, handle.getName(), handle.getDesc()),
+                    tag == Opcodes.H_INVOKEVIRTUAL || tag == Opcodes.H_INVOKEINTERFACE);
+        }
+    }
+
+    private void access(Class<?> owner, String name, boolean write) {
+        supertypes(owner)
+                .filter(type -> !LibraryCode.contains(type))
+                .flatMap(type -> Stream.of(type.getDeclaredFields()))
+                .filter(field -> field.getName().equals(name))
+                .forEach(field -> listener.accept(new Access(field, write)));
+    }
+
+    private void invoke(Signature call, boolean virtual) {
+        Class<?> library = call.owner();
+        while (library != null && !LibraryCode.contains(library)) {
+            library = library.getSuperclass();
+        }
+        if (library != null && !LibraryCode.isConfined(library, call.name())) {
+            throw new UnknownReachException("it calls " + call.owner().getName() + "." + call.name());
+        }
+        if (virtual) {
+            callVirtual(call);
+        } else {
+            dispatch(call, call.owner());
+        }
+    }
+
+    private void callVirtual(Signature call) {
+        if (virtualCalls.add(call)) {
+            instantiated.forEach(type -> dispatch(call, type));
+        }
+    }
+
+    /** Takes overridden methods too, which is simpler than the JVM's rules for selecting one. */
+    private void dispatch(Signature call, Class<?> receiver) {
+        if (!call.owner().isAssignableFrom(receiver)) {
+            return;
+        }
+        supertypes(receiver).filter(type -> !LibraryCode.contains(type)).forEach(type -> {
+            for (MethodNode method : files.methodsOf(type)) {
+                if (method.name.equals(call.name())
+                        && method.desc.equals(call.descriptor())
+                        && found.add(new Body(type, method))) {
+                    unread.add(new Body(type, method));
+                }
+            }
+        });
+    }
+
+    private static Stream<Class<?>> supertypes(@Nullable Class<?> type) {
+        return type == null
+                ? Stream.empty()
+                : Stream.concat(
+                        Stream.concat(Stream.of(type), supertypes(type.getSuperclass())),
+                        Stream.of(type.getInterfaces()).flatMap(CallGraph::supertypes));
+    }
+
+    private static Class<?> load(Class<?> from, String internalName) {
+        try {
+            return Class.forName(internalName.replace('/', '.'), false, from.getClassLoader());
+        } catch (ClassNotFoundException absent) {
+            throw new UnknownReachException(from.getName() + " refers to the missing class " + absent.getMessage());
+        }
+    }
+}

@@ -1,0 +1,50 @@
+package io.raftify.replication.bytecode;
+
+import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
+
+/** The code that a {@link CallGraph} does not read. */
+@NullMarked
+public final class LibraryCode {
+
+    private static final Pattern JDK = Pattern.compile("(java|javax|jdk|sun|com\\.sun)\\.");
+
+    private static final Pattern TRUSTED = Pattern.compile(String.join(
+            "|",
+            "org\\.slf4j\\..*",
+            "org\\.apache\\.(commons\\.logging\\.Log|logging\\.log4j\\.Logger)",
+            "io\\.micrometer\\.core\\.instrument\\.(Counter|Timer|DistributionSummary|MeterRegistry)",
+            "org\\.springframework\\.(http\\.HttpStatus(Code)?|web\\.(server\\.ResponseStatus|ErrorResponse)Exception)",
+            "reactor\\.core\\.publisher\\.Mono",
+            "kotlin\\.jvm\\.internal\\.Intrinsics",
+            "io\\.raftify\\.(annotation\\.CommandContext|node\\.ClusterClock|replication\\.StoredMap)"));
+
+    /** Excludes reflection, threads, files and global registries, which lead to objects that the caller never held. */
+    private static final Pattern CONFINED = Pattern.compile("java\\.("
+            + String.join(
+                    "|",
+                    "[\\w.]*(Exception|Error)#.*",
+                    "lang\\.(?!Class|\\w*Thread|System|Runtime|Process|Module|StackWalker|ScopedValue)[\\w$]+#.*",
+                    "lang\\.Class#(get(Simple)?Name|desiredAssertionStatus|isInstance|cast)",
+                    "lang\\.System#(arraycopy|lineSeparator|nanoTime|currentTimeMillis)",
+                    "util\\.(?!ServiceLoader|\\w*ResourceBundle|Timer|Formatter)[\\w$]+#.*",
+                    "util\\.concurrent\\.(?!ForkJoin|atomic\\.\\w*FieldUpdater).*",
+                    "(util\\.(function|stream|regex|random)|math|time|text|nio\\.charset)\\..*",
+                    "(nio\\.\\w+|net\\.URI|security\\.MessageDigest|util\\.zip\\.CRC32C?|util\\.logging\\.Logger)#.*",
+                    "io\\.(ByteArray|Data)?(In|Out)putStream#.*",
+                    "io\\.PrintStream#print.*")
+            + ")");
+
+    private LibraryCode() {}
+
+    public static boolean contains(Class<?> type) {
+        return JDK.matcher(type.getName()).lookingAt()
+                || TRUSTED.matcher(type.getName()).matches();
+    }
+
+    /** Whether a library method can reach the application only through its receiver and arguments. */
+    static boolean isConfined(Class<?> type, String method) {
+        return TRUSTED.matcher(type.getName()).matches()
+                || CONFINED.matcher(type.getName() + "#" + method).matches();
+    }
+}

@@ -1,0 +1,81 @@
+package io.raftify.replication.state;
+
+import io.raftify.replication.encoding.ContainerKind;
+import io.raftify.replication.encoding.ImmutableTypes;
+import io.raftify.replication.graph.Contents;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copies the heap state of some beans before an atomic command. Immutable values are kept by reference, also inside a final
+ * container; only the remaining fields and streamed state are serialized.
+ */
+@NullMarked
+public final class RollbackCopy {
+
+    private final List<StateField> values = new ArrayList<>();
+    private final List<Object> containers = new ArrayList<>();
+    private final @Nullable StateImage rest;
+
+    /** @param fixed whether a container is a plain one of the JDK to which only final fields can refer */
+    public RollbackCopy(ApplicationState state, Predicate<String> beanNames, Predicate<Object> fixed) {
+        List<BeanState> serialized = new ArrayList<>();
+        for (BeanState bean : state.inHeap().beans()) {
+            if (!beanNames.test(bean.name())) {
+                continue;
+            }
+            List<StateField> deep = new ArrayList<>();
+            for (StateField field : bean.fields()) {
+                Object container = field.first();
+                if (ImmutableTypes.contains(field.type())) {
+                    values.add(field);
+                } else if (container != null && fixed.test(container) && isFlat(field, container)) {
+                    containers.add(container);
+                } else {
+                    deep.add(field);
+                }
+            }
+            if (!deep.isEmpty() || bean.streamed() != null) {
+                serialized.add(new BeanState(bean.name(), bean.type(), deep, bean.streamed()));
+            }
+        }
+        this.rest = serialized.isEmpty() ? null : new StateImage(state.only(serialized), List.of());
+    }
+
+    private static boolean isFlat(StateField field, Object container) {
+        if (field.holder() != null) {
+            return ImmutableTypes.contains(field.valueType());
+        }
+        // A container of no known kind has a comparator, which may read other fields while it is refilled.
+        return ContainerKind.of(container) != null
+                && ImmutableTypes.contains(field.elementType())
+                && (!field.isMap() || ImmutableTypes.contains(field.keyType()));
+    }
+
+    /**
+     * Copies the state now. No other command may be running.
+     *
+     * @throws UnwritableStateException if a field holds what cannot be deserialized as it is
+     */
+    public StateImage.Replacement take() {
+        StateImage.Replacement image = rest == null ? null : rest.copy();
+        List<@Nullable Object> savedValues = new ArrayList<>(values.size());
+        values.forEach(field -> savedValues.add(field.get()));
+        List<@Nullable Object[]> savedContents = new ArrayList<>(containers.size());
+        containers.forEach(container -> savedContents.add(Contents.of(container)));
+        return () -> {
+            for (int i = 0; i < values.size(); i++) {
+                values.get(i).put(savedValues.get(i));
+            }
+            for (int i = 0; i < containers.size(); i++) {
+                Contents.replace(containers.get(i), savedContents.get(i));
+            }
+            if (image != null) {
+                image.putInPlace();
+            }
+        };
+    }
+}
