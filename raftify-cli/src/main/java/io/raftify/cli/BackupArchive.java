@@ -5,6 +5,7 @@ import io.raftify.node.NodeStartException;
 import io.raftify.storage.DataDirectory;
 import io.raftify.storage.DurableFiles;
 import io.raftify.storage.OwnerOnly;
+import io.raftify.storage.table.SnapshotTables;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -124,6 +125,9 @@ final class BackupArchive {
             MemberFiles.Snapshot found = new MemberFiles(staging).verifiedSnapshot();
             if (found == null || found.index() != index) {
                 throw rejected("its snapshot does not end at entry " + index);
+            }
+            if (!SnapshotTables.verifyFile(snapshot.resolve("state"))) {
+                throw rejected("it holds only the recent changes of its tables");
             }
         } catch (NodeStartException damaged) {
             throw rejected(String.valueOf(damaged.getCause()));

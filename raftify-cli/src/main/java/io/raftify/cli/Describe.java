@@ -102,12 +102,22 @@ final class Describe {
 
     @Command(description = "Shows what the newest snapshot covers.")
     void snapshot(@Parameters(paramLabel = "DIR") Path directory) {
-        JsonNode snapshot = look(directory, MemberFiles::snapshot);
+        JsonNode snapshot = look(directory, files -> {
+            MemberFiles.Snapshot newest = files.snapshot();
+            return newest == null
+                    ? null
+                    : JSON.<ObjectNode>valueToTree(newest).set("tables", JSON.valueToTree(files.tables()));
+        });
         raftify().print(snapshot, () -> {
             Table table = new Table("covers", "entries up to " + text(snapshot, "index"));
             table.row("term", text(snapshot, "term"));
             table.row("members", members(snapshot));
             table.row("bytes", text(snapshot, "bytes"));
+            JsonNode tables = snapshot.path("tables");
+            if (!tables.path("names").isEmpty()) {
+                table.row("table bytes", text(tables, "bytes"));
+                tables.path("names").forEach(name -> table.row("table", name.asString()));
+            }
             table.print(raftify().out());
         });
     }

@@ -12,11 +12,14 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import io.raftify.member.MemberThreads;
 import io.raftify.member.Outcome;
 import io.raftify.member.Replica;
+import io.raftify.member.ReplicaTables;
 import io.raftify.node.TimingListener.Step;
+import io.raftify.storage.table.SnapshotTables;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,12 +27,15 @@ import org.slf4j.LoggerFactory;
 final class EngineStateMachine extends StateMachineAdapter implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(EngineStateMachine.class);
+    private static final long PAUSE_NANOS = 1_000_000;
 
     private final String self;
     private final Replica replica;
     private final LeaderLease lease;
     private final EngineLog storedLog;
     private final ExecutorService snapshots;
+    private final SnapshotHooks hooks;
+    private volatile long appliedIndex;
 
     /** Used by the engine's thread. */
     private long ledTerm;
@@ -42,7 +48,8 @@ final class EngineStateMachine extends StateMachineAdapter implements AutoClosea
     /** A command that outlasts its member is the last one. */
     private volatile boolean closed;
 
-    EngineStateMachine(String self, Replica replica, LeaderLease lease, EngineLog storedLog) {
+    EngineStateMachine(String self, Replica replica, LeaderLease lease, EngineLog storedLog, SnapshotHooks hooks) {
+        this.hooks = hooks;
         this.storedLog = storedLog;
         this.self = self;
         this.replica = replica;
@@ -67,6 +74,7 @@ final class EngineStateMachine extends StateMachineAdapter implements AutoClosea
                 return;
             }
             long start = System.nanoTime();
+            appliedIndex = entries.getIndex();
             Outcome outcome;
             Thread.interrupted(); // Of the command before.
             try {
@@ -83,8 +91,28 @@ final class EngineStateMachine extends StateMachineAdapter implements AutoClosea
             if (entries.done() instanceof Proposal proposal) {
                 proposal.applied(outcome);
             }
+            awaitCheckpoint(entries);
             entries.next();
         }
+    }
+
+    private void awaitCheckpoint(Iterator entries) {
+        ReplicaTables tables = replica.tables();
+        while (!closed) {
+            if (tables.isCheckpointDue()) {
+                hooks.requests().serve(entries);
+            }
+            if (!tables.mustPause()) {
+                return;
+            }
+            Thread.interrupted();
+            LockSupport.parkNanos(PAUSE_NANOS);
+        }
+    }
+
+    /** The last command or snapshot given to the replica. Unlike the engine's index, it advances within a batch. */
+    long appliedIndex() {
+        return appliedIndex;
     }
 
     @Override
@@ -107,7 +135,7 @@ final class EngineStateMachine extends StateMachineAdapter implements AutoClosea
     private void write(SnapshotWriter writer, Replica.SnapshotWriter state, Closure done) {
         long start = System.nanoTime();
         try {
-            state.write(Path.of(writer.getPath(), VerifiedSnapshots.STATE), () -> commit(writer));
+            state.write(Path.of(writer.getPath(), VerifiedSnapshots.STATE), () -> commit(writer, state.hasTables()));
         } catch (IOException notWritten) {
             fail(done, notWritten);
             return;
@@ -117,8 +145,10 @@ final class EngineStateMachine extends StateMachineAdapter implements AutoClosea
     }
 
     /** Done here and not left to the engine, so that a failure is counted and retried instead of stopping the member. */
-    private static void commit(SnapshotWriter writer) throws IOException {
-        if (!writer.addFile(VerifiedSnapshots.STATE) || !writer.saveMeta(writer.getCurrentMeta())) {
+    private static void commit(SnapshotWriter writer, boolean withTables) throws IOException {
+        if ((withTables && !writer.addFile(SnapshotTables.NAME))
+                || !writer.addFile(VerifiedSnapshots.STATE)
+                || !writer.saveMeta(writer.getCurrentMeta())) {
             throw new IOException("The engine did not take the file in " + writer.getPath());
         }
         writer.close();
@@ -133,7 +163,10 @@ final class EngineStateMachine extends StateMachineAdapter implements AutoClosea
     public boolean onSnapshotLoad(SnapshotReader reader) {
         long start = System.nanoTime();
         try {
-            replica.restore(reader.load().getLastIncludedIndex(), Path.of(reader.getPath(), VerifiedSnapshots.STATE));
+            long index = reader.load().getLastIncludedIndex();
+            replica.restore(index, Path.of(reader.getPath(), VerifiedSnapshots.STATE));
+            appliedIndex = index;
+            hooks.retained().loaded(index);
             if (hasFollowed) {
                 replica.timed(Step.SNAPSHOT_INSTALL, System.nanoTime() - start);
             }

@@ -11,9 +11,11 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.LogEntryCorruptedException;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RaftException;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
+import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import com.alipay.sofa.jraft.util.concurrent.DefaultFixedThreadsExecutorGroupFactory;
 import com.alipay.sofa.jraft.util.concurrent.FixedThreadsExecutorGroup;
 import com.google.protobuf.ByteString;
@@ -63,6 +65,7 @@ final class JRaftConsensus implements Consensus {
     private final LeaderPromise promise;
     private final EngineStateMachine stateMachine;
     private final MemberServices services;
+    private final SnapshotHooks hooks = new SnapshotHooks();
     private final FixedThreadsExecutorGroup senders;
     private final InboundCalls inbound;
     private final ReadIndexRequest question;
@@ -102,14 +105,32 @@ final class JRaftConsensus implements Consensus {
                 meta::getTerm);
         this.promise = new LeaderPromise(settings.electionTimeout(), meta::getTerm, parts.rules()::lostDisk);
         this.services = new MemberServices(parts, meta, lease, promise);
-        this.stateMachine = new EngineStateMachine(nodeId, parts.replica(), lease, services.log());
+        this.stateMachine = new EngineStateMachine(nodeId, parts.replica(), lease, services.log(), hooks);
+        services.beforeSnapshots(() -> hooks.install(node, stateMachine::appliedIndex));
         this.senders = DefaultFixedThreadsExecutorGroupFactory.INSTANCE.newExecutorGroup(
                 SENDERS, "raftify-" + nodeId + "-append-answers", 32_768, true);
-        this.inbound = new InboundCalls(nodeId, node, parts.rules(), promise, appends, meta::getTerm);
+        this.inbound = new InboundCalls(nodeId, node, parts.rules(), promise, throttled(appends), meta::getTerm);
         this.question = ReadIndexRequest.newBuilder()
                 .setGroupId(node.getGroupId())
                 .setServerId(peerId.toString())
                 .build();
+    }
+
+    /** Answers as the engine does when its log is busy; the leader retries after a heartbeat interval. */
+    private InboundCalls.AppendHandler throttled(InboundCalls.AppendHandler appends) {
+        return (target, request, done) -> {
+            long backlog =
+                    Math.min(request.getPrevLogIndex(), request.getCommittedIndex()) - stateMachine.appliedIndex();
+            if (!services.tables().acceptsCommands(backlog)
+                    && MessageKind.describe(request).bringsCommands()) {
+                return RpcFactoryHelper.responseFactory()
+                        .newResponse(
+                                AppendEntriesResponse.getDefaultInstance(),
+                                RaftError.EBUSY,
+                                "The member is busy applying earlier entries");
+            }
+            return appends.handle(target, request, done);
+        };
     }
 
     @Override
@@ -308,6 +329,11 @@ final class JRaftConsensus implements Consensus {
     @Override
     public void compactToSnapshot() {
         LogCompaction.toNewestSnapshot(node);
+    }
+
+    @Override
+    public void retainLog(long index) {
+        hooks.retained().retain(index);
     }
 
     @Override

@@ -1,15 +1,11 @@
 package io.raftify.engine;
 
-import static com.alipay.sofa.jraft.storage.snapshot.Snapshot.JRAFT_SNAPSHOT_META_FILE;
-
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LocalStorageOutter.StablePBMeta;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
-import com.alipay.sofa.jraft.option.RaftOptions;
-import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
 import io.raftify.member.Consensus;
 import io.raftify.member.Membership;
 import io.raftify.member.SnapshotFile;
@@ -23,6 +19,7 @@ import io.raftify.storage.MemberStoreProvider;
 import io.raftify.storage.StoreReader;
 import io.raftify.storage.StoredType;
 import io.raftify.storage.TermAndVote;
+import io.raftify.storage.table.SnapshotTables;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -173,28 +170,40 @@ public record MemberFiles(Path dataDir) {
 
     /** Null if there is none. */
     public @Nullable Snapshot snapshot() throws IOException {
-        return snapshot(false);
+        return newest(MemberFiles::read);
     }
 
     /** Like {@link #snapshot()}, but also verifies the checksum of the state. */
     public @Nullable Snapshot verifiedSnapshot() throws IOException {
-        return snapshot(true);
+        return newest(snapshot -> {
+            VerifiedSnapshots.verifyState(snapshot);
+            return read(snapshot);
+        });
     }
 
-    private @Nullable Snapshot snapshot(boolean withState) throws IOException {
+    /** The tables of the newest snapshot; null if there is no snapshot. */
+    public SnapshotTables.@Nullable Summary tables() throws IOException {
+        return newest(snapshot -> SnapshotTables.describe(snapshot.resolve(VerifiedSnapshots.STATE)));
+    }
+
+    private interface Reading<T> {
+        T from(Path snapshot) throws IOException;
+    }
+
+    private <T> @Nullable T newest(Reading<T> reading) throws IOException {
+        String earlier = null;
         Path newest = SnapshotFile.newest(snapshots());
         while (newest != null) {
             try {
                 VerifiedSnapshots.verify(newest);
-                if (withState) {
-                    VerifiedSnapshots.verifyState(newest);
-                }
-                return read(newest);
+                return reading.from(newest);
             } catch (IOException | NodeStartException found) {
                 Path next = SnapshotFile.newest(snapshots());
-                if (newest.equals(next)) {
+                // Damage to the block file outlasts snapshots. Every other message names its snapshot.
+                if (newest.equals(next) || found.toString().equals(earlier)) {
                     throw found;
                 }
+                earlier = found instanceof NodeStartException ? found.toString() : null;
                 newest = next; // A member has replaced it.
             }
         }
@@ -206,9 +215,7 @@ public record MemberFiles(Path dataDir) {
     }
 
     private static Snapshot read(Path snapshot) throws IOException {
-        LocalSnapshotMetaTable table = new LocalSnapshotMetaTable(new RaftOptions());
-        table.loadFromFile(snapshot.resolve(JRAFT_SNAPSHOT_META_FILE).toString());
-        SnapshotMeta meta = table.getMeta();
+        SnapshotMeta meta = VerifiedSnapshots.metaTable(snapshot).getMeta();
         Configuration members = new Configuration();
         meta.getPeersList().forEach(peer -> members.addPeer(PeerId.parsePeer(peer)));
         meta.getLearnersList().forEach(peer -> members.addLearner(PeerId.parsePeer(peer)));
@@ -235,7 +242,13 @@ public record MemberFiles(Path dataDir) {
             }
         }
         try {
-            Snapshot newest = snapshot(true);
+            Snapshot newest = newest(snapshot -> {
+                VerifiedSnapshots.verifyState(snapshot);
+                // Read first: a running member replaces its snapshot while the tables are scanned.
+                Snapshot found = read(snapshot);
+                VerifiedSnapshots.verifyTables(snapshot);
+                return found;
+            });
             if (first > (newest == null ? 0 : newest.index()) + 1) {
                 throw SnapshotFile.missing(snapshots(), first);
             }

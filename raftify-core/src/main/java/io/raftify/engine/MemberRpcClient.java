@@ -35,6 +35,8 @@ final class MemberRpcClient implements RpcClient {
 
     private static final Logger log = LoggerFactory.getLogger(MemberRpcClient.class);
 
+    private static final long MIN_TRANSFER_BYTES_PER_MS = 2_000;
+
     /**
      * Held while the answer to a heartbeat is given to the engine. For a read round the engine sends all peers heartbeats with
      * one closure, puts an answer into it and then runs it: a second answer in between would be counted twice, and the
@@ -114,6 +116,8 @@ final class MemberRpcClient implements RpcClient {
             // Before anybody can act on it.
             current.lease().handsOver(handOver.getTerm());
         }
+        long transferMs =
+                kind == MessageKind.INSTALL_SNAPSHOT ? current.tables().storedBytes() / MIN_TRANSFER_BYTES_PER_MS : 0;
         MessageKind sentAs = kind;
         UnaryOperator<Object> reading = reading(current, endpoint.getIp(), request);
         InvokeCallback given = isHeartbeat(request) ? oneAtATime(callback) : callback;
@@ -123,7 +127,7 @@ final class MemberRpcClient implements RpcClient {
                         endpoint.getIp(),
                         sentAs.number(),
                         ((Message) request).toByteString(),
-                        Duration.ofMillis(timeoutMs),
+                        Duration.ofMillis(timeoutMs + transferMs),
                         onAnswer);
     }
 

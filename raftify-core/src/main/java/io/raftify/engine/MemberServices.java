@@ -10,6 +10,7 @@ import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import com.alipay.sofa.jraft.storage.SnapshotStorage;
 import io.raftify.member.Consensus;
 import io.raftify.member.PeerRules;
+import io.raftify.member.ReplicaTables;
 import io.raftify.transport.MemberTransport;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,7 @@ final class MemberServices implements JRaftServiceFactory {
     private final LeaderLease lease;
     private final LeaderPromise promise;
     private @Nullable EngineLog log;
+    private Runnable beforeSnapshots = () -> {};
     private volatile @Nullable VerifiedSnapshots snapshots;
 
     MemberServices(Consensus.Parts parts, RaftMetaStorage meta, LeaderLease lease, LeaderPromise promise) {
@@ -43,6 +45,15 @@ final class MemberServices implements JRaftServiceFactory {
             log = new EngineLog(parts.store(), parts.replica()::timed);
         }
         return log;
+    }
+
+    /** Runs when the engine creates its snapshot storage. */
+    void beforeSnapshots(Runnable action) {
+        beforeSnapshots = action;
+    }
+
+    ReplicaTables tables() {
+        return parts.replica().tables();
     }
 
     PeerRules rules() {
@@ -74,7 +85,9 @@ final class MemberServices implements JRaftServiceFactory {
 
     @Override
     public SnapshotStorage createSnapshotStorage(NodeOptions nodeOptions) {
-        VerifiedSnapshots created = new VerifiedSnapshots(nodeOptions.getSnapshotUri(), nodeOptions.getRaftOptions());
+        beforeSnapshots.run();
+        VerifiedSnapshots created =
+                new VerifiedSnapshots(nodeOptions.getSnapshotUri(), nodeOptions.getRaftOptions(), tables());
         snapshots = created;
         return created;
     }

@@ -2,10 +2,8 @@ package io.raftify.engine;
 
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
-import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
-import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
 import io.raftify.member.SnapshotFile;
 import io.raftify.node.NodeStartException;
 import io.raftify.node.NodeStartException.Reason;
@@ -79,13 +77,7 @@ final class StartupCheck {
         if (DurableFiles.list(snapshots).size() > 1) {
             VerifiedSnapshots.verifyState(newest); // Restoring checks it too, but the others are deleted by then.
         }
-        LocalSnapshotMetaTable table = new LocalSnapshotMetaTable(new RaftOptions());
-        if (!table.loadFromFile(
-                        newest.resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE).toString())
-                || !table.hasMeta()) {
-            throw new IOException("the metadata of " + newest + " could not be read");
-        }
-        return table.getMeta();
+        return VerifiedSnapshots.metaTable(newest).getMeta();
     }
 
     /** The store has verified its own checksum, so the engine's can differ only in its algorithm. */

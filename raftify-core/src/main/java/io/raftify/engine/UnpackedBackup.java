@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.storage.LogStorage;
 import io.raftify.member.SnapshotFile;
 import io.raftify.node.NodeStartException;
 import io.raftify.storage.DurableFiles;
+import io.raftify.storage.table.SnapshotTables;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -42,6 +43,7 @@ final class UnpackedBackup {
             try {
                 SnapshotChecksum.verify(newest);
                 SnapshotFile.verify(newest.resolve(VerifiedSnapshots.STATE));
+                SnapshotTables.verifyFile(newest.resolve(VerifiedSnapshots.STATE));
             } catch (IOException damaged) {
                 throw new NodeStartException(
                         NodeStartException.Reason.CORRUPT,

@@ -8,16 +8,20 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotCopier;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotCopier;
+import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotWriter;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.alipay.sofa.jraft.util.Utils;
+import io.raftify.member.ReplicaTables;
 import io.raftify.member.SnapshotFile;
 import io.raftify.node.NodeStartException;
 import io.raftify.node.NodeStartException.Reason;
 import io.raftify.storage.DurableFiles;
 import io.raftify.storage.OwnerOnly;
+import io.raftify.storage.table.DamagedTablesException;
+import io.raftify.storage.table.SnapshotTables;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -45,17 +49,19 @@ final class VerifiedSnapshots extends LocalSnapshotStorage {
     private final Path path;
     private final Path temporary;
     private final RaftOptions options;
+    private final ReplicaTables tables;
     private volatile @Nullable Endpoint address;
     private volatile boolean opened;
 
     /** The index of the snapshot that is being copied from the leader. */
     private volatile long arrivingIndex;
 
-    VerifiedSnapshots(String path, RaftOptions options) {
+    VerifiedSnapshots(String path, RaftOptions options, ReplicaTables tables) {
         super(path, Path.of(path, "temp").toString(), options);
         this.path = Path.of(path);
         this.temporary = Path.of(path, "temp");
         this.options = options;
+        this.tables = tables;
     }
 
     /**
@@ -93,8 +99,24 @@ final class VerifiedSnapshots extends LocalSnapshotStorage {
             return null;
         }
         SnapshotReader reader = new LocalSnapshotReader(this, null, address, options, original.getPath()) {
+            private @Nullable TableTransfer transfer;
+
+            @Override
+            public String generateURIForCopy() {
+                if (!listFiles().contains(SnapshotTables.NAME)) {
+                    return super.generateURIForCopy();
+                }
+                if (transfer == null) {
+                    transfer = new TableTransfer(Path.of(getPath()), tables);
+                }
+                return transfer.uri(address);
+            }
+
             @Override
             public void close() throws IOException {
+                if (transfer != null) {
+                    transfer.close();
+                }
                 try {
                     super.close();
                 } catch (IllegalArgumentException | UncheckedIOException notDeleted) {
@@ -138,6 +160,10 @@ final class VerifiedSnapshots extends LocalSnapshotStorage {
     static void verify(Path snapshot) {
         try {
             SnapshotChecksum.verify(snapshot);
+            if (!SnapshotTables.exist(snapshot.resolve(STATE))
+                    && metaTable(snapshot).listFiles().contains(SnapshotTables.NAME)) {
+                throw new IOException("its file '" + SnapshotTables.NAME + "' is missing");
+            }
         } catch (IOException damaged) {
             throw damaged("The snapshot in " + snapshot + " is damaged: " + damaged.getMessage() + ".", damaged);
         }
@@ -147,6 +173,7 @@ final class VerifiedSnapshots extends LocalSnapshotStorage {
     static void verifyState(Path snapshot) {
         try {
             SnapshotFile.verify(snapshot.resolve(STATE));
+            SnapshotTables.verifyFile(snapshot.resolve(STATE));
         } catch (IOException damaged) {
             throw damaged(
                     damaged instanceof NoSuchFileException
@@ -155,6 +182,27 @@ final class VerifiedSnapshots extends LocalSnapshotStorage {
                             : String.valueOf(damaged.getMessage()),
                     damaged);
         }
+    }
+
+    /** Reads every row of its tables. */
+    static void verifyTables(Path snapshot) throws IOException {
+        try {
+            if (metaTable(snapshot).listFiles().contains(SnapshotTables.NAME)) {
+                SnapshotTables.verify(snapshot.resolve(STATE));
+            }
+        } catch (DamagedTablesException damaged) {
+            throw damaged(String.valueOf(damaged.getMessage()), damaged);
+        }
+    }
+
+    static LocalSnapshotMetaTable metaTable(Path snapshot) throws IOException {
+        LocalSnapshotMetaTable table = new LocalSnapshotMetaTable(new RaftOptions());
+        if (!table.loadFromFile(
+                        snapshot.resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE).toString())
+                || !table.hasMeta()) {
+            throw new IOException("the metadata of " + snapshot + " could not be read");
+        }
+        return table;
     }
 
     private static NodeStartException damaged(String what, IOException damaged) {
@@ -218,6 +266,7 @@ final class VerifiedSnapshots extends LocalSnapshotStorage {
 
         private final boolean arriving;
         private boolean proven;
+        private boolean tablesProven;
         private volatile boolean finished;
 
         Sealed(boolean arriving) {
@@ -262,6 +311,10 @@ final class VerifiedSnapshots extends LocalSnapshotStorage {
                 SnapshotFile.verify(file);
                 proven = true;
             }
+            if (proven && !tablesProven && listFiles().contains(SnapshotTables.NAME)) {
+                checkTables();
+                tablesProven = true;
+            }
             if (!super.sync()) {
                 throw new IOException("Could not write the snapshot metadata in " + temporary);
             }
@@ -274,6 +327,20 @@ final class VerifiedSnapshots extends LocalSnapshotStorage {
                 log.debug("Could not restrict the permissions of {}", temporary, refused);
             }
             return true;
+        }
+
+        private void checkTables() throws IOException {
+            if (arriving) {
+                Path file = temporary.resolve(SnapshotTables.NAME);
+                tables.checkRoomToLoad(Files.size(file));
+                DurableFiles.rewriteAndSync(file);
+                if (!SnapshotTables.verifyFile(temporary.resolve(STATE))) {
+                    throw new IOException("The received snapshot does not hold all rows of its tables");
+                }
+            } else if (getSnapshotIndex() == getLastSnapshotIndex()) {
+                // The engine would keep the existing one and report success, and this one's delta would be merged.
+                throw new IOException("A snapshot at index " + getSnapshotIndex() + " exists already");
+            }
         }
     }
 }

@@ -1,9 +1,13 @@
 package io.raftify.member;
 
+import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.StateAgreement;
 import io.raftify.node.StateMachine;
 import io.raftify.node.StateSnapshot;
+import io.raftify.node.StoredSnapshot;
 import io.raftify.node.UnsupportedEntryException;
+import io.raftify.storage.table.Checkpoint;
+import io.raftify.storage.table.MemberTables;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -23,7 +27,8 @@ final class Applier {
     private final AppliedIndex applied;
     private final FailStop failStop;
     private final Parking parking;
-    private final DiskRoom room;
+    private final Checkpoints checkpoints;
+    private final MemberTables tables;
     private final SnapshotSchedule schedule;
     private final AtomicLong snapshotFailures = new AtomicLong();
     private volatile long snapshotIndex;
@@ -31,20 +36,32 @@ final class Applier {
     private volatile @Nullable String restoreFailure;
 
     Applier(
-            String self,
+            RaftNodeSettings settings,
+            SnapshotDirectory snapshots,
             StateMachine stateMachine,
             AppliedIndex applied,
             FailStop failStop,
             Parking parking,
             DiskRoom room,
             SnapshotSchedule schedule) {
-        this.self = self;
+        this.self = settings.nodeId();
         this.state = new ExactlyOnce(stateMachine);
         this.applied = applied;
         this.failStop = failStop;
         this.parking = parking;
-        this.room = room;
+
         this.schedule = schedule;
+        this.checkpoints = new Checkpoints(settings, snapshots, state.format(), this::canSnapshot, failStop, room);
+        this.tables = checkpoints.tables();
+    }
+
+    /** Call before the engine starts. */
+    void attachTables() {
+        state.attach(tables.current(), !tables.isOnDisk());
+    }
+
+    Checkpoints checkpoints() {
+        return checkpoints;
     }
 
     /** For {@link ExactlyOnce#logTime} and {@link ExactlyOnce#keys}; the rest belongs to the apply thread. */
@@ -95,6 +112,7 @@ final class Applier {
         Outcome outcome;
         try {
             outcome = state.apply(index, term, entry);
+            tables.requireUsable(); // The command may have caught the failure of a table.
         } catch (UnsupportedEntryException unknown) {
             return Outcome.of(Outcome.Kind.UNKNOWN, park(index - 1, unknown));
         } catch (Throwable cannotApply) {
@@ -142,9 +160,13 @@ final class Applier {
     }
 
     boolean isSnapshotDue() {
-        return parking.parked() == null
-                && schedule.isDue()
-                && state.stateMachine().canSnapshot();
+        boolean due = (schedule.isDue() && !checkpoints.postponesSnapshots())
+                || (checkpoints.wantsSnapshot() && appliedIndex() > snapshotIndex);
+        return due && canSnapshot();
+    }
+
+    private boolean canSnapshot() {
+        return parking.parked() == null && state.stateMachine().canSnapshot();
     }
 
     /** See {@link Replica#snapshotWriter}. */
@@ -159,12 +181,19 @@ final class Applier {
         }
         SnapshotSchedule.Position upTo = schedule.position();
         StateSnapshot fixed;
+        Checkpoint checkpoint;
         try {
             fixed = state.snapshot();
+            checkpoint = tables.freeze();
         } catch (RuntimeException | Error noSnapshot) {
             throw snapshotFailed(upTo.index(), noSnapshot);
         }
         return new Replica.SnapshotWriter() {
+            @Override
+            public boolean hasTables() {
+                return checkpoint != null;
+            }
+
             @Override
             public void write(Path file) throws IOException {
                 write(file, () -> {});
@@ -172,24 +201,33 @@ final class Applier {
 
             @Override
             public void write(Path file, Replica.SnapshotCommit commit) throws IOException {
-                Applier.this.write(file, fixed, upTo, commit);
+                Applier.this.write(file, fixed, checkpoint, upTo, commit);
             }
         };
     }
 
-    private void write(Path file, StateSnapshot fixed, SnapshotSchedule.Position upTo, Replica.SnapshotCommit commit)
+    private void write(
+            Path file,
+            StateSnapshot fixed,
+            @Nullable Checkpoint checkpoint,
+            SnapshotSchedule.Position upTo,
+            Replica.SnapshotCommit commit)
             throws IOException {
         long start = System.nanoTime();
         try {
-            SnapshotFile.write(file, fixed, room::checkForSnapshot);
-            long size = Files.size(file);
+            SnapshotFile.write(file, fixed, checkpoints::check);
+            long size = Files.size(file) + (checkpoint == null ? 0 : checkpoint.write(file));
             commit.run();
+            if (checkpoint != null) {
+                tables.committed(checkpoint);
+            }
             schedule.written(upTo, size);
         } catch (IOException | RuntimeException | Error notWritten) {
             throw snapshotFailed(upTo.index(), notWritten);
         }
         snapshotIndex = upTo.index();
         snapshotFailure = null;
+        checkpoints.snapshotEnded(null);
         log.debug(
                 "Member {} wrote a snapshot up to index {} in {} ms",
                 self,
@@ -207,6 +245,7 @@ final class Applier {
                 reason,
                 why);
         snapshotFailure = reason;
+        checkpoints.snapshotEnded(reason);
         snapshotFailures.incrementAndGet();
         schedule.failed();
         return new IOException("The snapshot could not be written: " + reason);
@@ -216,7 +255,9 @@ final class Applier {
     void restore(long index, Path file) throws IOException {
         try {
             applied.giving(index);
-            state.restore(SnapshotFile.read(file));
+            StoredSnapshot content = SnapshotFile.read(file);
+            tables.restore(file, restored -> state.restore(Checkpoints.withTables(content, restored)));
+            checkpoints.snapshotEnded(null);
             failStop.awaitsSnapshot(false);
             snapshotIndex = index;
             schedule.restored(index, Files.size(file));

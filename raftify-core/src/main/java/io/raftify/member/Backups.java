@@ -48,7 +48,7 @@ final class Backups {
         String about = "The state of cluster '" + settings.clusterName() + "' up to entry " + applier.snapshotIndex()
                 + ", written by member " + settings.nodeId() + " at " + Instant.now()
                 + ".\nA member that finds this file in its data directory waits to begin a new cluster: raftify recover\n";
-        NewCluster.backUp(snapshotDirectory.path(), about, out);
+        NewCluster.backUp(snapshotDirectory.path(), about, applier.checkpoints(), out);
     }
 
     private IOException damaged(String found) {

@@ -134,6 +134,9 @@ public interface Consensus {
     /** Drops the entries that the newest snapshot covers, if the engine keeps them for lagging peers. */
     default void compactToSnapshot() {}
 
+    /** Keeps snapshots from compacting this entry and later ones; {@link Long#MAX_VALUE} ends that. May block. */
+    default void retainLog(long index) {}
+
     /** A message of a peer's engine. Does not block. */
     void receive(String peer, int kind, ByteString payload, MemberTransport.Responder responder);
 

@@ -224,6 +224,14 @@ final class DiskRoom implements SnapshotSchedule.Room {
         return null;
     }
 
+    void checkForTables(long bytes) throws IOException {
+        long free = free();
+        if (free - leastForSnapshots() < bytes) {
+            throw new IOException("Installing the snapshot needs another " + mebibytes(bytes) + " MiB, but only "
+                    + mebibytes(free) + " MiB are free for " + directory + ". Free or add space.");
+        }
+    }
+
     /** Asked between the parts of a snapshot. */
     void checkForSnapshot() throws IOException {
         long free = free();

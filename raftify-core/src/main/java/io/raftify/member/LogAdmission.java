@@ -9,15 +9,23 @@ final class LogAdmission implements Calls.Leader {
     private final String self;
     private final Parking parking;
     private final DiskRoom room;
+    private final Checkpoints checkpoints;
     private final Consensus consensus;
     private final ClusterTime time;
     private final FormatUpgrade format;
 
     LogAdmission(
-            String self, Parking parking, DiskRoom room, Consensus consensus, ClusterTime time, FormatUpgrade format) {
+            String self,
+            Parking parking,
+            DiskRoom room,
+            Checkpoints checkpoints,
+            Consensus consensus,
+            ClusterTime time,
+            FormatUpgrade format) {
         this.self = self;
         this.parking = parking;
         this.room = room;
+        this.checkpoints = checkpoints;
         this.consensus = consensus;
         this.time = time;
         this.format = format;
@@ -29,6 +37,7 @@ final class LogAdmission implements Calls.Leader {
         String parked = parking.refusal();
         String tooFewHaveRoom = room.refusalOfAll();
         String shortOfRoom = room.refusal();
+        String overlayFull = checkpoints.refusal();
         if (parked != null) {
             ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, parked));
         } else if (tooFewHaveRoom != null) {
@@ -39,6 +48,8 @@ final class LogAdmission implements Calls.Leader {
         } else if (consensus.role() != Role.LEADER) {
             // The engine would say so as well, but in the same words as of a command that it has appended.
             ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, "member " + self + " does not lead"));
+        } else if (overlayFull != null) {
+            ended.accept(Outcome.of(Outcome.Kind.OVERLOADED, overlayFull));
         } else if (!room.fits(entry.length)) {
             ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, "the room on the disk is being measured"));
         } else {

@@ -2,6 +2,7 @@ package io.raftify.member;
 
 import io.raftify.member.wire.MemberReport;
 import io.raftify.node.ClusterChange.Part;
+import io.raftify.storage.MemberStore;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -15,6 +16,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Postpones scheduled snapshots while a peer catches up from an earlier one. Each snapshot compacts the log up to the one before it, so a
  * peer on a slow link would otherwise need a new snapshot after every transfer. {@link SnapshotSchedule} bounds the delay.
+ *
+ * <p>Checkpoints of tables cannot be postponed, so a member with tables also delays compaction for a peer that lags.
  */
 final class LogRetention {
 
@@ -23,13 +26,29 @@ final class LogRetention {
     /** A transfer can saturate the link, so that no reports arrive. */
     private static final long ACTIVE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    private static final long MIN_RETAINED_BYTES = 64 << 20;
+
     private final PeerWatch peers;
+    private final Consensus consensus;
+    private final MemberStore store;
+    private final DiskRoom room;
+    private final ReplicaTables tables;
     private final SnapshotSchedule schedule;
     private final Map<String, Long> lastFetch = new ConcurrentHashMap<>();
     private final Map<String, Lag> lags = new HashMap<>();
     private long postponedAfter;
 
-    LogRetention(PeerWatch peers, SnapshotSchedule schedule) {
+    LogRetention(
+            PeerWatch peers,
+            SnapshotSchedule schedule,
+            Consensus consensus,
+            MemberStore store,
+            DiskRoom room,
+            ReplicaTables tables) {
+        this.consensus = consensus;
+        this.store = store;
+        this.room = room;
+        this.tables = tables;
         this.peers = peers;
         this.schedule = schedule;
     }
@@ -59,6 +78,7 @@ final class LogRetention {
             }
         });
         schedule.postpone(!waiting.isEmpty());
+        consensus.retainLog(tables.storedBytes() == 0 ? Long.MAX_VALUE : oldestNeeded(own, waiting));
         if (waiting.isEmpty()) {
             postponedAfter = 0;
         } else if (postponedAfter == 0) {
@@ -70,5 +90,24 @@ final class LogRetention {
                             + " disk space ran low, or snapshots were requested. If this repeats, lower the write rate or use a faster link",
                     waiting);
         }
+    }
+
+    /** The log is retained while it is cheaper to send than the tables, and longer for a peer that is already receiving them. */
+    private long oldestNeeded(Consensus.State own, List<String> receiving) {
+        long logBytes = store.status().sizeBytes();
+        long oldest = Long.MAX_VALUE;
+        if (logBytes > room.left()) {
+            return oldest;
+        }
+        for (String peer : own.members().all()) {
+            MemberReport report = peers.report(peer);
+            if (report != null
+                    && (receiving.contains(peer)
+                            ? logBytes < Math.max(MIN_RETAINED_BYTES, 2 * tables.storedBytes())
+                            : logBytes < tables.storedBytes() / 2 && report.getLastIndex() >= own.firstIndex())) {
+                oldest = Math.min(oldest, report.getLastIndex());
+            }
+        }
+        return oldest;
     }
 }

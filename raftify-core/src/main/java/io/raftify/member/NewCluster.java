@@ -10,9 +10,9 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.Map;
+import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.jspecify.annotations.Nullable;
@@ -103,28 +103,18 @@ final class NewCluster {
     }
 
     /** Writes the newest of the engine's snapshots. */
-    static void backUp(Path snapshots, String about, OutputStream out) throws IOException {
-        Path newest = SnapshotFile.newest(snapshots);
-        if (newest == null) {
-            throw new NoSuchFileException(snapshots.toString(), null, "there is no snapshot");
-        }
-        List<Path> files = DurableFiles.list(newest);
-        if (!newest.equals(SnapshotFile.newest(snapshots))) {
-            // It is being deleted, so the list may be incomplete.
-            throw new IOException("The snapshot was replaced while the backup began. Try again.");
-        }
-        ZipOutputStream zip = new ZipOutputStream(out);
-        zip.putNextEntry(new ZipEntry(NOTE));
-        zip.write(about.getBytes(StandardCharsets.UTF_8));
-        for (Path file : files) {
-            zip.putNextEntry(new ZipEntry("snapshots/" + newest.getFileName() + "/" + file.getFileName()));
-            try (InputStream in = Files.newInputStream(file)) {
-                if (file.endsWith("state")) {
-                    SnapshotFile.verify(file);
-                }
-                in.transferTo(zip);
+    static void backUp(Path snapshots, String about, ReplicaTables tables, OutputStream out) throws IOException {
+        try (OpenSnapshot snapshot = OpenSnapshot.newest(snapshots, tables)) {
+            ZipOutputStream zip = new ZipOutputStream(out);
+            zip.setLevel(Deflater.BEST_SPEED);
+            zip.putNextEntry(new ZipEntry(NOTE));
+            zip.write(about.getBytes(StandardCharsets.UTF_8));
+            for (Map.Entry<String, InputStream> file : snapshot.files().entrySet()) {
+                zip.putNextEntry(
+                        new ZipEntry("snapshots/" + snapshot.directory().getFileName() + "/" + file.getKey()));
+                file.getValue().transferTo(zip);
             }
+            zip.finish();
         }
-        zip.finish();
     }
 }

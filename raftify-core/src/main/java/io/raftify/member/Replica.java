@@ -44,6 +44,11 @@ public interface Replica {
         /** @throws IOException if the file is not on stable storage; the log must be kept */
         void write(Path file) throws IOException;
 
+        /** Whether a table file is written beside the state file. */
+        default boolean hasTables() {
+            return false;
+        }
+
         /** Writes the file, then commits it. The snapshot counts as written only if both succeed. */
         default void write(Path file, SnapshotCommit commit) throws IOException {
             write(file);
@@ -81,6 +86,10 @@ public interface Replica {
 
     /** See {@link TimingListener#timed}. */
     default void timed(TimingListener.Step step, long nanos) {}
+
+    default ReplicaTables tables() {
+        return ReplicaTables.NONE;
+    }
 
     /** The engine cannot go on. */
     void failed(String reason);

@@ -123,7 +123,8 @@ final class RunningMember implements Replica, PeerRules {
         this.room = new DiskRoom(settings, members::now, store, this::peersShortOfRoom);
         SnapshotSchedule schedule = new SnapshotSchedule(
                 settings.snapshotEntries(), settings.snapshotBytes(), settings.snapshotInterval(), room);
-        this.applier = new Applier(self, stateMachine, applied, failStop, parking, room, schedule);
+        this.applier =
+                new Applier(settings, snapshotDirectory, stateMachine, applied, failStop, parking, room, schedule);
         this.consensus = parts.engines()
                 .create(new Consensus.Parts(settings, store, transport, snapshotDirectory.path(), this, this));
         this.snapshots = new Snapshots(consensus, applier, room, disk, clock);
@@ -135,7 +136,7 @@ final class RunningMember implements Replica, PeerRules {
         this.incompatible = new IncompatiblePeers(self);
         this.peers = new PeerWatch(self, members, transport, diskIdentity, announcements, time, incompatible);
         this.backlog = new ApplyBacklog(self, peers);
-        this.retention = new LogRetention(peers, schedule);
+        this.retention = new LogRetention(peers, schedule, consensus, store, room, applier.checkpoints());
         this.lostMajority = new LostMajority(self, settings.noMajorityTimeout());
         this.pending = new Pending(clock);
         this.reads = new Reads(
@@ -158,7 +159,8 @@ final class RunningMember implements Replica, PeerRules {
                 () -> leaderKnown,
                 applied::known,
                 time::proposalMillis,
-                new ProposalQueue(new LogAdmission(self, parking, room, consensus, time, format)),
+                new ProposalQueue(
+                        new LogAdmission(self, parking, room, applier.checkpoints(), consensus, time, format)),
                 transport,
                 lostMajority,
                 pending);
@@ -230,6 +232,7 @@ final class RunningMember implements Replica, PeerRules {
         }
         transport.start(peerCalls);
         founder.checkStart(transport, consensus.storedTerm() == 0 && storedIndex() == 0);
+        applier.attachTables();
         try {
             consensus.start();
         } catch (NodeStartException notStarted) {
@@ -341,6 +344,7 @@ final class RunningMember implements Replica, PeerRules {
     /** Ends this member's part if a restart would not find its log and newest snapshot. */
     private void checkFiles() {
         store.checkInPlace();
+        applier.checkpoints().tables().checkInPlace();
         Path missing = consensus.missingSnapshot();
         if (missing != null) {
             failStop.fail("The snapshot in " + missing + " was deleted or moved while this member ran, and with it"
@@ -499,6 +503,11 @@ final class RunningMember implements Replica, PeerRules {
     }
 
     @Override
+    public ReplicaTables tables() {
+        return applier.checkpoints();
+    }
+
+    @Override
     public void restore(long index, Path file) throws IOException {
         applier.restore(index, file);
     }
@@ -576,6 +585,7 @@ final class RunningMember implements Replica, PeerRules {
         changes.close();
         disk.shutdownNow();
         snapshots.close();
+        applier.checkpoints().tables().close();
         if (stopped) {
             store.close();
         } else {

@@ -1,5 +1,6 @@
 package io.raftify.member;
 
+import io.raftify.storage.table.SnapshotTables;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
@@ -58,6 +59,7 @@ final class SnapshotRenewal {
             Path newest = SnapshotFile.newest(directory);
             if (newest != null) {
                 SnapshotFile.verify(newest.resolve("state"));
+                SnapshotTables.verifyFile(newest.resolve("state"));
             }
         } catch (IOException damaged) {
             log.warn(

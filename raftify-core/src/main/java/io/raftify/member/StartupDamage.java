@@ -2,6 +2,7 @@ package io.raftify.member;
 
 import io.raftify.node.NodeStartException;
 import io.raftify.storage.DurableFiles;
+import io.raftify.storage.table.SnapshotTables;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
@@ -32,7 +33,7 @@ final class StartupDamage {
         try {
             // An unknown version is damage too: later formats name their level inside the checksummed content.
             SnapshotFile.verify(state);
-            return false;
+            return SnapshotTables.areDamaged(state);
         } catch (AccessDeniedException wrongOwner) {
             return false;
         } catch (IOException damaged) {

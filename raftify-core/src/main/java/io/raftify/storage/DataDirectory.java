@@ -169,7 +169,8 @@ public final class DataDirectory implements AutoCloseable {
 
     private static void requireNoLinks(Path path) {
         try {
-            for (Path directory : List.of(path, path.resolve("log"), path.resolve("snapshots"))) {
+            for (Path directory :
+                    List.of(path, path.resolve("log"), path.resolve("snapshots"), path.resolve("tables"))) {
                 if (Files.isDirectory(directory)) {
                     try (Stream<Path> entries = Files.list(directory)) {
                         entries.filter(Files::isSymbolicLink).findAny().ifPresent(link -> {

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RepairEvidence {
 
-    private static final List<String> MOVED = List.of("log", "snapshots", "replay", "diverged", StoreIdentity.FILE);
+    private static final List<String> MOVED =
+            List.of("log", "snapshots", "tables", "replay", "diverged", StoreIdentity.FILE);
 
     private final Path dataDir;
     private final String clusterName;

@@ -14,6 +14,7 @@ import io.raftify.node.StoredSnapshot;
 import io.raftify.storage.memory.InMemoryMemberStore;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,7 +69,8 @@ class FailedSnapshotTest {
         SnapshotSchedule schedule = new SnapshotSchedule(0, 0, Duration.ZERO, room);
         schedule.applied(1, 1);
         Applier applier = new Applier(
-                "n1",
+                alone(),
+                new SnapshotDirectory(Path.of("unused"), true),
                 new FailsOnRequest(),
                 new AppliedIndex(),
                 new FailStop(),

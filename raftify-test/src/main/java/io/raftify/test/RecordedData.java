@@ -53,13 +53,14 @@ record RecordedData<T>(Class<T> beanClass, List<Class<?>> others, List<String> p
             if (recorded) {
                 FileSystemUtils.copyRecursively(outcomes(), copy);
             }
-            OfflineReplica replica = new OfflineReplica(context.stateMachine());
-            long applied = data.applyAfter(fromSnapshot ? data.restore(replica) : 0, replica);
-            if (applied > 0 && !recorded) {
-                throw new IOException("Its commands have nothing to be compared with, because " + outcomes()
-                        + " is missing. Copy the whole data directory, or use a backup.");
+            try (OfflineReplica replica = new OfflineReplica(context.stateMachine())) {
+                long applied = data.applyAfter(fromSnapshot ? data.restore(replica) : 0, replica);
+                if (applied > 0 && !recorded) {
+                    throw new IOException("Its commands have nothing to be compared with, because " + outcomes()
+                            + " is missing. Copy the whole data directory, or use a backup.");
+                }
+                requirements.accept(beanClass.cast(AopTestUtils.getUltimateTargetObject(context.bean(beanClass))));
             }
-            requirements.accept(beanClass.cast(AopTestUtils.getUltimateTargetObject(context.bean(beanClass))));
         } finally {
             FileSystemUtils.deleteRecursively(copy);
         }

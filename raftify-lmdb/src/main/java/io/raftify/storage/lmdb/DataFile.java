@@ -19,12 +19,14 @@ final class DataFile implements Closeable {
     /** Not LMDB's default {@code data.mdb}, which identifies a directory that needs a migration. */
     static final String NAME = "raft.lmdb";
 
-    private static final int OVERFLOW_COUNT_AT = 12;
+    static final int OVERFLOW_COUNT_AT = 12;
 
     private final FileChannel channel;
     private final int pageSize;
+    private final String name;
 
     DataFile(Path path) throws IOException, DamagedException {
+        this.name = String.valueOf(path.getFileName());
         this.channel = FileChannel.open(path, StandardOpenOption.READ);
         try {
             this.pageSize = Meta.parse(0, read(0, Meta.BYTES)).pageSize();
@@ -52,7 +54,11 @@ final class DataFile implements Closeable {
     }
 
     Page page(long number, boolean leaf) throws IOException, DamagedException {
-        return new Page(number, read(offset(number), pageSize), leaf);
+        return new Page(number, read(offset(number), pageSize), leaf, false);
+    }
+
+    Page blockPage(long number, boolean leaf) throws IOException, DamagedException {
+        return new Page(number, read(offset(number), pageSize), leaf, true);
     }
 
     byte @Nullable [] get(Meta.Tree tree, long key) throws IOException, DamagedException {
@@ -120,7 +126,7 @@ final class DataFile implements Closeable {
     private void fill(long offset, ByteBuffer bytes) throws IOException, DamagedException {
         while (bytes.hasRemaining()) {
             if (channel.read(bytes, offset + bytes.position()) < 0) {
-                throw new DamagedException(NAME + " ends before byte " + (offset + bytes.limit())
+                throw new DamagedException(name + " ends before byte " + (offset + bytes.limit())
                         + "; it was truncated or copied in part");
             }
         }

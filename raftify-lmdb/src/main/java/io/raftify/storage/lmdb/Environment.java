@@ -185,6 +185,10 @@ final class Environment implements AutoCloseable {
     }
 
     boolean isDiskFull(Throwable failure) {
+        return isDiskFull(failure, file);
+    }
+
+    static boolean isDiskFull(Throwable failure, Path file) {
         int code = failure instanceof LmdbNativeException lmdb ? lmdb.getResultCode() : 0;
         // LMDB reports a short write as EIO.
         return code == ENOSPC || code == EDQUOT || (code == EIO && file.toFile().getUsableSpace() < MIB);

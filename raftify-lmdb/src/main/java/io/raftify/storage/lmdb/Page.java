@@ -3,17 +3,20 @@ package io.raftify.storage.lmdb;
 import io.raftify.storage.DamagedException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Arrays;
 
-/** A branch or leaf page of a tree with 8-byte keys: {@code MDB_page} and {@code MDB_node} in LMDB 0.9. */
+/** A branch or leaf page: {@code MDB_page} and {@code MDB_node} in LMDB 0.9. */
 final class Page {
 
     static final int HEADER_BYTES = 16;
     static final int OVERFLOW = 4;
     static final int META = 8;
+    static final int FLAGS_AT = 10;
+    static final int MAX_KEY_BYTES = 511;
 
     private static final int BRANCH = 1;
     private static final int LEAF = 2;
-    private static final int FLAGS_AT = 10;
+
     private static final int LOWER_AT = 12;
     private static final int UPPER_AT = 14;
 
@@ -25,8 +28,12 @@ final class Page {
     private final ByteBuffer bytes;
     private final boolean leaf;
 
-    /** Validates the page, so that no accessor reads outside it. */
-    Page(long number, ByteBuffer bytes, boolean leaf) throws DamagedException {
+    /**
+     * Validates the page, so that no accessor reads outside it.
+     *
+     * @param blocks whether keys have any length instead of 8 bytes, and all values overflow
+     */
+    Page(long number, ByteBuffer bytes, boolean leaf, boolean blocks) throws DamagedException {
         this.bytes = bytes;
         this.leaf = leaf;
         requireType(number, bytes, leaf ? LEAF : BRANCH);
@@ -44,10 +51,14 @@ final class Page {
                     number,
                     "has a misplaced node");
             int keySize = bytes.getChar(at + NODE_KEY_SIZE_AT);
-            require(keySize == Long.BYTES || (keySize == 0 && !leaf && node == 0), number, "has an invalid key");
+            boolean validKey = blocks ? keySize > 0 && keySize <= MAX_KEY_BYTES : keySize == Long.BYTES;
+            require(validKey || (keySize == 0 && !leaf && node == 0), number, "has an invalid key");
             long size = NODE_HEADER_BYTES + (long) keySize;
             if (leaf) {
-                require(flags(node) <= NODE_OVERFLOWS, number, "has a node of an unknown type");
+                require(
+                        blocks ? overflows(node) : flags(node) <= NODE_OVERFLOWS,
+                        number,
+                        "has a node of an unknown type");
                 size += overflows(node) ? Long.BYTES : valueSize(node);
             }
             require(at + size <= bytes.limit(), number, "has an oversized node");
@@ -80,6 +91,29 @@ final class Page {
         return order.equals(bytes.order()) ? key : Long.reverseBytes(key);
     }
 
+    byte[] keyBytes(int node) {
+        return Arrays.copyOfRange(bytes.array(), offset(node) + NODE_HEADER_BYTES, valueOffset(node));
+    }
+
+    /** The first node with a key that is not below the given one; {@link #nodes()} if there is none. */
+    int ceiling(byte[] key) {
+        int low = leaf ? 0 : 1;
+        int high = nodes();
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (Arrays.compareUnsigned(keyBytes(middle), key) < 0) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
+    }
+
+    static long overflowPages(long valueSize, int pageSize) {
+        return (HEADER_BYTES - 1 + valueSize) / pageSize + 1;
+    }
+
     /** A branch node stores a 48-bit page number in place of the value size and the flags. */
     long child(int node) {
         return valueSize(node) | ((long) flags(node) << Integer.SIZE);
@@ -108,7 +142,7 @@ final class Page {
     }
 
     private int valueOffset(int node) {
-        return offset(node) + NODE_HEADER_BYTES + Long.BYTES;
+        return offset(node) + NODE_HEADER_BYTES + bytes.getChar(offset(node) + NODE_KEY_SIZE_AT);
     }
 
     private int offset(int node) {

@@ -4,7 +4,9 @@ import io.raftify.storage.DamagedException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Arrays;
 import java.util.BitSet;
+import org.jspecify.annotations.Nullable;
 
 /** Walks both trees of one commit, and checks key order, counts, and that no page is referenced twice. */
 final class StructureCheck {
@@ -24,6 +26,20 @@ final class StructureCheck {
     }
 
     static void run(DataFile file, Meta meta, Visitor entries) throws IOException, DamagedException {
+        StructureCheck check = ofFreeTree(file, meta);
+        check.walk(meta.main(), entries);
+        check.checkPageCount();
+    }
+
+    /** Checks a block file without reading its values. */
+    static void runOnBlocks(DataFile file, Meta meta) throws IOException, DamagedException {
+        StructureCheck check = ofFreeTree(file, meta);
+        Meta.Tree tree = meta.main();
+        requireSize(tree, check.walkBlocks(tree.root(), tree.depth(), new byte[0], null));
+        check.checkPageCount();
+    }
+
+    private static StructureCheck ofFreeTree(DataFile file, Meta meta) throws IOException, DamagedException {
         // Every transaction but the first frees at least the previous root, so the free tree confirms the ID.
         long confirmed = meta.free().depth() == 0 ? 1 : file.lastKey(meta.free());
         if (confirmed != meta.transaction()) {
@@ -32,16 +48,21 @@ final class StructureCheck {
         }
         StructureCheck check = new StructureCheck(file, meta);
         check.walk(meta.free(), check::markFree);
-        check.walk(meta.main(), entries);
+        return check;
+    }
+
+    private void checkPageCount() throws IOException, DamagedException {
         // A leaked page is harmless, but an inflated page count would make LMDB write far beyond the end of the file.
         Page.require(
-                meta.lastPage() < Math.max(check.seen.length(), file.pages()),
-                meta.lastPage(),
-                "is neither used nor free");
+                meta.lastPage() < Math.max(seen.length(), file.pages()), meta.lastPage(), "is neither used nor free");
     }
 
     private void walk(Meta.Tree tree, Visitor visitor) throws IOException, DamagedException {
         Meta.Size found = tree.depth() == 0 ? Meta.Size.EMPTY : walk(tree, tree.root(), 1, 0, Long.MAX_VALUE, visitor);
+        requireSize(tree, found);
+    }
+
+    private static void requireSize(Meta.Tree tree, Meta.Size found) throws DamagedException {
         if (!found.equals(tree.size())) {
             throw new DamagedException("an LMDB tree has " + found + " instead of " + tree.size());
         }
@@ -67,6 +88,32 @@ final class StructureCheck {
                 size = size.plus(new Meta.Size(0, 0, pages, 0));
             }
             visitor.visit(key, file.value(page, node));
+        }
+        return size;
+    }
+
+    private Meta.Size walkBlocks(long number, int height, byte[] low, byte @Nullable [] high)
+            throws IOException, DamagedException {
+        mark(number, 1);
+        Page page = file.blockPage(number, height == 1);
+        Meta.Size size = page.isLeaf() ? new Meta.Size(0, 1, 0, page.nodes()) : new Meta.Size(1, 0, 0, 0);
+        long filePages = file.pages();
+        for (int node = 0; node < page.nodes(); node++) {
+            byte[] key = node == 0 && !page.isLeaf() ? low : page.keyBytes(node);
+            byte[] next = node + 1 < page.nodes() ? page.keyBytes(node + 1) : high;
+            Page.require(
+                    Arrays.compareUnsigned(low, key) <= 0 && (next == null || Arrays.compareUnsigned(key, next) < 0),
+                    number,
+                    "has keys out of order");
+            if (page.isLeaf()) {
+                long pages = Page.overflowPages(page.valueSize(node), meta.pageSize());
+                Page.require(
+                        page.overflowPage(node) <= filePages - pages, number, "has a value beyond the end of the file");
+                mark(page.overflowPage(node), pages);
+                size = size.plus(new Meta.Size(0, 0, pages, 0));
+            } else {
+                size = size.plus(walkBlocks(page.child(node), height - 1, key, next));
+            }
         }
         return size;
     }

@@ -1,0 +1,71 @@
+package io.raftify.engine;
+
+import com.alipay.sofa.jraft.FSMCaller;
+import com.alipay.sofa.jraft.closure.SaveSnapshotClosure;
+import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
+import com.alipay.sofa.jraft.storage.LogManager;
+import java.lang.reflect.Field;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+
+/** Redirects three calls of the engine's snapshot executor, which has no extension point for them. */
+record SnapshotHooks(SnapshotRequests requests, RetainedLog retained) {
+
+    SnapshotHooks() {
+        this(new SnapshotRequests(), new RetainedLog());
+    }
+
+    /** Call while the executor creates its storage: it has its collaborators by then, and has not used them. */
+    void install(NodeImpl node, LongSupplier appliedIndex) {
+        try {
+            Object executor = field(node, "snapshotExecutor").get(node);
+            wrap(
+                    executor,
+                    "fsmCaller",
+                    FSMCaller.class,
+                    caller -> (proxy, method, arguments) -> method.getName().equals("onSnapshotSave")
+                            ? requests.submit(caller, (SaveSnapshotClosure) arguments[0])
+                            : forward(caller, method, arguments));
+            wrap(executor, "logManager", LogManager.class, log -> (proxy, method, arguments) -> {
+                switch (method.getName()) {
+                    case "setSnapshot" -> retained.setSnapshot(log, (SnapshotMeta) arguments[0]);
+                    case "clearBufferedLogs" -> retained.compact(log, appliedIndex.getAsLong());
+                    default -> {
+                        return forward(log, method, arguments);
+                    }
+                }
+                return null;
+            });
+        } catch (ReflectiveOperationException anotherEngine) {
+            throw new LinkageError("This is not the engine that raftify was built with", anotherEngine);
+        }
+    }
+
+    private static <T> void wrap(Object owner, String name, Class<T> type, Function<T, InvocationHandler> handler)
+            throws ReflectiveOperationException {
+        Field field = field(owner, name);
+        field.set(
+                owner,
+                Proxy.newProxyInstance(
+                        type.getClassLoader(), new Class<?>[] {type}, handler.apply(type.cast(field.get(owner)))));
+    }
+
+    private static Field field(Object owner, String name) throws NoSuchFieldException {
+        Field field = owner.getClass().getDeclaredField(name);
+        field.setAccessible(true);
+        return field;
+    }
+
+    private static Object forward(Object target, Method method, Object[] arguments) throws Throwable {
+        try {
+            return method.invoke(target, arguments);
+        } catch (InvocationTargetException thrown) {
+            throw thrown.getTargetException();
+        }
+    }
+}

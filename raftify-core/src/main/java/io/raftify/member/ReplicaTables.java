@@ -1,0 +1,39 @@
+package io.raftify.member;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+
+/** What the engine needs to know about a replica's tables. The defaults describe a replica without any. Thread-safe. */
+public interface ReplicaTables {
+
+    ReplicaTables NONE = new ReplicaTables() {};
+
+    /** Whether a requested snapshot must be taken after the current entry, instead of after all committed ones. */
+    default boolean isCheckpointDue() {
+        return false;
+    }
+
+    /** Whether the next entry must wait for a checkpoint. Polled by the apply thread; false once the checkpoint makes no progress. */
+    default boolean mustPause() {
+        return false;
+    }
+
+    /** Whether a follower with this many unapplied entries takes more commands. */
+    default boolean acceptsCommands(long backlog) {
+        return true;
+    }
+
+    /** Approximately what a snapshot transfer sends besides the state file. */
+    default long storedBytes() {
+        return 0;
+    }
+
+    /** The self-contained table file for the snapshot with this state file. */
+    default InputStream export(Path state) throws IOException {
+        throw new IOException("This member has no tables");
+    }
+
+    /** Throws unless the disk can hold the rows of a received table file of this size. */
+    default void checkRoomToLoad(long bytes) throws IOException {}
+}

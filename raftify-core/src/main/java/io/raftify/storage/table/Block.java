@@ -1,0 +1,156 @@
+package io.raftify.storage.table;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All rows of the key range {@code (low, high]}, stored under {@code high}. The blocks of a file cover the key space without gaps,
+ * and the checksum includes the range, so a block also proves that a key is absent.
+ *
+ * <p>Layout: CRC32C (4 bytes), end of the rows (4), generation (8), sequence number of the transaction (8), the lengths of both bounds
+ * (2 each), the bounds, the rows, padding.
+ */
+final class Block {
+
+    static final int HEADER_BYTES = 28;
+
+    private static final int END_AT = 4;
+    private static final int GENERATION_AT = 8;
+    private static final int SEQUENCE_AT = 16;
+    private static final int LOW_LENGTH_AT = 24;
+    private static final int HIGH_LENGTH_AT = 26;
+
+    private final ByteBuffer bytes;
+
+    private Block(ByteBuffer bytes) {
+        this.bytes = bytes;
+    }
+
+    /** Encodes the blocks of one transaction. */
+    record Encoder(long generation, long sequence, int blockBytes) {
+
+        Block encode(byte[] low, byte[] high, ByteBuffer content) {
+            int end = HEADER_BYTES + low.length + high.length + content.remaining();
+            ByteBuffer bytes = ByteBuffer.allocate(Math.max(end, blockBytes / 2 + 1))
+                    .putInt(0)
+                    .putInt(end)
+                    .putLong(generation)
+                    .putLong(sequence)
+                    .putChar((char) low.length)
+                    .putChar((char) high.length)
+                    .put(low)
+                    .put(high)
+                    .put(content);
+            return new Block(bytes.putInt(0, checksumOf(bytes.array())));
+        }
+    }
+
+    /** Reads and verifies the block that covers a key. */
+    static Block read(BlockFile file, Path path, long generation, byte[] key) throws IOException {
+        Map.Entry<byte[], byte[]> found = file.ceiling(key);
+        if (found == null) {
+            throw new DamagedTablesException(path, "a block is missing");
+        }
+        byte[] value = found.getValue();
+        Block block = new Block(ByteBuffer.wrap(value));
+        if (value.length < HEADER_BYTES || block.checksum() != checksumOf(value)) {
+            throw new DamagedTablesException(path, "a block does not match its checksum");
+        }
+        if (block.bytes.getLong(GENERATION_AT) != generation) {
+            throw new DamagedTablesException(path, "it belongs to another member or snapshot");
+        }
+        byte[] high = found.getKey();
+        if (!Arrays.equals(value, block.highAt(), block.start(), high, 0, high.length)
+                || Keys.isBelow(high, key)
+                || Arrays.compareUnsigned(value, HEADER_BYTES, block.highAt(), key, 0, key.length) >= 0) {
+            throw new DamagedTablesException(path, "a block is missing or misplaced");
+        }
+        return block;
+    }
+
+    private static int checksumOf(byte[] block) {
+        CRC32C checksum = new CRC32C();
+        checksum.update(block, Integer.BYTES, block.length - Integer.BYTES);
+        return (int) checksum.getValue();
+    }
+
+    int checksum() {
+        return bytes.getInt(0);
+    }
+
+    long sequence() {
+        return bytes.getLong(SEQUENCE_AT);
+    }
+
+    byte[] encoded() {
+        return bytes.array();
+    }
+
+    private int highAt() {
+        return HEADER_BYTES + bytes.getChar(LOW_LENGTH_AT);
+    }
+
+    byte[] low() {
+        return Arrays.copyOfRange(encoded(), HEADER_BYTES, highAt());
+    }
+
+    byte[] high() {
+        return Arrays.copyOfRange(encoded(), highAt(), start());
+    }
+
+    /** The offset of the first row. */
+    int start() {
+        return highAt() + bytes.getChar(HIGH_LENGTH_AT);
+    }
+
+    int end() {
+        return bytes.getInt(END_AT);
+    }
+
+    /** The offset of the first row at or after {@code from} whose key is not below the given one. */
+    int seek(byte[] key, int from) {
+        int end = end();
+        int at = from;
+        while (at < end && compare(at, key) < 0) {
+            at = Row.after(bytes, at);
+        }
+        return at;
+    }
+
+    /** Advances the offset past its row if that has the key. */
+    int skip(byte[] key, int at) {
+        return at < end() && compare(at, key) == 0 ? Row.after(bytes, at) : at;
+    }
+
+    private int compare(int at, byte[] key) {
+        int from = at + Row.HEADER_BYTES;
+        return Arrays.compareUnsigned(encoded(), from, from + Row.keyLength(bytes, at), key, 0, key.length);
+    }
+
+    byte @Nullable [] get(byte[] key) {
+        int at = seek(key, start());
+        return skip(key, at) == at ? null : Row.valueAt(bytes, at);
+    }
+
+    /** The rows from a key onwards, inclusive. */
+    List<Row> rows(byte[] from, boolean descending) {
+        int found = seek(from, start());
+        int end = descending ? skip(from, found) : end();
+        List<Row> rows = new ArrayList<>();
+        for (int at = descending ? start() : found; at < end; at = Row.after(bytes, at)) {
+            rows.add(Row.decode(bytes, at));
+        }
+        if (descending) {
+            Collections.reverse(rows);
+        }
+        return rows;
+    }
+}

@@ -1,0 +1,39 @@
+package io.raftify.storage.table;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/** A sorted, transactional map of blocks. One thread writes at a time; any thread may read or close. */
+public interface BlockFile extends AutoCloseable {
+
+    /** The largest value that fits one page. Every value is longer than half of this. */
+    int blockBytes();
+
+    /** The first entry whose key is not less than the given one, as unsigned bytes; null if there is none. */
+    Map.@Nullable Entry<byte[], byte[]> ceiling(byte[] key) throws IOException;
+
+    /**
+     * Commits one transaction, which every later read sees.
+     *
+     * @param removed keys that must exist
+     * @param added entries to store afterwards, possibly under removed keys
+     * @throws NoSpaceException if nothing changed and the write may be retried
+     */
+    void write(List<byte[]> removed, SortedMap<byte[], byte[]> added) throws IOException;
+
+    /** Waits for operations in progress; later ones throw. Idempotent. */
+    @Override
+    void close();
+
+    /** The disk is full. */
+    final class NoSpaceException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        public NoSpaceException(String message, Throwable cause) {
+            super(message, cause);
+        }
+    }
+}

@@ -1,0 +1,164 @@
+package io.raftify.storage.table;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.ToLongFunction;
+
+/** The block file of one {@link TableSet}. Each installed snapshot starts a new one, with a random ID. Thread-safe. */
+final class Generation implements AutoCloseable {
+
+    /** For changes that belong to no checkpoint, because no snapshot refers to their table. */
+    static final long NO_CHECKPOINT = 0;
+
+    private final long id;
+    private final Path path;
+    private final BlockFile file;
+    private final List<PinnedView> views = new CopyOnWriteArrayList<>();
+
+    /** Fair, so that a long merge lets others in between its transactions. */
+    private final ReentrantLock writing = new ReentrantLock(true);
+
+    private volatile FileHeader header;
+    private volatile boolean written;
+
+    private Generation(long id, Path path, BlockFile file, FileHeader header) {
+        this.id = id;
+        this.path = path;
+        this.file = file;
+        this.header = header;
+    }
+
+    /** Initializes an empty file. */
+    static Generation create(long id, Path path, BlockFile file) throws IOException {
+        Block.Encoder encoder = new Block.Encoder(id, 1, file.blockBytes());
+        Block empty = encoder.encode(Keys.MIN, Keys.MAX, ByteBuffer.allocate(0));
+        FileHeader header = new FileHeader(1, 0, 0, 0, empty.checksum(), empty.end());
+        Generation created = new Generation(id, path, file, header);
+        created.commit(List.of(), List.of(empty), header, encoder);
+        return created;
+    }
+
+    /** Checks that a snapshot's delta applies to the file, and closes the file otherwise. */
+    static Generation open(Manifest manifest, Path path, BlockFile file) throws IOException {
+        try {
+            FileHeader header = FileHeader.decode(Block.read(file, path, manifest.generation(), Keys.MIN));
+            if (header.sequence() < manifest.sequence()) {
+                throw new DamagedTablesException(path, "it is older than the snapshot");
+            }
+            if (header.started() > manifest.checkpoint()) {
+                throw new DamagedTablesException(
+                        path, "it is newer than the snapshot, which ends with checkpoint " + manifest.checkpoint());
+            }
+            return new Generation(manifest.generation(), path, file, header);
+        } catch (IOException | RuntimeException rejected) {
+            file.close();
+            throw rejected;
+        }
+    }
+
+    long id() {
+        return id;
+    }
+
+    Path path() {
+        return path;
+    }
+
+    FileHeader header() {
+        return header;
+    }
+
+    Block covering(byte[] key) throws IOException {
+        return Block.read(file, path, id, key);
+    }
+
+    /** A transaction that survives a power cut. The last one of an earlier process may have failed to sync. */
+    long syncedSequence() throws IOException {
+        if (!written) {
+            mergeBatch(Rows.none(), NO_CHECKPOINT, 0);
+        }
+        return header.sequence();
+    }
+
+    /** Applies ascending changes in several transactions. Repeating it, in part or in full, has no further effect. */
+    void merge(Rows changes, long checkpoint, long nextTable, RoomCheck room) throws IOException {
+        do {
+            room.check();
+            mergeBatch(changes, checkpoint, nextTable);
+        } while (changes.peek() != null);
+    }
+
+    private void mergeBatch(Rows changes, long checkpoint, long nextTable) throws IOException {
+        writing.lock();
+        try {
+            FileHeader before = header;
+            Block.Encoder encoder = new Block.Encoder(id, before.sequence() + 1, file.blockBytes());
+            BlockRewrite rewrite = new BlockRewrite(this::covering, encoder, changes);
+            for (PinnedView view : views) {
+                view.preserve(before, rewrite.removed());
+            }
+            FileHeader after = new FileHeader(
+                    encoder.sequence(),
+                    Math.max(before.started(), checkpoint),
+                    changes.peek() == null ? Math.max(before.merged(), checkpoint) : before.merged(),
+                    Math.max(before.nextTable(), nextTable),
+                    before.sum() + difference(rewrite, Block::checksum),
+                    before.bytes() + difference(rewrite, Block::end));
+            commit(rewrite.removed(), rewrite.added(), after, encoder);
+        } finally {
+            writing.unlock();
+        }
+    }
+
+    private static long difference(BlockRewrite rewrite, ToLongFunction<Block> measure) {
+        return rewrite.added().stream().mapToLong(measure).sum()
+                - rewrite.removed().stream().mapToLong(measure).sum();
+    }
+
+    private void commit(List<Block> removed, List<Block> added, FileHeader after, Block.Encoder encoder)
+            throws IOException {
+        SortedMap<byte[], byte[]> entries = new TreeMap<>(Keys.ORDER);
+        entries.put(Keys.MIN, after.encode(encoder).encoded());
+        added.forEach(block -> entries.put(block.high(), block.encoded()));
+        file.write(removed.stream().map(Block::high).toList(), entries);
+        header = after;
+        written = true;
+    }
+
+    /** Does not wait for a transaction in progress, so the view may or may not include it. */
+    PinnedView pin(TableDirectory directory) {
+        PinnedView view = new PinnedView(this, directory);
+        views.add(view);
+        return view;
+    }
+
+    /** Fixes the view's version, unless a transaction has done so since it was pinned. */
+    FileHeader versionOf(PinnedView view) {
+        writing.lock();
+        try {
+            return view.preserve(header, List.of());
+        } finally {
+            writing.unlock();
+        }
+    }
+
+    void unpin(PinnedView view) {
+        views.remove(view);
+    }
+
+    DamagedTablesException outdatedBlock() {
+        return new DamagedTablesException(path, "a block is outdated, so the disk has lost a write");
+    }
+
+    @Override
+    public void close() {
+        file.close();
+        views.forEach(PinnedView::close);
+    }
+}

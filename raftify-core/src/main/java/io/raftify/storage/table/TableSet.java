@@ -1,0 +1,265 @@
+package io.raftify.storage.table;
+
+import io.raftify.node.StateTables;
+import io.raftify.storage.DataDirectory;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/** The tables from one restore to the next. */
+final class TableSet implements StateTables {
+
+    private final TableDirectory directory;
+    private final MemberTables.Owner owner;
+    private final long sortBytes;
+    private final Map<String, Table> tables = new ConcurrentHashMap<>();
+    private final AtomicLong activeBytes = new AtomicLong();
+    private final Object opening = new Object();
+
+    private long nextTable = 1;
+    private long checkpoints;
+    private volatile long frozenBytes;
+    private volatile @Nullable Generation generation;
+    private volatile DataDirectory.@Nullable OpenFile file;
+    private volatile @Nullable IOException unusable;
+
+    TableSet(TableDirectory directory, MemberTables.Owner owner, long sortBytes) {
+        this.directory = directory;
+        this.owner = owner;
+        this.sortBytes = sortBytes;
+    }
+
+    /** Fills this new set from a snapshot. Returns the checkpoint whose merge may have to be completed. */
+    Checkpoint restore(Manifest manifest, Rows rows) throws IOException {
+        Map<Long, Table> byId = new HashMap<>();
+        manifest.tables().forEach((name, id) -> {
+            table(name).reset(id, true);
+            byId.put(id, table(name));
+        });
+        if (manifest.isComplete()) {
+            generation()
+                    .merge(
+                            rows.logged("Loading the tables into " + directory.path()),
+                            Generation.NO_CHECKPOINT,
+                            manifest.nextTable(),
+                            directory.room());
+        } else {
+            synchronized (opening) {
+                requireOpen();
+                use(directory.open(manifest, true));
+            }
+            if (generation().header().merged() == manifest.checkpoint()) {
+                rows.drain();
+            }
+            for (Row row = rows.next(); row != null; row = rows.next()) {
+                Objects.requireNonNull(byId.get(Keys.table(row.key()))).change(row.key(), row.value());
+            }
+        }
+        // A load that no snapshot includes may have left rows under higher IDs.
+        nextTable = Math.max(manifest.nextTable(), generation().header().nextTable());
+        checkpoints = manifest.checkpoint() - 1;
+        return freeze();
+    }
+
+    @Override
+    public Table table(String name) {
+        Table table = tables.get(name);
+        return table != null ? table : tables.computeIfAbsent(name, unused -> new Table(this));
+    }
+
+    @Override
+    public Set<String> names() {
+        return Set.copyOf(ids().keySet());
+    }
+
+    private Map<String, Long> ids() {
+        Map<String, Long> ids = new TreeMap<>();
+        tables.forEach((name, table) -> ids.put(name, table.id()));
+        ids.values().removeIf(id -> id == Table.UNUSED);
+        return ids;
+    }
+
+    @Override
+    public void drop(String name) {
+        requireUsable();
+        Table table = tables.remove(name);
+        if (table != null) {
+            table.drop();
+        }
+    }
+
+    @Override
+    public long load(String name, Iterator<Map.Entry<byte[], byte[]>> rows) {
+        Table table = table(name);
+        if (!table.scan(null, true, false, 1).isEmpty()) {
+            throw new IllegalStateException(
+                    "The table '" + name + "' cannot be loaded, because it has rows. Drop it first.");
+        }
+        if (!rows.hasNext()) {
+            return 0;
+        }
+        long id = newTableId();
+        boolean durable = isDurable();
+        try (ExternalSort sort =
+                new ExternalSort(directory, id, durable && directory.isOnDisk() ? sortBytes : Long.MAX_VALUE)) {
+            while (rows.hasNext()) {
+                Map.Entry<byte[], byte[]> row = rows.next();
+                sort.add(row.getKey(), row.getValue());
+            }
+            Rows sorted = sort.sorted().logged("Loading the table " + name);
+            if (durable) {
+                // No snapshot knows the new ID, so these rows may reach the file ahead of one.
+                generation().merge(sorted, Generation.NO_CHECKPOINT, nextTable, directory.room());
+                table.reset(id, true);
+            } else {
+                int prefix = Keys.prefix(id).length;
+                for (Row row = sorted.next(); row != null; row = sorted.next()) {
+                    table.put(Arrays.copyOfRange(row.key(), prefix, row.key().length), row.value());
+                }
+            }
+            return sorted.count();
+        } catch (IOException failed) {
+            throw fail(failed);
+        }
+    }
+
+    @Override
+    public boolean isDurable() {
+        return owner.isDurable();
+    }
+
+    /** Whether any table was ever written to. Apply thread only. */
+    boolean isUsed() {
+        return nextTable > 1;
+    }
+
+    long newTableId() {
+        return nextTable++;
+    }
+
+    void countActive(long bytes) {
+        activeBytes.addAndGet(bytes);
+    }
+
+    long activeBytes() {
+        return activeBytes.get();
+    }
+
+    long frozenBytes() {
+        return frozenBytes;
+    }
+
+    synchronized Checkpoint freeze() {
+        checkpoints++;
+        List<Table.Layer> layers = new ArrayList<>();
+        tables.values().forEach(table -> layers.addAll(table.freeze(checkpoints)));
+        frozenBytes = layers.stream().mapToLong(Table.Layer::bytes).sum();
+        return new Checkpoint(this, checkpoints, nextTable, ids(), layers);
+    }
+
+    synchronized void release(long merged) {
+        tables.values().forEach(table -> table.release(merged));
+        frozenBytes = tables.values().stream().mapToLong(Table::frozenBytes).sum();
+    }
+
+    TableDirectory directory() {
+        return directory;
+    }
+
+    @Nullable Generation existingGeneration() {
+        return generation;
+    }
+
+    /** Creates the block file on first use. */
+    Generation generation() throws IOException {
+        Generation existing = generation;
+        if (existing != null) {
+            return existing;
+        }
+        synchronized (opening) {
+            requireOpen();
+            existing = generation;
+            return existing != null ? existing : use(directory.createGeneration());
+        }
+    }
+
+    private Generation use(Generation opened) throws IOException {
+        try {
+            file = directory.isOnDisk() ? DataDirectory.OpenFile.of(opened.path()) : null;
+        } catch (IOException failed) {
+            opened.close();
+            throw failed;
+        }
+        generation = opened;
+        return opened;
+    }
+
+    /** Stops the member if a restart would not find the block file. */
+    void checkInPlace() {
+        DataDirectory.OpenFile open = file;
+        if (open != null && unusable == null) {
+            try {
+                open.checkInPlace();
+            } catch (IOException lost) {
+                stop(new IOException("A file was deleted, moved or replaced while this member ran: " + lost, lost));
+            }
+        }
+    }
+
+    void requireOpen() throws IOException {
+        IOException cause = unusable;
+        if (cause != null) {
+            throw new IOException(cause.getMessage(), cause);
+        }
+    }
+
+    void requireUsable() {
+        IOException cause = unusable;
+        if (cause != null) {
+            throw new UncheckedIOException(cause.getMessage(), cause);
+        }
+    }
+
+    /** Stops the member, unless the failure comes from closing this set. */
+    synchronized void stop(IOException cause) {
+        if (unusable == null) {
+            unusable = cause;
+            owner.failed(cause);
+        }
+    }
+
+    UncheckedIOException fail(IOException cause) {
+        stop(cause);
+        return new UncheckedIOException(cause.getMessage(), cause);
+    }
+
+    void close() {
+        synchronized (opening) {
+            unusable = new IOException("The tables are closed: the member has stopped, or has installed a snapshot.");
+            Generation open = generation;
+            if (open != null) {
+                open.close();
+            }
+        }
+    }
+
+    /** Closes this set and deletes its block file. */
+    void discard() {
+        close();
+        Generation unused = generation;
+        if (unused != null) {
+            TableDirectory.delete(unused.path());
+        }
+    }
+}

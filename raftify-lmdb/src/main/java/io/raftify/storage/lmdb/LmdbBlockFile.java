@@ -1,0 +1,237 @@
+package io.raftify.storage.lmdb;
+
+import io.raftify.node.NodeStartException;
+import io.raftify.storage.table.BlockFile;
+import io.raftify.storage.table.DamagedTablesException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.locks.ReentrantLock;
+import jnr.ffi.Pointer;
+import org.jspecify.annotations.Nullable;
+import org.lmdbjava.Cursor;
+import org.lmdbjava.Dbi;
+import org.lmdbjava.Env;
+import org.lmdbjava.EnvFlags;
+import org.lmdbjava.GetOp;
+import org.lmdbjava.LmdbException;
+import org.lmdbjava.LmdbNativeException;
+import org.lmdbjava.Txn;
+
+/**
+ * Blocks in an LMDB file, each on overflow pages of its own.
+ *
+ * <p>Reads share a few read transactions, so a read is one native call. The writer renews them after each commit. No reader is thus
+ * older than the last commit while a write transaction runs, which is the condition of {@code MDB_NOLOCK}. Growing and closing the map
+ * lock out all readers.
+ */
+final class LmdbBlockFile implements BlockFile {
+
+    private static final long MIB = 1L << 20;
+    private static final long MIN_GROWTH = 16 * MIB;
+    private static final long MAX_GROWTH = 4_096 * MIB;
+    private static final int OWNER_ONLY = 0600;
+    private static final int READERS = Math.min(64, 2 * Runtime.getRuntime().availableProcessors());
+
+    private final Path file;
+    private final Env<NativeBytes> env;
+    private final Dbi<NativeBytes> database;
+    private final int pageSize;
+    private final List<Reader> readers = new ArrayList<>();
+    private final NativeBytes key = new NativeBytes();
+    private final NativeBytes value = new NativeBytes();
+
+    /** Where the file is mapped, as derived from the first block read; 0 before that. */
+    private volatile long mapAddress;
+
+    private @Nullable IOException writeFailure;
+    private boolean closed;
+
+    static LmdbBlockFile open(Path file, boolean synced) throws IOException {
+        List<EnvFlags> flags = new ArrayList<>(Environment.FLAGS);
+        flags.add(EnvFlags.MDB_NOLOCK);
+        flags.add(EnvFlags.MDB_NORDAHEAD);
+        if (!synced) {
+            flags.add(EnvFlags.MDB_NOSYNC);
+        }
+        Env<NativeBytes> env = null;
+        try {
+            NativeLibrary.load();
+            env = Env.create(NativeBytes.PROXY)
+                    .setMapSize(larger(Files.size(file)))
+                    .open(file.toFile(), OWNER_ONLY, flags.toArray(EnvFlags[]::new));
+            return new LmdbBlockFile(file, env);
+        } catch (LmdbException | NodeStartException failed) {
+            if (env != null) {
+                env.close();
+            }
+            throw new IOException("LMDB could not open " + file + ": " + failed.getMessage(), failed);
+        }
+    }
+
+    private LmdbBlockFile(Path file, Env<NativeBytes> env) {
+        this.file = file;
+        this.env = env;
+        this.database = env.openDbi((byte[]) null);
+        this.pageSize = env.stat().pageSize;
+        for (int i = 0; i < READERS; i++) {
+            readers.add(new Reader());
+        }
+        readers.forEach(Reader::renew);
+    }
+
+    private static long larger(long size) {
+        return (size + Math.min(Math.max(size, MIN_GROWTH), MAX_GROWTH)) / MIB * MIB;
+    }
+
+    @Override
+    public int blockBytes() {
+        return pageSize - Page.HEADER_BYTES;
+    }
+
+    @Override
+    public Map.@Nullable Entry<byte[], byte[]> ceiling(byte[] from) throws IOException {
+        for (Reader reader : readers) {
+            if (!reader.lock.isLocked()) {
+                return reader.ceiling(from);
+            }
+        }
+        return readers.get(ThreadLocalRandom.current().nextInt(READERS)).ceiling(from);
+    }
+
+    /** LMDB trusts a value's length when it is read, and its page header when it is freed. */
+    private NativeBytes checked(NativeBytes block) throws DamagedTablesException {
+        long page = block.address() - Page.HEADER_BYTES;
+        Pointer header = block.pageHeader();
+        long map = page - header.getLong(0) * pageSize;
+        if (mapAddress == 0) {
+            mapAddress = map;
+        }
+        if (map != mapAddress
+                || header.getShort(Page.FLAGS_AT) != Page.OVERFLOW
+                || header.getInt(DataFile.OVERFLOW_COUNT_AT) != Page.overflowPages(block.size(), pageSize)) {
+            throw new DamagedTablesException(file, "an LMDB page has an invalid header");
+        }
+        return block;
+    }
+
+    @Override
+    public synchronized void write(List<byte[]> removed, SortedMap<byte[], byte[]> added) throws IOException {
+        if (closed || writeFailure != null) {
+            throw new IOException(file + (closed ? " is closed" : " failed earlier: " + writeFailure), writeFailure);
+        }
+        try {
+            while (!tryCommit(removed, added)) {
+                withoutReaders(() -> {
+                    // If this fails, the old map is gone too, and the readers stay closed.
+                    env.setMapSize(larger(env.info().mapSize));
+                    mapAddress = 0;
+                    readers.forEach(Reader::renew);
+                });
+            }
+            readers.forEach(Reader::renew);
+        } catch (LmdbException failed) {
+            if (Environment.isDiskFull(failed, file)) {
+                throw new NoSpaceException("The disk of " + file + " is full. Free or add space.", failed);
+            }
+            writeFailure = translate(failed);
+            throw writeFailure;
+        }
+    }
+
+    private boolean tryCommit(List<byte[]> removed, SortedMap<byte[], byte[]> added) throws DamagedTablesException {
+        try (Txn<NativeBytes> transaction = env.txnWrite()) {
+            for (byte[] old : removed) {
+                key.set(old);
+                if (added.containsKey(old)
+                        ? database.get(transaction, key) == null
+                        : !database.delete(transaction, key)) {
+                    throw new DamagedTablesException(file, "a block is misplaced");
+                }
+            }
+            added.forEach((at, block) -> database.put(transaction, key.set(at), value.set(block)));
+            transaction.commit();
+            return true;
+        } catch (Env.MapFullException full) {
+            return false;
+        }
+    }
+
+    private IOException translate(LmdbException failed) {
+        return failed instanceof LmdbNativeException.PageCorruptedException
+                        || failed instanceof LmdbNativeException.PageNotFoundException
+                ? new DamagedTablesException(file, String.valueOf(failed.getMessage()))
+                : new IOException("LMDB failed on " + file + ": " + failed.getMessage(), failed);
+    }
+
+    private void withoutReaders(Runnable action) {
+        readers.forEach(reader -> reader.lock.lock());
+        try {
+            readers.forEach(Reader::release);
+            action.run();
+        } finally {
+            readers.forEach(reader -> reader.lock.unlock());
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        withoutReaders(env::close);
+    }
+
+    private final class Reader {
+
+        private final ReentrantLock lock = new ReentrantLock();
+        private final NativeBytes sought = new NativeBytes();
+        private @Nullable Txn<NativeBytes> transaction;
+        private @Nullable Cursor<NativeBytes> cursor;
+
+        Map.@Nullable Entry<byte[], byte[]> ceiling(byte[] from) throws IOException {
+            lock.lock();
+            try {
+                if (cursor == null) {
+                    throw new IOException(file + " is closed");
+                }
+                if (!cursor.get(sought.set(from), GetOp.MDB_SET_RANGE)) {
+                    return null;
+                }
+                if (cursor.key().size() > Page.MAX_KEY_BYTES) {
+                    throw new DamagedTablesException(file, "an LMDB page has an invalid key");
+                }
+                return Map.entry(cursor.key().toArray(), checked(cursor.val()).toArray());
+            } catch (LmdbException failed) {
+                throw translate(failed);
+            } finally {
+                lock.unlock();
+            }
+        }
+
+        void renew() {
+            lock.lock();
+            try {
+                release();
+                transaction = env.txnRead();
+                cursor = database.openCursor(transaction);
+            } finally {
+                lock.unlock();
+            }
+        }
+
+        void release() {
+            if (cursor != null) {
+                cursor.close();
+                cursor = null;
+            }
+            if (transaction != null) {
+                transaction.close();
+                transaction = null;
+            }
+        }
+    }
+}

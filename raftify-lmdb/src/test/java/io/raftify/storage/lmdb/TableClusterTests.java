@@ -1,0 +1,305 @@
+package io.raftify.storage.lmdb;
+
+import static io.raftify.storage.lmdb.TableFixture.until;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileRequest;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftify.engine.JRaftNodeProvider;
+import io.raftify.engine.MemberFiles;
+import io.raftify.engine.OfflineReplay;
+import io.raftify.member.FreePorts;
+import io.raftify.member.MemberParts;
+import io.raftify.member.OfflineReplica;
+import io.raftify.member.SnapshotFile;
+import io.raftify.member.TestCluster;
+import io.raftify.node.NodeStartException;
+import io.raftify.node.PeerAddress;
+import io.raftify.node.ProposalRejectedException;
+import io.raftify.node.RaftNode;
+import io.raftify.node.RaftNodeSettings;
+import io.raftify.node.RepairSettings;
+import io.raftify.storage.DurableFiles;
+import io.raftify.storage.SmallDisk;
+import io.raftify.transport.MemberTransport;
+import io.raftify.transport.grpc.GrpcMemberTransport;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import org.apache.commons.io.FileUtils;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tables under the real engine. A checkpoint is due after about 1,400 changed rows. */
+@NullMarked
+class TableClusterTests {
+
+    private static final Duration DEADLINE = Duration.ofMinutes(1);
+    private static final int COUNTERS = 30_000;
+
+    private final Map<String, PeerAddress> peers = new TreeMap<>();
+    private final Map<String, RaftNode> nodes = new TreeMap<>();
+    private final Map<String, Counters> states = new TreeMap<>();
+    private final AtomicBoolean holdTransfers = new AtomicBoolean();
+    private final CompletableFuture<Runnable> heldRequest = new CompletableFuture<>();
+    private long acknowledged;
+
+    @TempDir
+    Path root;
+
+    @AfterEach
+    void stopAll() {
+        nodes.values().forEach(RaftNode::close);
+    }
+
+    @Test
+    void restartBackupRecoveryAndReplayKeepEveryRow() throws Exception {
+        startCluster(1);
+        increment(1, 0);
+        nodes.get("n1").snapshot().get();
+        assertThat(root.resolve("n1/tables")).doesNotExist();
+        increment(10, 500);
+        nodes.remove("n1").close();
+        assertThat(new MemberFiles(root.resolve("n1")).tables().names()).contains("counters");
+        assertReplays(root.resolve("n1"));
+        start("n1");
+        increment(2, 100);
+        assertAgreement();
+
+        nodes.get("n1").snapshot().get();
+        ByteArrayOutputStream backup = new ByteArrayOutputStream();
+        nodes.get("n1").backUp(backup);
+        wipe("n1");
+        try (ZipInputStream zip = new ZipInputStream(new ByteArrayInputStream(backup.toByteArray()))) {
+            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                Path file = root.resolve("n1").resolve(entry.getName());
+                Files.createDirectories(file.getParent());
+                Files.copy(zip, file);
+            }
+        }
+        assertReplays(root.resolve("n1"));
+        start("n1").close();
+        start("n1").recover().get();
+        increment(1, 100);
+        assertAgreement();
+
+        nodes.remove("n1").close();
+        Files.delete(SnapshotFile.newest(root.resolve("n1/snapshots")).resolve("tables"));
+        assertThatThrownBy(() -> start("n1"))
+                .isInstanceOf(NodeStartException.class)
+                .hasMessageContaining("'tables' is missing");
+    }
+
+    @Tag("slow")
+    @Test
+    void returningMemberCatchesUpFromTheLogInBoundedMemory() throws Exception {
+        startCluster(3);
+        increment(40, 500);
+        assertAgreement();
+        String follower = follower();
+        long index = nodes.get(follower).status().lastIndex();
+        nodes.get(follower).snapshot().get();
+        nodes.remove(follower).close();
+        increment(100, 300);
+        assertThat(leader().status().firstIndex()).isLessThanOrEqualTo(index);
+
+        start(follower);
+
+        assertAgreement();
+        assertThat(states.get(follower).restores()).isOne();
+        assertThat(states.get(follower).longestInterval()).isLessThan(4_000);
+        until(() -> leader().status().firstIndex() > index);
+    }
+
+    @Tag("slow")
+    @Test
+    void emptyMemberNeedsOneTransferWhileCheckpointsContinue() throws Exception {
+        startCluster(3);
+        increment(40, 500);
+        String follower = follower();
+        wipe(follower);
+        until(() -> leader().snapshot().get() < leader().status().firstIndex());
+        holdTransfers.set(true);
+        start(follower);
+        Runnable release = heldRequest.get(1, TimeUnit.MINUTES);
+        long sent = leader().status().snapshotIndex();
+        increment(30, 500);
+        assertThat(leader().status().snapshotIndex()).isGreaterThan(sent);
+        release.run();
+
+        assertAgreement();
+        assertThat(states.get(follower).longestInterval()).isLessThan(4_000);
+        assertThat(states.get(follower).restores()).isOne();
+        for (String name : peers.keySet()) {
+            until(() -> DurableFiles.list(root.resolve(name + "/tables")).size() == 1);
+            assertThat(new MemberFiles(root.resolve(name)).damage()).isEmpty();
+        }
+    }
+
+    @Tag("slow")
+    @Test
+    void damagedOrMissingBlockFileIsRepairedFromPeers() throws Exception {
+        startCluster(3);
+        increment(20, 500);
+        assertAgreement();
+        String follower = follower();
+        nodes.remove(follower).close();
+        Files.delete(blockFile(follower));
+        start(follower);
+        assertAgreement();
+        assertThat(root.resolve(follower + "/repair/1/tables")).exists();
+
+        until(() -> nodes.get(follower).status().caughtUp());
+        TableDamageTests.flipInEveryBlock(blockFile(follower));
+        increment(1, 500);
+        until(() -> Files.exists(root.resolve(follower + "/repair/2/tables")));
+        assertAgreement();
+    }
+
+    @Tag("slow")
+    @Test
+    @SuppressWarnings("try")
+    void fullDiskRejectsCommandsAndLosesNothing() throws Exception {
+        try (SmallDisk disk = SmallDisk.mount(root.resolve("n1"), 64)) {
+            try {
+                startCluster(1);
+                increment(5, 500);
+                disk.leave(1 << 20);
+                assertThatThrownBy(() -> increment(100_000, 500)).hasCauseInstanceOf(ProposalRejectedException.class);
+                nodes.get("n1").readIndex(DEADLINE).get();
+                assertAgreement();
+                disk.makeRoom();
+                await().atMost(DEADLINE).ignoreExceptions().untilAsserted(() -> increment(10, 500));
+                nodes.remove("n1").close();
+                start("n1");
+                assertAgreement();
+            } finally {
+                stopAll();
+            }
+        }
+    }
+
+    private void startCluster(int size) throws Exception {
+        FreePorts.find(size).forEach(port -> peers.put("n" + (peers.size() + 1), new PeerAddress("127.0.0.1", port)));
+        peers.keySet().forEach(this::start);
+        until(() -> nodes.values().stream().allMatch(node -> node.status().caughtUp()));
+        until(() -> {
+            increment(1, 0);
+            return leader().formatLevel() > 1;
+        });
+    }
+
+    private RaftNode start(String name) {
+        RaftNodeSettings settings = RaftNodeSettings.builder()
+                .nodeId(name)
+                .clusterName("test")
+                .dataDir(root.resolve(name))
+                .peers(peers)
+                .electionTimeout(TestCluster.PATIENT_ELECTION_TIMEOUT)
+                .snapshotBytes(256 << 10)
+                .minFreeSpace(8 << 20)
+                .build();
+        states.put(name, new Counters(COUNTERS));
+        nodes.put(
+                name,
+                new MemberParts(
+                                MemberParts::openStore,
+                                this::transport,
+                                JRaftNodeProvider.parts().engines())
+                        .create(settings, states.get(name)));
+        nodes.get(name).configureRepair(new RepairSettings(peers.size() > 1, 3, Duration.ZERO));
+        nodes.get(name).start();
+        return nodes.get(name);
+    }
+
+    /** Can hold back one request for the rows of a snapshot. */
+    private MemberTransport transport(RaftNodeSettings settings) {
+        MemberTransport real = new GrpcMemberTransport(settings);
+        return (MemberTransport) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {MemberTransport.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("call")
+                            && isLaterChunk((ByteString) arguments[2])
+                            && holdTransfers.getAndSet(false)) {
+                        heldRequest.complete(new FutureTask<>(() -> method.invoke(real, arguments)));
+                        return null;
+                    }
+                    return method.invoke(real, arguments);
+                });
+    }
+
+    private static boolean isLaterChunk(ByteString payload) {
+        try {
+            GetFileRequest request = GetFileRequest.parseFrom(payload);
+            return request.getFilename().equals("tables") && request.getOffset() > 0;
+        } catch (InvalidProtocolBufferException otherRequest) {
+            return false;
+        }
+    }
+
+    private void wipe(String name) throws IOException {
+        nodes.remove(name).close();
+        FileUtils.deleteDirectory(root.resolve(name).toFile());
+    }
+
+    private Path blockFile(String name) throws IOException {
+        return DurableFiles.list(root.resolve(name + "/tables")).get(0);
+    }
+
+    private RaftNode leader() {
+        return await().atMost(DEADLINE)
+                .pollInterval(Duration.ofMillis(5))
+                .until(
+                        () -> nodes.values().stream()
+                                .filter(node -> node.status().leading())
+                                .findAny(),
+                        Optional::isPresent)
+                .orElseThrow();
+    }
+
+    private String follower() {
+        return leader().status().nodeId().equals("n3") ? "n2" : "n3";
+    }
+
+    private void increment(int commands, int rows) throws Exception {
+        RaftNode leader = leader();
+        for (int i = 0; i < commands; i++) {
+            leader.propose(TableFixture.key(rows), DEADLINE).get();
+            acknowledged += rows;
+        }
+    }
+
+    private void assertAgreement() {
+        nodes.keySet().forEach(name -> {
+            until(() -> states.get(name).total() == acknowledged);
+            assertThat(states.get(name).sumOfRows()).as(name).isEqualTo(acknowledged);
+        });
+    }
+
+    private void assertReplays(Path dataDir) throws IOException {
+        Counters replayed = new Counters(COUNTERS);
+        try (OfflineReplica replica = new OfflineReplica(replayed)) {
+            OfflineReplay data = new OfflineReplay(dataDir);
+            data.applyAfter(data.restore(replica), replica);
+            assertThat(replayed.sumOfRows()).isEqualTo(acknowledged);
+        }
+    }
+}
