@@ -1,0 +1,99 @@
+package io.raftify.benchmarks.stored;
+
+import io.raftify.annotation.IdempotencyKey;
+import io.raftify.annotation.ReplicatedCommand;
+import io.raftify.annotation.ReplicatedQuery;
+import io.raftify.annotation.ReplicatedState;
+import io.raftify.replication.StoredMap;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+
+/** The same commands on either kind of map. */
+abstract class Accounts {
+
+    /** About 100 bytes when serialized. */
+    record Account(long balance, String owner) {
+
+        private static final String PADDING = "x".repeat(72);
+
+        static Account of(long id) {
+            return new Account(id, PADDING + id);
+        }
+    }
+
+    @ReplicatedState
+    private long keyedCalls;
+
+    abstract Map<Long, Account> map();
+
+    @ReplicatedCommand("accounts.fill")
+    public void fill(long from, long to) {
+        for (long id = from; id < to; id++) {
+            map().put(id, Account.of(id));
+        }
+    }
+
+    @ReplicatedCommand("accounts.put")
+    public void put(long id, Account account) {
+        map().put(id, account);
+    }
+
+    @ReplicatedCommand("accounts.deposit")
+    public long deposit(long id) {
+        return increment(id);
+    }
+
+    @ReplicatedCommand(value = "accounts.deposit-atomically", atomic = true)
+    public long depositAtomically(long id) {
+        return increment(id);
+    }
+
+    /** Returns how many of these commands have been applied. */
+    @ReplicatedCommand("accounts.keyed")
+    public CompletableFuture<Long> keyed(@IdempotencyKey UUID key) {
+        keyedCalls++;
+        return CompletableFuture.completedFuture(keyedCalls);
+    }
+
+    @ReplicatedQuery
+    public long balance(long id) {
+        Account account = map().get(id);
+        return account == null ? -1 : account.balance();
+    }
+
+    @ReplicatedQuery
+    public int size() {
+        return map().size();
+    }
+
+    private long increment(long id) {
+        Account account = Objects.requireNonNull(map().get(id));
+        map().put(id, new Account(account.balance() + 1, account.owner()));
+        return account.balance() + 1;
+    }
+
+    static class InHeap extends Accounts {
+
+        @ReplicatedState
+        private final Map<Long, Account> accounts = new HashMap<>();
+
+        @Override
+        Map<Long, Account> map() {
+            return accounts;
+        }
+    }
+
+    static class Stored extends Accounts {
+
+        @ReplicatedState
+        private final StoredMap<Long, Account> accounts = StoredMap.create();
+
+        @Override
+        Map<Long, Account> map() {
+            return accounts;
+        }
+    }
+}

@@ -1,0 +1,22 @@
+package io.raftify.benchmarks.stored;
+
+import io.raftify.benchmarks.contender.Measurement;
+import java.time.Duration;
+import java.util.stream.Stream;
+
+/** A loaded cluster whose writes can be measured. */
+interface Target {
+
+    String name();
+
+    Measurement measure(Workload workload, Duration time) throws Exception;
+
+    /** Processor time that the cluster's processes have used. */
+    Duration cpu();
+
+    static Duration cpuOf(Stream<Process> processes) {
+        return processes
+                .map(process -> process.info().totalCpuDuration().orElse(Duration.ZERO))
+                .reduce(Duration.ZERO, Duration::plus);
+    }
+}
