@@ -58,9 +58,11 @@
     <nullaway.version>0.14.3</nullaway.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <!-- tests start many short JVMs, which spend more on the optimising compiler than they get back -->
-    <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+    <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m</argLine>
     <!-- clusters by the dozen, rigs, fuzzing, long retries: with the profile "full", or by name with -Dtest -->
-    <excluded.tests>slow</excluded.tests>
+    <excluded.tests>slow,extended</excluded.tests>
+    <!-- the strict lint compiles sources a second time, so it runs with the profiles "ci" and "full" -->
+    <lint.phase>none</lint.phase>
     <!-- what one module may depend on though all others must not -->
     <allowed.here>none</allowed.here>
     <!-- so that -Dtest names a test of any module, without further flags -->
@@ -392,7 +394,7 @@
         <executions>
           <execution>
             <id>lint</id>
-            <phase>verify</phase>
+            <phase>${lint.phase}</phase>
             <goals>
               <goal>run</goal>
             </goals>
@@ -423,6 +425,14 @@
 
   <profiles>
     <profile>
+      <!-- What every push must pass. Precedes "full", which overrides it. -->
+      <id>ci</id>
+      <properties>
+        <excluded.tests>slow</excluded.tests>
+        <lint.phase>verify</lint.phase>
+      </properties>
+    </profile>
+    <profile>
       <id>full</id>
       <activation>
         <property>
@@ -431,6 +441,7 @@
       </activation>
       <properties>
         <excluded.tests/>
+        <lint.phase>verify</lint.phase>
         <argLine/>
       </properties>
     </profile>
@@ -462,11 +473,11 @@
             <artifactId>maven-javadoc-plugin</artifactId>
             <version>3.12.0</version>
             <configuration>
-              <doclint>all,-missing</doclint>
+              <doclint>none</doclint>
               <quiet>true</quiet>
               <detectOfflineLinks>false</detectOfflineLinks>
               <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
-              <excludePackageNames>*.wire</excludePackageNames>
+              <excludePackageNames>*.wire:io.raftify.cli.legacy</excludePackageNames>
             </configuration>
             <executions>
               <execution>

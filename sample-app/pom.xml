@@ -31,19 +31,6 @@
     </dependency>
 
     <dependency>
-      <!-- drills call the program: it has to be built first, and is no library -->
-      <groupId>io.raftify</groupId>
-      <artifactId>raftify-cli</artifactId>
-      <version>${project.version}</version>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
       <groupId>io.raftify</groupId>
       <artifactId>raftify-test</artifactId>
       <scope>test</scope>
@@ -136,4 +123,31 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Only slow tests call the CLI. Without them, the two modules build in parallel. -->
+      <id>full</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <!-- drills call the program: it has to be built first, and is no library -->
+          <groupId>io.raftify</groupId>
+          <artifactId>raftify-cli</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

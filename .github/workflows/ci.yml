@@ -61,7 +61,7 @@ jobs:
           distribution: temurin
           java-version: 17
           cache: maven
-      - run: ./mvnw -B --fail-at-end verify
+      - run: ./mvnw -B --fail-at-end -Pci verify
         shell: bash
       - if: failure()
         uses: actions/upload-artifact@v4
