@@ -148,6 +148,34 @@
         <configuration>
           <mainClass>io.raftify.cli.Raftify</mainClass>
           <classifier>all</classifier>
+          <includeTools>false</includeTools>
+          <!-- WebFlux brings these for tests, but Maven resolves them with runtime scope -->
+          <excludes>
+            <exclude>
+              <groupId>io.netty</groupId>
+              <artifactId>netty-codec-classes-quic</artifactId>
+            </exclude>
+            <exclude>
+              <groupId>io.netty</groupId>
+              <artifactId>netty-codec-native-quic</artifactId>
+            </exclude>
+            <exclude>
+              <groupId>io.netty</groupId>
+              <artifactId>netty-codec-dns</artifactId>
+            </exclude>
+            <exclude>
+              <groupId>io.netty</groupId>
+              <artifactId>netty-resolver-dns</artifactId>
+            </exclude>
+            <exclude>
+              <groupId>io.netty</groupId>
+              <artifactId>netty-resolver-dns-classes-macos</artifactId>
+            </exclude>
+            <exclude>
+              <groupId>io.netty</groupId>
+              <artifactId>netty-resolver-dns-native-macos</artifactId>
+            </exclude>
+          </excludes>
         </configuration>
         <executions>
           <execution>

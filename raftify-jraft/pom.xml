@@ -128,4 +128,29 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <configuration>
+              <!-- Documents this project's classes; the unpacked engine is not on Javadoc's class path. -->
+              <sourcepath>${project.build.sourceDirectory}</sourcepath>
+              <additionalDependencies>
+                <additionalDependency>
+                  <groupId>com.alipay.sofa</groupId>
+                  <artifactId>jraft-core</artifactId>
+                  <version>${jraft.version}</version>
+                </additionalDependency>
+              </additionalDependencies>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -1,0 +1,5 @@
+/** An application that knows raftify only from a repository. */
+@NullMarked
+package com.example.shop;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,17 @@
+package com.example.shop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftify.test.ReplicatedBeanTest;
+import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Autowired;
+
+@ReplicatedBeanTest(Inventory.class)
+class InventoryTests {
+
+    @Test
+    void addsStock(@Autowired Inventory inventory) {
+        inventory.add("pen", 5);
+        assertThat(inventory.available("pen")).isEqualTo(5);
+    }
+}
