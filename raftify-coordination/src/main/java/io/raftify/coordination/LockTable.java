@@ -1,6 +1,7 @@
 package io.raftify.coordination;
 
 import io.raftify.annotation.CommandContext;
+import io.raftify.annotation.LibraryBean;
 import io.raftify.annotation.ReadConsistency;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * The replicated lock queues. All operations share one command, so a release is never held back once a lock was acquired. The
  * operations and limits are part of the log format.
  */
+@LibraryBean
 class LockTable {
 
     static final int MAX_TICKETS = 10_000;

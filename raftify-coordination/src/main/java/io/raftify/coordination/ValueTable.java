@@ -1,6 +1,7 @@
 package io.raftify.coordination;
 
 import io.raftify.annotation.CommandContext;
+import io.raftify.annotation.LibraryBean;
 import io.raftify.annotation.ReadConsistency;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * The replicated state of the ShedLock, metadata and Bucket4j adapters. It only compares and swaps opaque strings, so no library's
  * version affects how the log is applied.
  */
+@LibraryBean
 class ValueTable {
 
     static final long RESERVATION_MILLIS = 250;

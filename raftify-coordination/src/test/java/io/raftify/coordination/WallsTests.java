@@ -1,0 +1,25 @@
+package io.raftify.coordination;
+
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+
+import com.tngtech.archunit.ArchConfiguration;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.ImportOption;
+import org.junit.jupiter.api.Test;
+
+class WallsTests {
+
+    @Test
+    void onlyTheWiringAndTheEndpointUseMoreThanAnnotationsAndTheNodeApi() {
+        ArchConfiguration.get().setResolveMissingDependenciesFromClassPath(false);
+        noClasses()
+                .that()
+                .doNotBelongToAnyOf(RaftifyCoordinationAutoConfiguration.class, RaftLocksEndpoint.class)
+                .should()
+                .dependOnClassesThat()
+                .haveNameMatching("io\\.raftify\\.(?!annotation|node|coordination).*")
+                .check(new ClassFileImporter()
+                        .withImportOption(new ImportOption.DoNotIncludeTests())
+                        .importPackagesOf(RaftLocks.class));
+    }
+}
