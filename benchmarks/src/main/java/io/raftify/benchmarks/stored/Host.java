@@ -23,13 +23,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import jdk.jfr.Configuration;
 import jdk.jfr.Recording;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.context.annotation.ImportCandidates;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** A member's process. Runs the tasks that its parent sends, and exits when the parent does. */
@@ -64,6 +67,12 @@ public final class Host {
         try (ObjectOutputStream out = new ObjectOutputStream(replies);
                 ObjectInputStream in = new ObjectInputStream(System.in)) {
             out.flush();
+            // Meters and tracing are on the class path for other benchmarks.
+            System.setProperty(
+                    "spring.autoconfigure.exclude",
+                    ImportCandidates.load(AutoConfiguration.class, null).getCandidates().stream()
+                            .filter(name -> name.contains(".micrometer."))
+                            .collect(Collectors.joining(",")));
             Host host = new Host(new SpringApplicationBuilder(Application.class, Class.forName(arguments[0]))
                     .web(WebApplicationType.NONE)
                     .run(arguments));
