@@ -2,6 +2,7 @@ package io.raftify.compatibility;
 
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.io.IOException;
 import java.lang.reflect.RecordComponent;
 import java.net.http.HttpResponse;
@@ -64,7 +65,11 @@ final class RouteFacts {
         Class<?> raw = type.toClass();
         if (raw.isRecord()) {
             for (RecordComponent field : raw.getRecordComponents()) {
-                type(subject + "." + field.getName(), ResolvableType.forType(field.getGenericType()), facts);
+                boolean unwrapped = field.getAccessor().isAnnotationPresent(JsonUnwrapped.class);
+                type(
+                        unwrapped ? subject : subject + "." + field.getName(),
+                        ResolvableType.forType(field.getGenericType()),
+                        facts);
             }
         } else if (raw.isEnum()) {
             Stream.of(raw.getEnumConstants()).forEach(value -> facts.add(subject + " = " + value));
