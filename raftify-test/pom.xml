@@ -62,6 +62,11 @@
       <artifactId>spring-boot-starter-webmvc-test</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.raftify</groupId>
+      <artifactId>raftify-lmdb</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
