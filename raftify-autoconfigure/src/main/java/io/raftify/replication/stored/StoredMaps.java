@@ -91,7 +91,7 @@ public final class StoredMaps {
             if (!warnedOfHeap && field.bytes() > SMALL_BYTES && !tables.isDurable()) {
                 warnedOfHeap = true;
                 log.warn(
-                        "The StoredMap '{}' is kept in the heap because the cluster is at format level 1. To move it to disk, give every member a data directory and raftify-lmdb, then run 'raftify upgrade'.",
+                        "The StoredMap '{}' is kept in the heap because the cluster is at format level 1. To move it to disk, run 'raftify upgrade'.",
                         field.name());
             }
         }
