@@ -1,6 +1,7 @@
 package io.raftify.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.grpc.Grpc;
@@ -20,6 +21,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -39,7 +42,11 @@ class FailoverTests {
     }
 
     private String serve(Consumer<StreamObserver<CallResponse>> handler) throws IOException {
-        Server server = Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
+        return serve(0, handler);
+    }
+
+    private String serve(int port, Consumer<StreamObserver<CallResponse>> handler) throws IOException {
+        Server server = Grpc.newServerBuilderForPort(port, InsecureServerCredentials.create())
                 .addService(new RaftServiceGrpc.RaftServiceImplBase() {
                     @Override
                     public void call(CallRequest request, StreamObserver<CallResponse> caller) {
@@ -96,6 +103,27 @@ class FailoverTests {
                 Duration.ofMinutes(1),
                 channel -> channel.maxInboundMessageSize(8 << 20))) {
             assertThat(client.call("a", "[]")).hasSize(5 << 20);
+        }
+    }
+
+    /** Prints how long the first call takes after an outage of {@code outage.seconds}. */
+    @Tag("slow")
+    @Test
+    void callsSucceedAgainAfterAnOutage() throws Exception {
+        String address = serve(caller -> answer(caller, DONE));
+        int port = servers.get(0).getPort();
+        long outage = Long.getLong("outage.seconds", 2);
+        try (RaftClient client = new RaftClient(
+                List.of(address), InsecureChannelCredentials.create(), Duration.ofSeconds(outage + 30))) {
+            assertThat(client.call("a", "[]")).isEqualTo("done");
+            servers.get(0).shutdownNow().awaitTermination();
+            CompletableFuture<String> call = CompletableFuture.supplyAsync(() -> client.call("a", "[]"));
+            assertThatThrownBy(() -> call.get(outage, TimeUnit.SECONDS)).isInstanceOf(TimeoutException.class);
+
+            assertThat(serve(port, caller -> answer(caller, DONE))).isEqualTo(address);
+            long restarted = System.nanoTime();
+            assertThat(call.join()).isEqualTo("done");
+            System.out.println("Answered " + (System.nanoTime() - restarted) / 1_000_000 + " ms after the outage");
         }
     }
 

@@ -88,7 +88,7 @@ public final class MemberFaults {
     /** By the word of another member: it may be one that was removed itself, or is cut off. */
     private boolean changed(String name, ClusterChange change) {
         return cluster.members().stream()
-                .filter(other -> !other.equals(name))
+                .filter(other -> !other.equals(name) || cluster.members().size() == 1)
                 .anyMatch(other -> cluster.change(other, change));
     }
 }

@@ -88,7 +88,7 @@ public final class OperatorRound {
         if (cluster.forceRecovery(member)) {
             offences.add(member + " left a healthy cluster to begin a new one");
         }
-        if (random.nextInt(3) > 0) {
+        if (cluster.members().size() > 2 && random.nextInt(3) > 0) {
             cluster.shutDown(member);
             stopped = member;
             actions.add("stop " + member);

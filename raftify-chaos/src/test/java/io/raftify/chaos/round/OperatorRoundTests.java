@@ -58,6 +58,12 @@ class OperatorRoundTests {
     }
 
     @Test
+    void clustersOfOneAndTwoStayAvailable() throws IOException {
+        Rounds.of("operator-single").play(seed -> confirmed(seed, same -> playInThisJvm(same, 1)));
+        Rounds.of("operator-pair").play(seed -> confirmed(seed, same -> playInThisJvm(same, 2)));
+    }
+
+    @Test
     void processesStayAvailable() throws IOException {
         Leaders leaders = new Leaders();
         try (ProcessCluster cluster =
@@ -85,13 +91,13 @@ class OperatorRoundTests {
     }
 
     private Round.Outcome playInThisJvm(long seed) {
+        return playInThisJvm(seed, seed % 4 == 0 ? 5 : 3);
+    }
+
+    private Round.Outcome playInThisJvm(long seed, int size) {
         Leaders leaders = new Leaders();
         try (JvmCluster cluster = new JvmCluster(
-                seed % 4 == 0 ? 5 : 3,
-                directory.resolve(UUID.randomUUID().toString()),
-                seed,
-                leaders,
-                DEFAULT_ELECTION_TIMEOUT)) {
+                size, directory.resolve(UUID.randomUUID().toString()), seed, leaders, DEFAULT_ELECTION_TIMEOUT)) {
             return new OperatorRound(cluster, seed).play(leaders, DEADLINE);
         }
     }
