@@ -23,7 +23,7 @@ management:
   endpoints:
     web:
       exposure:
-        include: health, metrics, raft, raftbackup
+        include: health, metrics, prometheus, raft, raftbackup, raftconsole, rafttimers
   endpoint:
     # For the same reason, whoever is on this machine may change the cluster: see raftify-cli.
     raft:

@@ -59,7 +59,7 @@ public final class JsonCalls {
      */
     public String command(String name, String arguments, String key) throws Exception {
         ReplicatedBeans.Target target = beans.command(name);
-        if (target == null) {
+        if (target == null || !CallRules.isRemote(target.method().beanClass())) {
             throw refused("There is no command '" + name + "'. Its name is what its @ReplicatedCommand says.");
         }
         ReplicatedMethod command = target.method();
@@ -99,7 +99,7 @@ public final class JsonCalls {
         ReplicatedBean of = null;
         for (ReplicatedBean bean : beans.beans()) {
             for (Method query : bean.queries().keySet()) {
-                if (name.equals(bean.name() + "." + query.getName())) {
+                if (CallRules.isRemote(bean.type()) && name.equals(bean.name() + "." + query.getName())) {
                     named.add(query);
                     of = bean;
                 }

@@ -40,7 +40,7 @@ final class SignatureCheck {
                 declared.value(),
                 declared.version(),
                 timeout(declared, method),
-                rollback.isAtomic(declared),
+                CallRules.isLibrary(bean.type()) ? declared.atomic() : rollback.isAtomic(declared),
                 bean.name(),
                 bean.type(),
                 method);

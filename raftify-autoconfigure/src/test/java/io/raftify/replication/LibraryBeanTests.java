@@ -12,6 +12,7 @@ import io.raftify.annotation.ReplicatedState;
 import io.raftify.annotation.ReplicatedTimer;
 import io.raftify.node.CommittedCommand;
 import io.raftify.replication.upgrade.PeerNames;
+import io.raftify.replication.wire.CommandEnvelope;
 import io.raftify.testnode.SingleMemberNode;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
+import tools.jackson.databind.json.JsonMapper;
 
 @NullMarked
 class LibraryBeanTests {
@@ -136,6 +138,20 @@ class LibraryBeanTests {
                     node.restore(snapshot.get(0));
                     assertThat(context.getBean(Script.class).fired()).containsExactly("kept");
                 });
+    }
+
+    @Test
+    void remoteClientsAndTheAtomicPropertyDoNotReachIt() {
+        runner.withPropertyValues("raftify.proposal.atomic=true").run(context -> {
+            JsonCalls remote = new JsonCalls(context.getBean(ReplicatedBeans.class), context, new JsonMapper());
+            assertThatThrownBy(() -> remote.command("latch.lock", "", "")).hasMessageContaining("no command");
+            assertThatThrownBy(() -> remote.query("latch.isLocked", "")).hasMessageContaining("no query");
+
+            context.getBean(Latch.class).lock();
+            assertThat(ReplicationTestSupport.commands(context.getBean(SingleMemberNode.class)))
+                    .map(CommandEnvelope::getAtomic)
+                    .containsExactly(false);
+        });
     }
 
     @Test

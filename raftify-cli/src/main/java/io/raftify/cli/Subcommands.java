@@ -23,6 +23,7 @@ final class Subcommands {
             RecoveryCommands.class,
             Restore.class,
             Snapshot.class,
+            Timers.class,
             CommandLine.HelpCommand.class,
             GenerateCompletion.class);
 

@@ -1,13 +1,24 @@
 package io.raftify.sample;
 
+import io.raftify.annotation.CommandContext;
 import io.raftify.annotation.ReadConsistency;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
+import io.raftify.annotation.ReplicatedTimer;
+import io.raftify.replication.StoredMap;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
 /**
@@ -25,6 +36,12 @@ class BoxOffice {
 
     static final int SEATS = 200;
 
+    static final Duration HOLD = Duration.ofMinutes(1);
+
+    private static final String EXPIRE = "box-office.expire";
+
+    private record Hold(int show, int seat, String orderId, Instant until) {}
+
     /** By show, then by seat. Every command here checks first and changes afterwards. */
     @ReplicatedState
     private final Map<Integer, SortedMap<Integer, Sale>> sold = new TreeMap<>();
@@ -32,19 +49,81 @@ class BoxOffice {
     @ReplicatedState
     private long ticketsIssued;
 
+    /** By {@link #key}, which is also the key of the hold's timer. */
+    @ReplicatedState
+    private final SortedMap<String, Hold> holds = new TreeMap<>();
+
+    /** Every sale by ticket, including refunded ones. It only grows, so it is kept on disk. */
+    @ReplicatedState
+    private final StoredMap<Long, Sale> history = StoredMap.create();
+
+    @ReplicatedState
+    private boolean historyOpen;
+
+    /** Reserves a seat for an order for one minute, and returns the deadline. Repeating the call does not extend it. */
+    @ReplicatedCommand("box-office.hold")
+    public Instant hold(int show, int seat, String orderId, @Nullable CommandContext context) {
+        Objects.requireNonNull(context);
+        requireSeat(show, seat);
+        if (sold.getOrDefault(show, Collections.emptySortedMap()).containsKey(seat)) {
+            throw new SeatTakenException("Seat " + seat + " of show " + show + " is already sold.");
+        }
+        Hold hold = ownHold(show, seat, orderId, context.time());
+        if (hold == null) {
+            context.schedule(EXPIRE, key(show, seat), HOLD);
+            hold = new Hold(show, seat, orderId, context.time().plus(HOLD));
+            holds.put(key(show, seat), hold);
+            context.publish(new ShowChanged(show));
+        }
+        return hold.until();
+    }
+
+    @ReplicatedTimer(EXPIRE)
+    void expire(String key, CommandContext context) {
+        Hold hold = Objects.requireNonNull(holds.remove(key));
+        context.publish(new ShowChanged(hold.show()));
+    }
+
+    /** Rejects a seat that another order holds. A timer can be late, so the deadline decides. */
+    private @Nullable Hold ownHold(int show, int seat, String orderId, Instant now) {
+        Hold hold = holds.get(key(show, seat));
+        if (hold == null || !now.isBefore(hold.until())) {
+            return null;
+        }
+        if (!hold.orderId().equals(orderId)) {
+            throw new SeatTakenException("Seat " + seat + " of show " + show + " is held for another order.");
+        }
+        return hold;
+    }
+
+    private static String key(int show, int seat) {
+        return show + "/" + seat;
+    }
+
     /**
      * Sells a seat. Placing the same order again returns the same ticket. This is what makes it safe to call again
      * after {@code OutcomeUnknownException}: the first call may have been applied, or may yet be, but the order gets
      * one seat and one ticket however often it arrives.
      */
     @ReplicatedCommand("box-office.sell")
-    public Sale sell(int show, int seat, String orderId, String buyer) {
+    public Sale sell(int show, int seat, String orderId, String buyer, @Nullable CommandContext context) {
+        Objects.requireNonNull(context);
         requireSeat(show, seat);
+        ownHold(show, seat, orderId, context.time());
         SortedMap<Integer, Sale> house = sold.computeIfAbsent(show, id -> new TreeMap<>());
         Sale earlier = house.get(seat);
         if (earlier == null) {
             Sale sale = new Sale(++ticketsIssued, show, seat, orderId, buyer);
             house.put(seat, sale);
+            // Only newer commands create a hold or open the history, so old entries keep their effect and this is still
+            // version 1.
+            if (holds.remove(key(show, seat)) != null) {
+                context.cancel(EXPIRE, key(show, seat));
+            }
+            if (historyOpen) {
+                history.put(sale.ticket(), sale);
+            }
+            context.publish(new ShowChanged(show));
             return sale;
         }
         if (earlier.orderId().equals(orderId)) {
@@ -60,7 +139,7 @@ class BoxOffice {
      * @return whether the order held the seat
      */
     @ReplicatedCommand("box-office.refund")
-    public boolean refund(int show, int seat, String orderId) {
+    public boolean refund(int show, int seat, String orderId, @Nullable CommandContext context) {
         requireSeat(show, seat);
         SortedMap<Integer, Sale> house = sold.get(show);
         Sale sale = house == null ? null : house.get(seat);
@@ -74,7 +153,36 @@ class BoxOffice {
         if (house.isEmpty()) {
             sold.remove(show);
         }
+        Objects.requireNonNull(context).publish(new ShowChanged(show));
         return true;
+    }
+
+    /** Starts the history with the seats that are sold now. */
+    @ReplicatedCommand("box-office.open-history")
+    public void openHistory() {
+        if (!historyOpen) {
+            sold.values().forEach(house -> house.values().forEach(sale -> history.put(sale.ticket(), sale)));
+            historyOpen = true;
+        }
+    }
+
+    @ReplicatedQuery(ReadConsistency.LOCAL)
+    public boolean isHistoryOpen() {
+        return historyOpen;
+    }
+
+    /** The sales that follow a ticket; no result if tickets were sold and the history is not open yet. */
+    @ReplicatedQuery
+    public Optional<List<Sale>> history(long afterTicket, int limit) {
+        if (!historyOpen && ticketsIssued > 0) {
+            return Optional.empty();
+        }
+        List<Sale> page = new ArrayList<>();
+        Iterator<Sale> sales = history.tailMap(afterTicket, false).values().iterator();
+        while (page.size() < limit && sales.hasNext()) {
+            page.add(sales.next());
+        }
+        return Optional.of(page);
     }
 
     /** The show with every sale that was acknowledged to anybody before this call, on whichever member it is made. */
@@ -104,7 +212,10 @@ class BoxOffice {
     private Show view(int show) {
         requireSeat(show, 1);
         SortedMap<Integer, Sale> house = sold.get(show);
-        return Show.of(show, SEATS, house == null ? List.of() : house.values());
+        List<Show.HeldSeat> held = holds.subMap(show + "/", show + "/" + Character.MAX_VALUE).values().stream()
+                .map(hold -> new Show.HeldSeat(hold.seat(), hold.until()))
+                .toList();
+        return Show.of(show, SEATS, house == null ? List.of() : house.values(), held);
     }
 
     private static void requireSeat(int show, int seat) {

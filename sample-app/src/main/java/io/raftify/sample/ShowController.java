@@ -16,6 +16,7 @@ import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.server.ResponseStatusException;
+import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
 
 /** The box office over HTTP. Any member answers; it makes no difference which one is asked. */
 @RestController
@@ -26,8 +27,12 @@ class ShowController {
     private static final int LONGEST_TEXT = 80;
 
     private final BoxOffice boxOffice;
+    private final SalesHistory history;
+    private final ShowStreams streams;
 
-    ShowController(BoxOffice boxOffice) {
+    ShowController(BoxOffice boxOffice, SalesHistory history, ShowStreams streams) {
+        this.history = history;
+        this.streams = streams;
         this.boxOffice = boxOffice;
     }
 
@@ -36,13 +41,26 @@ class ShowController {
     @PostMapping("/{show}/seats/{seat}")
     @ResponseStatus(HttpStatus.CREATED)
     Sale sell(@PathVariable int show, @PathVariable int seat, @RequestBody Order order) {
-        return boxOffice.sell(show, seat, text("orderId", order.orderId()), text("buyer", order.buyer()));
+        return boxOffice.sell(show, seat, text("orderId", order.orderId()), text("buyer", order.buyer()), null);
+    }
+
+    @PostMapping("/{show}/holds/{seat}")
+    @ResponseStatus(HttpStatus.CREATED)
+    Show.HeldSeat hold(@PathVariable int show, @PathVariable int seat, @RequestBody Order order) {
+        return new Show.HeldSeat(seat, boxOffice.hold(show, seat, text("orderId", order.orderId()), null));
+    }
+
+    @GetMapping("/{show}/events")
+    SseEmitter events(@PathVariable int show) {
+        return streams.open(show);
     }
 
     @DeleteMapping("/{show}/seats/{seat}")
     @ResponseStatus(HttpStatus.NO_CONTENT)
     void refund(@PathVariable int show, @PathVariable int seat, @RequestParam String orderId) {
-        boxOffice.refund(show, seat, text("orderId", orderId));
+        // Opening the history records only the seats that are still sold.
+        history.openIfPossible();
+        boxOffice.refund(show, seat, text("orderId", orderId), null);
     }
 
     @GetMapping("/{show}")

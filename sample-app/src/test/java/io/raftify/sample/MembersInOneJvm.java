@@ -74,12 +74,12 @@ public final class MembersInOneJvm implements AutoCloseable {
 
     /** Sells through the bean of that member and returns the ticket. */
     public long sell(String id, int show, int seat, String orderId) {
-        return boxOffice(id).sell(show, seat, orderId, "caller").ticket();
+        return boxOffice(id).sell(show, seat, orderId, "caller", null).ticket();
     }
 
     /** Returns a seat through the bean of that member. */
     public boolean refund(String id, int show, int seat, String orderId) {
-        return boxOffice(id).refund(show, seat, orderId);
+        return boxOffice(id).refund(show, seat, orderId, null);
     }
 
     BoxOffice boxOffice(String id) {

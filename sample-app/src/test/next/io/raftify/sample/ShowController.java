@@ -34,7 +34,7 @@ class ShowController {
     @PostMapping("/{show}/seats/{seat}")
     @ResponseStatus(HttpStatus.CREATED)
     Sale sell(@PathVariable int show, @PathVariable int seat, @RequestBody Order order) {
-        return boxOffice.sell(show, seat, text("orderId", order.orderId()), text("buyer", order.buyer()));
+        return boxOffice.sell(show, seat, text("orderId", order.orderId()), text("buyer", order.buyer()), null);
     }
 
     @DeleteMapping("/{show}/seats/{seat}")
@@ -44,7 +44,7 @@ class ShowController {
             @PathVariable int seat,
             @RequestParam String orderId,
             @RequestParam(defaultValue = "none given") String reason) {
-        boxOffice.refund(show, seat, text("orderId", orderId), reason);
+        boxOffice.refund(show, seat, text("orderId", orderId), reason, null);
     }
 
     @GetMapping("/refunds")

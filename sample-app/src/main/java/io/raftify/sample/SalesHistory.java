@@ -1,0 +1,65 @@
+package io.raftify.sample;
+
+import io.raftify.node.RaftNode;
+import io.raftify.replication.UnsupportedCommandException;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.http.HttpStatus;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.RequestParam;
+import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.server.ResponseStatusException;
+
+/** Opens the sales history and serves it in pages. */
+@RestController
+class SalesHistory {
+
+    private static final Logger log = LoggerFactory.getLogger(SalesHistory.class);
+    private static final int MAX_PAGE = 1_000;
+
+    /** A sale without its order id, which would let anybody return the seat. */
+    record Ticket(long ticket, int show, int seat, String buyer) {}
+
+    private final BoxOffice boxOffice;
+    private final RaftNode node;
+
+    SalesHistory(BoxOffice boxOffice, RaftNode node) {
+        this.boxOffice = boxOffice;
+        this.node = node;
+    }
+
+    @GetMapping("/sales")
+    List<Ticket> page(@RequestParam(defaultValue = "0") long after, @RequestParam(defaultValue = "100") int limit) {
+        if (limit < 1 || limit > MAX_PAGE) {
+            throw new ResponseStatusException(HttpStatus.BAD_REQUEST, "limit must be between 1 and " + MAX_PAGE + ".");
+        }
+        return boxOffice
+                .history(after, limit)
+                .or(() -> {
+                    openIfPossible();
+                    return boxOffice.history(after, limit);
+                })
+                .orElseThrow(
+                        () -> new ResponseStatusException(
+                                HttpStatus.SERVICE_UNAVAILABLE,
+                                "The history is not open yet. Run this version on every member, and raise the cluster's format level."))
+                .stream()
+                .map(sale -> new Ticket(sale.ticket(), sale.show(), sale.seat(), sale.buyer()))
+                .toList();
+    }
+
+    /**
+     * Called before the history is first needed. Below format level 2, the cluster may still roll back to a version without a history,
+     * which a new command would prevent.
+     */
+    void openIfPossible() {
+        try {
+            if (node.formatLevel() >= 2 && !boxOffice.isHistoryOpen()) {
+                boxOffice.openHistory();
+            }
+        } catch (UnsupportedCommandException heldBack) {
+            log.debug("The history opens when every member is known to have it", heldBack);
+        }
+    }
+}
