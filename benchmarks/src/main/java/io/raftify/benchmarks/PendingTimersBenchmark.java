@@ -99,10 +99,14 @@ public final class PendingTimersBenchmark {
     }
 
     private void start(Path directory, boolean atomic) throws IOException {
-        System.setProperty("org.springframework.boot.logging.LoggingSystem", "none");
+
         Map<String, Object> shared = new HashMap<>(Map.of(
                 "spring.main.banner-mode",
                 "off",
+                "logging.level.root",
+                "error",
+                "logging.level.io.raftify",
+                "error",
                 "raftify.proposal.atomic",
                 atomic,
                 "raftify.proposal.timeout",

@@ -4,13 +4,16 @@ import io.raftify.node.RaftNode;
 import io.raftify.replication.bytecode.CallGraph;
 import io.raftify.replication.bytecode.UnknownReachException;
 import io.raftify.replication.state.ApplicationState;
+import io.raftify.replication.state.BeanState;
 import io.raftify.replication.state.RollbackCopy;
 import io.raftify.replication.state.StateImage;
 import io.raftify.replication.state.UnwritableStateException;
 import io.raftify.replication.wire.CommandEnvelope;
 import io.raftify.replication.wire.CommandEnvelopeOrBuilder;
 import io.raftify.replication.wire.RollbackScope;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -33,13 +36,24 @@ final class AtomicScopes {
 
     private record Scope(RollbackScope beans, RollbackCopy copy, List<CommandReach.Assumption> assumptions) {}
 
+    /** Without library beans: no command crosses their boundary. */
     private final ApplicationState state;
+
+    private final Map<String, ApplicationState> libraries = new HashMap<>();
     private final Footprint marked = new Footprint();
     private final Map<String, Scope> byCommand = new ConcurrentHashMap<>();
     private final Scope everything;
 
-    AtomicScopes(ApplicationState state, Collection<ReplicatedBean> beans) {
-        this.state = state;
+    AtomicScopes(ApplicationState whole, Collection<ReplicatedBean> beans) {
+        List<BeanState> application = new ArrayList<>();
+        for (ReplicatedBean bean : beans) {
+            if (CallRules.isLibrary(bean.type())) {
+                libraries.put(bean.name(), whole.only(List.of(bean.state())));
+            } else {
+                application.add(bean.state());
+            }
+        }
+        this.state = whole.only(application);
         List<BeanFootprint> footprints = footprintsOf(beans);
         footprints.forEach(bean -> marked.addAll(bean.marked()));
         this.everything = new Scope(
@@ -128,8 +142,9 @@ final class AtomicScopes {
      * @throws UnwritableStateException if a bean in the entry's scope holds what cannot be serialized
      */
     StateImage.Replacement copy(ReplicatedMethod method, CommandEnvelope envelope) {
-        if (!envelope.hasRollbackScope()) {
-            return new StateImage(state.inHeap(), List.of()).copy();
+        if (!envelope.hasRollbackScope() || libraries.containsKey(method.beanName())) {
+            ApplicationState reachable = libraries.getOrDefault(method.beanName(), state);
+            return new StateImage(reachable.inHeap(), List.of()).copy();
         }
         RollbackScope recorded = envelope.getRollbackScope();
         Scope own = recorded.getBeansCount() == 0 ? everything : scopeOf(method, envelope);

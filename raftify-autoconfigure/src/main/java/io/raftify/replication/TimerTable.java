@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -66,7 +65,7 @@ final class TimerTable implements StreamedPart {
     }
 
     private final Map<TimerRow.Name, Slot> slots = new HashMap<>();
-    private final SortedMap<String, Task> tasks = new TreeMap<>();
+    private final Map<String, Task> tasks = new TreeMap<>();
     private long hashSum;
     private Runnable listener = () -> {};
 
@@ -175,7 +174,7 @@ final class TimerTable implements StreamedPart {
 
     @Override
     public synchronized StateSnapshot snapshot() {
-        SortedMap<String, Slot[]> captured = new TreeMap<>();
+        Map<String, Slot[]> captured = new TreeMap<>();
         tasks.forEach((name, task) -> captured.put(name, task.all().toArray(Slot[]::new)));
         captured.values().removeIf(rows -> rows.length == 0);
         return target -> {

@@ -5,9 +5,11 @@ import static io.raftify.replication.Script.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.node.NodeStoppedException;
 import io.raftify.node.OverloadedException;
 import io.raftify.node.ReadUnavailableException;
+import io.raftify.replication.bytecode.Inspection;
 import io.raftify.testnode.SingleMemberNode;
 import java.time.Duration;
 import java.util.Collections;
@@ -23,6 +25,7 @@ import org.assertj.core.api.ThrowingConsumer;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.annotation.Order;
 
@@ -141,6 +144,27 @@ class CommandEventsTests {
             }
             assertThat(script.fired()).hasSize(200);
         });
+    }
+
+    static class Publishing {
+        private final ApplicationEventPublisher events;
+
+        Publishing(ApplicationEventPublisher events) {
+            this.events = events;
+        }
+
+        @ReplicatedCommand("publishing.run")
+        public void run() {
+            events.publishEvent("inside");
+        }
+    }
+
+    @Test
+    void startupWarningAboutPublishEventNamesTheReplacement() {
+        assertThat(Inspection.of(Publishing.class, StreamedState.class).findings())
+                .singleElement()
+                .asString()
+                .contains("CommandContext.publish");
     }
 
     @Test

@@ -11,9 +11,12 @@ import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.annotation.ReplicatedTimer;
 import io.raftify.node.CommittedCommand;
+import io.raftify.node.StateSnapshot;
 import io.raftify.replication.upgrade.PeerNames;
 import io.raftify.replication.wire.CommandEnvelope;
 import io.raftify.testnode.SingleMemberNode;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,6 +24,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -151,6 +155,43 @@ class LibraryBeanTests {
             assertThat(ReplicationTestSupport.commands(context.getBean(SingleMemberNode.class)))
                     .map(CommandEnvelope::getAtomic)
                     .containsExactly(false);
+        });
+    }
+
+    @LibraryBean
+    static class Large implements StreamedState {
+        final AtomicInteger captures = new AtomicInteger();
+        int value;
+
+        @ReplicatedCommand(value = "large.fail", atomic = true)
+        public void fail() {
+            value++;
+            throw new IllegalStateException("failed");
+        }
+
+        @Override
+        public StateSnapshot snapshot() {
+            captures.incrementAndGet();
+            int captured = value;
+            return out -> out.write(captured);
+        }
+
+        @Override
+        public void restore(InputStream in) throws IOException {
+            value = in.read();
+        }
+    }
+
+    @Test
+    void onlyItsOwnAtomicCommandsCopyIt() {
+        Large large = new Large();
+        runner.withBean(Large.class, () -> large).run(context -> {
+            large.captures.set(0);
+            context.getBean(Script.class).atomic(null);
+            assertThat(large.captures).hasValue(0);
+
+            assertThatThrownBy(context.getBean(Large.class)::fail).hasMessage("failed");
+            assertThat(large.value).isZero();
         });
     }
 

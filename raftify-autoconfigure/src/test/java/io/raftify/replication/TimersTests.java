@@ -29,6 +29,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.mockito.ArgumentMatchers;
+import org.mockito.Mockito;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.scheduling.annotation.Async;
@@ -236,6 +238,16 @@ class TimersTests {
                     .isInstanceOf(NodeStoppedException.class);
             assertThat(node.status().failure()).contains("'send'", "on every member");
         }));
+    }
+
+    @Test
+    void mockedEffectIsCalled() {
+        Effects effects = Mockito.mock(Effects.class);
+        context(Script.class).withBean(Effects.class, () -> effects).run(context -> {
+            Script.run(context, command -> command.schedule("send", "a", Duration.ZERO));
+            eventually(() -> assertThat(keys(context)).isEmpty());
+            Mockito.verify(effects).send(ArgumentMatchers.eq("a"), ArgumentMatchers.any());
+        });
     }
 
     static class WrongKey extends Script {

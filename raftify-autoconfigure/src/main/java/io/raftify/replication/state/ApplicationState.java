@@ -50,7 +50,8 @@ public final class ApplicationState {
     }
 
     /** A view of parts of the beans. */
-    ApplicationState only(List<BeanState> parts) {
+    /** A view of some beans. */
+    public ApplicationState only(List<BeanState> parts) {
         return new ApplicationState(this, parts);
     }
 
