@@ -128,7 +128,8 @@ final class ChangeCoordinator implements AutoCloseable {
             ChangeAnswer unreachable = steps.reach(nodeId, address);
             MemberReport report = unreachable == null ? probe.freshReport(nodeId) : null;
             String instance = report == null ? "" : report.getInstance();
-            if (instance.isEmpty() || last.getInstance().isEmpty() ? superseded : instance.equals(last.getInstance())) {
+            boolean unidentified = instance.isEmpty() || last.getInstance().isEmpty();
+            if (unidentified ? superseded : instance.equals(last.getInstance())) {
                 return answer(
                         Progress.REFUSED,
                         nodeId
