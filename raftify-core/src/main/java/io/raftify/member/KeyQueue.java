@@ -30,6 +30,7 @@ final class KeyQueue {
 
         private static final int FIXED_BYTES = Long.BYTES + ID_BYTES + 2 * Integer.BYTES + 1;
 
+        @SuppressWarnings("EnumOrdinal") // Kinds are stored by ordinal.
         byte[] encode() {
             ByteBuffer out = ByteBuffer.allocate(FIXED_BYTES + arguments.size() + outcome.weight());
             id.copyTo(out.putLong(since));

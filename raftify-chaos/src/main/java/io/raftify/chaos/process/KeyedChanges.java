@@ -7,12 +7,12 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 
-/** Gives some changes an idempotency key and repeats them seconds later. A member that has lost the key applies the change twice. */
+/** Gives some changes an idempotency key and repeats them a few snapshots later. A member that has lost the key applies the change twice. */
 @NullMarked
 final class KeyedChanges {
 
     private static final int KEYED_ONE_IN = 4;
-    private static final int RETRY_DISTANCE = 100;
+    private static final int RETRY_DISTANCE = 10;
 
     private record Acknowledged(long id, Action action, UUID key) {}
 
