@@ -1,10 +1,7 @@
 package io.raftify.replication;
 
-import io.raftify.annotation.CommandContext;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
-import java.lang.reflect.Parameter;
-import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -16,10 +13,6 @@ import org.springframework.beans.factory.BeanFactory;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.util.ReflectionUtils;
-import tools.jackson.core.JacksonException;
-import tools.jackson.core.JsonParser;
-import tools.jackson.core.JsonToken;
-import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -34,12 +27,14 @@ public final class JsonCalls {
     private final ReplicatedBeans beans;
     private final BeanFactory beanFactory;
     private final JsonMapper json;
+    private final JsonArguments reader;
 
     /** @param json reads and writes, but never by types that the JSON names */
     public JsonCalls(ReplicatedBeans beans, BeanFactory beanFactory, JsonMapper json) {
         this.beans = beans;
         this.beanFactory = beanFactory;
         this.json = json.rebuild().deactivateDefaultTyping().build();
+        this.reader = new JsonArguments(this.json);
     }
 
     /** By which the command that is called on this thread is known to its caller; null if each call is a new one. */
@@ -116,7 +111,7 @@ public final class JsonCalls {
 
     private String call(String beanName, Class<?> beanClass, Method method, String arguments) throws Exception {
         Object bean = beanFactory.getBean(beanName);
-        @Nullable Object[] read = read(method, beanClass, arguments.isEmpty() ? "[]" : arguments);
+        @Nullable Object[] read = reader.read(method, beanClass, arguments.isEmpty() ? "[]" : arguments);
         Method callable = AopUtils.selectInvocableMethod(method, bean.getClass());
         ReflectionUtils.makeAccessible(callable);
         try {
@@ -135,39 +130,6 @@ public final class JsonCalls {
             ReflectionUtils.rethrowException(thrown.getCause());
             throw thrown;
         }
-    }
-
-    /** By the declared types, and straight from the text: a tree in between would make doubles of decimals. */
-    private @Nullable Object[] read(Method method, Class<?> beanClass, String arguments) {
-        String called = ReplicatedBeanException.describe(method);
-        Parameter[] parameters = method.getParameters();
-        @Nullable Object[] read = new @Nullable Object[parameters.length];
-        String reading = "The arguments";
-        try (JsonParser parser = json.createParser(arguments)) {
-            if (parser.nextToken() != JsonToken.START_ARRAY) {
-                throw refused(reading + " of " + called + " are no JSON array.");
-            }
-            for (int i = 0; i < parameters.length; i++) {
-                if (parameters[i].getType() == CommandContext.class) {
-                    continue;
-                }
-                reading = "The argument '" + parameters[i].getName() + "'";
-                if (parser.nextToken() == JsonToken.END_ARRAY) {
-                    throw refused(reading + " of " + called + " is missing.");
-                }
-                Type type = ReplicatedMethod.resolve(parameters[i].getParameterizedType(), beanClass);
-                read[i] = json.readerFor(json.constructType(type))
-                        .without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-                        .readValue(parser);
-            }
-            reading = "What follows the arguments";
-            if (parser.nextToken() != JsonToken.END_ARRAY || parser.nextToken() != null) {
-                throw refused("There are more arguments than those of " + called + ".");
-            }
-        } catch (JacksonException unreadable) {
-            throw refused(reading + " of " + called + " cannot be read: " + unreadable.getOriginalMessage());
-        }
-        return read;
     }
 
     private static UnsupportedArgumentException refused(String why) {
