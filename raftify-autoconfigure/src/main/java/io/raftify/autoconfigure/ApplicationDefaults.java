@@ -17,7 +17,11 @@ final class ApplicationDefaults implements EnvironmentPostProcessor {
     public void postProcessEnvironment(ConfigurableEnvironment environment, SpringApplication application) {
         Map<String, Object> defaults = new HashMap<>();
         defaults.put("logging.level.com.alipay.sofa.jraft", "error");
-        if (environment.getProperty("raftify.enabled", Boolean.class, true)) {
+        // As text: a malformed value is reported later, with the name of the property.
+        if (!new PropertyValues(environment, environment.getPropertySources())
+                .get("raftify.enabled")
+                .strip()
+                .matches("(?i)false|no|off|0")) {
             defaults.put("spring.main.keep-alive", "true");
         }
         // Asked for, since default properties of the application come after this source.

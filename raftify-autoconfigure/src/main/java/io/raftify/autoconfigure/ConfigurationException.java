@@ -20,6 +20,11 @@ final class ConfigurationException extends RuntimeException {
         this.action = action;
     }
 
+    static ConfigurationException unsetVariable(String description) {
+        return new ConfigurationException(
+                description, "Set and export the variable, or give it a default, as in ${NAME:default}.");
+    }
+
     static final class Analyzer extends AbstractFailureAnalyzer<ConfigurationException> {
 
         @Override

@@ -20,6 +20,7 @@ import org.springframework.boot.actuate.audit.listener.AuditApplicationEvent;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ApplicationEventPublisher;
@@ -33,15 +34,18 @@ import org.springframework.context.annotation.DependsOn;
 /** The member itself. A {@link StateMachine} or {@link RaftNode} bean of the application takes the place of ours. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnBooleanProperty(name = "raftify.enabled", matchIfMissing = true)
+@EnableConfigurationProperties(FormatProperties.class)
 class MemberConfiguration {
 
     private static final Logger log = LoggerFactory.getLogger(MemberConfiguration.class);
 
     @Bean
     @ConditionalOnMissingBean
-    RaftNodeSettings raftNodeSettings(RaftifyProperties properties, ObjectProvider<SslBundles> bundles) {
-        RaftNodeSettings settings =
-                new MemberSettings(properties, bundles.getIfAvailable(DefaultSslBundleRegistry::new)).settings();
+    RaftNodeSettings raftNodeSettings(
+            RaftifyProperties properties, PropertyPreparation prepared, ObjectProvider<SslBundles> bundles) {
+        RaftNodeSettings settings = new MemberSettings(
+                        properties, bundles.getIfAvailable(DefaultSslBundleRegistry::new))
+                .settings(prepared.peers());
         String dataDir = properties.dataDir();
         if (settings.dataDir() == null && dataDir != null && new File(dataDir, "member.id").exists()) {
             log.warn(
@@ -82,16 +86,17 @@ class MemberConfiguration {
     @Bean
     @DependsOn(ReplicatedBeans.BEAN_NAME)
     MemberLifecycle raftMemberLifecycle(
+            FormatProperties format,
             RaftNode node,
             RaftNodeSettings settings,
             HistoryGuard history,
             RaftifyProperties properties,
             ConfigurableApplicationContext context) {
-        RaftifyProperties.Repair repair = properties.repair();
-        RepairSettings configured = new RepairSettings(repair.automatic(), repair.maxAttempts(), repair.scanInterval());
+        RepairSettings configured = MemberSettings.repair(properties.repair());
         if (configured.automatic()) {
             node.configureRepair(configured);
         }
+        format.applyTo(node);
         return new MemberLifecycle(node, settings, history, context);
     }
 

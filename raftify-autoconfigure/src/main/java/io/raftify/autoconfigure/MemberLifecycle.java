@@ -168,6 +168,12 @@ final class MemberLifecycle
                     status.appliedIndex());
         } else {
             log.error("Member {} is not ready: {}", settings.nodeId(), readiness.reason());
+            Path dataDir = settings.dataDir();
+            if (status.parked() != null && status.peers().isEmpty() && dataDir != null) {
+                log.warn(
+                        "In development, you can reset the member instead: stop the application and delete {}. All replicated data is lost.",
+                        dataDir.toAbsolutePath());
+            }
         }
     }
 

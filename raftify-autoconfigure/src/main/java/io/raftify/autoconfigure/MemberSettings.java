@@ -2,6 +2,7 @@ package io.raftify.autoconfigure;
 
 import io.raftify.node.PeerAddress;
 import io.raftify.node.RaftNodeSettings;
+import io.raftify.node.RepairSettings;
 import io.raftify.node.StorageType;
 import io.raftify.node.TransportSecurity;
 import java.nio.file.InvalidPathException;
@@ -20,7 +21,11 @@ import org.springframework.util.unit.DataSize;
 final class MemberSettings {
 
     private static final String EXAMPLE = """
-            Tell this application which member it is and where all of them are, for example:
+            To run a single durable member, which can grow into a cluster later, set:
+
+                raftify.standalone=true
+
+            For a cluster, tell this application which member it is and where all of them are, for example:
 
                 raftify:
                   node-id: n1
@@ -45,6 +50,10 @@ final class MemberSettings {
     }
 
     RaftNodeSettings settings() {
+        return settings(properties.cluster().peers());
+    }
+
+    RaftNodeSettings settings(Map<String, String> peers) {
         String nodeId = properties.nodeId();
         if (nodeId == null || nodeId.isBlank()) {
             throw new ConfigurationException(
@@ -57,7 +66,7 @@ final class MemberSettings {
                 .clusterName(properties.cluster().name())
                 .dataDir(dataDir())
                 .join(properties.cluster().join())
-                .electionTimeout(properties.election().timeout())
+                .electionTimeout(electionTimeout())
                 .heartbeatInterval(properties.election().heartbeatInterval())
                 .noMajorityTimeout(properties.cluster().noMajorityTimeout())
                 .maxPendingProposals(properties.proposal().maxPending())
@@ -76,8 +85,28 @@ final class MemberSettings {
                 .maxFrameSize(bytes(
                         "raftify.transport.max-frame-size",
                         properties.transport().maxFrameSize()));
-        properties.cluster().peers().forEach((peer, address) -> builder.peer(peer, address(peer, address)));
+        peers.forEach((peer, address) -> builder.peer(peer, address(peer, address)));
         return builder.build();
+    }
+
+    /** Checked here, because the settings would blame the heartbeat interval that they derive from it. */
+    private Duration electionTimeout() {
+        Duration timeout = properties.election().timeout();
+        if (properties.election().heartbeatInterval() == null && timeout.compareTo(Duration.ofMillis(100)) < 0) {
+            throw new ConfigurationException(
+                    "The property 'raftify.election.timeout' is " + timeout.toMillis()
+                            + "ms, but must be at least 100ms.",
+                    "Set it with a unit, for example '1s'. A number without a unit means milliseconds.");
+        }
+        return timeout;
+    }
+
+    static RepairSettings repair(RaftifyProperties.Repair repair) {
+        try {
+            return new RepairSettings(repair.automatic(), repair.maxAttempts(), repair.scanInterval());
+        } catch (IllegalArgumentException invalid) {
+            throw new ConfigurationException(invalid.getMessage() + ".", "Correct or remove the property.", invalid);
+        }
     }
 
     /** The built-in names are case-insensitive, like the values of an enum property. */
@@ -86,7 +115,7 @@ final class MemberSettings {
         if (type == null || type.isBlank()) {
             return null;
         }
-        return Stream.of(StorageType.FILE, StorageType.LMDB, StorageType.MEMORY)
+        return Stream.of(StorageType.FILE, StorageType.LMDB, StorageType.MEMORY, "rocksdb")
                 .filter(type.strip()::equalsIgnoreCase)
                 .findFirst()
                 .orElse(type);
@@ -121,6 +150,11 @@ final class MemberSettings {
     }
 
     private static int bytes(String property, DataSize size) {
+        if (size.isNegative()) {
+            throw new ConfigurationException(
+                    "The property '" + property + "' is negative: " + size + ".",
+                    "Set '" + property + "' to a positive size.");
+        }
         if (size.toBytes() > Integer.MAX_VALUE) {
             throw new ConfigurationException(
                     "The property '" + property + "' is " + size + ", which is more than 2 GB.",

@@ -26,9 +26,9 @@ final class NodeStartFailureAnalyzer extends AbstractFailureAnalyzer<NodeStartEx
 
     private String remedy(NodeStartException.Reason reason) {
         String nodeId = environment.getProperty("raftify.node-id");
-        String dataDir = "'raftify.data-dir' (now '" + environment.getProperty("raftify.data-dir") + "')";
-        String address = "'raftify.cluster.peers." + nodeId + "' (now '"
-                + environment.getProperty("raftify.cluster.peers." + nodeId) + "')";
+        String dataDir = "'raftify.data-dir' (now '" + typed("raftify.data-dir") + "')";
+        String address =
+                "'raftify.cluster.peers." + nodeId + "' (now '" + typed("raftify.cluster.peers." + nodeId) + "')";
         return switch (reason) {
             case DIRECTORY_UNWRITABLE ->
                 "Set " + dataDir + " to a directory that this process may create and write, or give it the right to.";
@@ -57,6 +57,11 @@ final class NodeStartFailureAnalyzer extends AbstractFailureAnalyzer<NodeStartEx
             case ENGINE, MEMBERSHIP_DIFFERS ->
                 "Look at the cause in the log. The settings of the member are the properties under" + " 'raftify'.";
         };
+    }
+
+    /** Unlike {@link Environment#getProperty}, tolerates an unresolved placeholder in the value. */
+    private String typed(String property) {
+        return environment.resolvePlaceholders("${" + property + ":}");
     }
 
     private String security(@Nullable String nodeId) {

@@ -16,6 +16,7 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 
 /**
@@ -42,6 +43,11 @@ public final class RaftifyAutoConfiguration {
                 && definition instanceof AnnotatedBeanDefinition declared
                 && declared.getFactoryMethodMetadata() != null
                 && !declared.getFactoryMethodMetadata().getDeclaringClassName().startsWith("org.springframework.");
+    }
+
+    @Bean
+    static PropertyPreparation raftifyPropertyPreparation(ConfigurableEnvironment environment) {
+        return new PropertyPreparation(environment);
     }
 
     @Bean

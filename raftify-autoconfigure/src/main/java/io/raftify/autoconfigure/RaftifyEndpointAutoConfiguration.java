@@ -4,6 +4,7 @@ import io.raftify.actuate.OperatorCheck;
 import io.raftify.actuate.RaftBackupEndpoint;
 import io.raftify.actuate.RaftDescriptor.CommandDescriptor;
 import io.raftify.actuate.RaftEndpoint;
+import io.raftify.actuate.RaftEndpointWebExtension;
 import io.raftify.actuate.RaftKeysEndpoint;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.HoldBack;
@@ -11,6 +12,7 @@ import io.raftify.replication.ReplicatedBeans;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.ReplicatedStateMachine;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
+import org.springframework.boot.actuate.autoconfigure.endpoint.expose.EndpointExposure;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -51,6 +53,14 @@ public final class RaftifyEndpointAutoConfiguration {
     @ConditionalOnAvailableEndpoint
     RaftKeysEndpoint raftKeysEndpoint(RaftNode node, ApplicationContext context) {
         return new RaftKeysEndpoint(node, context, OperatorCheck.of(context));
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    @ConditionalOnBean(RaftEndpoint.class)
+    @ConditionalOnAvailableEndpoint(exposure = EndpointExposure.WEB)
+    RaftEndpointWebExtension raftEndpointWebExtension(RaftEndpoint endpoint) {
+        return new RaftEndpointWebExtension(endpoint);
     }
 
     private static CommandDescriptor describe(ReplicatedMethod method, HoldBack holdBack) {

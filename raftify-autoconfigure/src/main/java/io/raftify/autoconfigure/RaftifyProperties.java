@@ -13,12 +13,15 @@ import org.springframework.util.unit.DataSize;
  * How this application takes part in its cluster.
  *
  * @param enabled Whether to run a member. If not, replicated commands and queries are refused.
+ * @param standalone Whether to run a durable single member, with defaults for node id, data directory and address. Default
+ *     is true only for an unconfigured application in a Spring test or under DevTools.
  * @param nodeId Name of this member, one of the keys of 'raftify.cluster.peers'.
  * @param dataDir Directory for log and snapshots, one per member.
  */
 @ConfigurationProperties("raftify")
 record RaftifyProperties(
         @DefaultValue("true") boolean enabled,
+        @Nullable Boolean standalone,
         @Nullable String nodeId,
         @Nullable String dataDir,
         @DefaultValue Cluster cluster,

@@ -22,6 +22,9 @@ final class Upcasters {
 
     private static final Logger log = LoggerFactory.getLogger(Upcasters.class);
 
+    static final String RESET =
+            " In development, you can reset instead: stop the application and delete its data directory (raftify.data-dir), which loses all data.";
+
     private final CborFormat format;
 
     /** By command and the version from which they lead to the next. */
@@ -125,11 +128,18 @@ final class Upcasters {
             boolean ours = codec.id().equals(CborCommandCodec.ID);
             throw new UnsupportedEntryException(
                     where + how + ": " + (ours ? unreadable.getMessage() : Redacted.reason(unreadable)) + "."
-                            + (JavaNames.areUnknownIn(unreadable)
-                                    ? ""
-                                    : " Deploy here a version whose " + method + " takes these arguments."),
+                            + (JavaNames.areUnknownIn(unreadable) ? "" : waysOut(method, version)),
                     unreadable);
         }
+    }
+
+    private static String waysOut(ReplicatedMethod method, int entryVersion) {
+        String convert = entryVersion < method.version()
+                ? "Or correct the CommandUpcaster beans from version " + entryVersion + " on."
+                : "To keep an edited signature, declare @ReplicatedCommand(value = \"" + method.command()
+                        + "\", version = " + (entryVersion + 1) + ") and add a CommandUpcaster bean from version "
+                        + entryVersion + ".";
+        return " Deploy here a version whose " + method + " takes these arguments. " + convert + RESET;
     }
 
     /** A new version may drop a field of an argument. If it also gains one, that may be a rename, and is reported. */
@@ -159,7 +169,7 @@ final class Upcasters {
             Named step = known.get(version);
             if (step == null) {
                 throw new UnsupportedEntryException(what + ", and no CommandUpcaster leads on from version " + version
-                        + ": deploy here a version that has one.");
+                        + ": deploy here a version that has one." + RESET);
             }
             arguments = step.upcast(what, arguments);
         }

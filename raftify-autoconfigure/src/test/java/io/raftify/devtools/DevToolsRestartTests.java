@@ -2,7 +2,6 @@ package io.raftify.devtools;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftify.member.FreePorts;
 import io.raftify.testnode.OtherJvm;
 import java.io.File;
 import java.nio.file.Files;
@@ -45,14 +44,12 @@ class DevToolsRestartTests {
                                 devtools.toString()),
                         DevToolsApplication.class,
                         List.of(
-                                "--raftify.node-id=n1",
-                                "--raftify.cluster.peers.n1=127.0.0.1:"
-                                        + FreePorts.find(1).get(0),
-                                "--raftify.data-dir=" + directory.resolve("data"),
+                                // No member is configured: a DevTools run is standalone.
                                 "--raftify.proposal.timeout=60s",
                                 // It restarts when it is told to alone, not when a file changes beside it.
                                 "--spring.devtools.restart.enabled=false",
                                 "--spring.main.web-application-type=none"))
+                .directory(directory.toFile())
                 .redirectOutput(output.toFile())
                 .start();
         try {
@@ -61,6 +58,7 @@ class DevToolsRestartTests {
             application.destroyForcibly();
         }
         assertThat(output).content().contains("start 1: counted 1", "start 2: counted 2", "start 3: counted 3");
+        assertThat(directory.resolve("raftify-data/n1/member.id")).exists();
         List<String> threads = Pattern.compile("threads of the library: (\\d+)")
                 .matcher(Files.readString(output))
                 .results()

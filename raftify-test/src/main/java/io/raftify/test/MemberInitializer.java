@@ -57,8 +57,13 @@ record MemberInitializer(
     private List<String> properties() {
         List<String> properties = new ArrayList<>();
         properties.add("raftify.enabled=true");
+        properties.add("raftify.standalone=false");
+        properties.add("raftify.cluster.join=false");
+        properties.add("raftify.transport.ssl.bundle="); // Slices have no bundles, and this network uses none.
         properties.add("raftify.node-id=" + nodeId);
         peers.forEach((peer, address) -> properties.add("raftify.cluster.peers." + peer + "=" + address));
+        // As a list too, which hides the peers of the application and their unset variables.
+        properties.add("raftify.cluster.peers=" + nodeId + "=" + peers.get(nodeId));
         if (dataDir == null) {
             properties.add("raftify.storage.type=" + StorageType.MEMORY);
         } else {

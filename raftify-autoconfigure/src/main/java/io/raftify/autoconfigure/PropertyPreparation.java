@@ -1,0 +1,80 @@
+package io.raftify.autoconfigure;
+
+import io.raftify.node.StorageType;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.context.support.PropertySourcesPlaceholderConfigurer;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.PropertySources;
+
+/** Checks, normalizes and completes the {@code raftify.*} properties before any bean is bound to them. */
+final class PropertyPreparation implements BeanFactoryPostProcessor {
+
+    private final ConfigurableEnvironment environment;
+    private Map<String, String> peers = Map.of();
+
+    PropertyPreparation(ConfigurableEnvironment environment) {
+        this.environment = environment;
+    }
+
+    @Override
+    public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
+        if (Boolean.getBoolean("spring.aot.processing")) {
+            return; // The build does not have the environment of the deployment.
+        }
+        PropertyValues values = new PropertyValues(environment, sources(beans));
+        List<KnownProperty> known = KnownProperty.load(beans.getBeanClassLoader());
+        new UnknownProperties(known, values).report();
+        known.forEach(property -> ScalarProperties.normalize(property, values));
+        if (configuresMember(beans)) {
+            prepareMember(values, new Standalone(values, beans.getBeanClassLoader()));
+        }
+        if (!values.raw(PeersProperty.NAME).isEmpty() && peers.isEmpty()) {
+            values.set(PeersProperty.NAME, ""); // Unused, but the binder would reject a string.
+        }
+    }
+
+    private void prepareMember(PropertyValues values, Standalone standalone) {
+        for (String name : List.of("raftify.node-id", "raftify.cluster.name")) {
+            String unresolved = PropertyValues.unresolved(name, values.get(name));
+            if (unresolved != null) {
+                throw ConfigurationException.unsetVariable(unresolved);
+            }
+        }
+        peers = standalone.complete(new PeersProperty(values).read());
+        // A missing node id is reported later, and is the cause if the directory refers to it.
+        if (!values.get("raftify.node-id").isBlank()
+                && !values.get("raftify.storage.type").strip().equalsIgnoreCase(StorageType.MEMORY)) {
+            DataDirProperty.normalize(values);
+        }
+        standalone.checkAlone(peers);
+        // For the binder and the failure analyzers, which know only the map form.
+        peers.forEach((id, address) -> values.set(PeersProperty.NAME + "." + id, address));
+    }
+
+    /** The addresses by node id, in whichever form they were configured. */
+    Map<String, String> peers() {
+        return peers;
+    }
+
+    /** False if the member is disabled, or if the application defines its own settings bean. */
+    private static boolean configuresMember(ConfigurableListableBeanFactory beans) {
+        return beans.containsBeanDefinition("raftNodeSettings")
+                && MemberConfiguration.class
+                        .getName()
+                        .equals(beans.getBeanDefinition("raftNodeSettings").getFactoryBeanName());
+    }
+
+    /** The sources that Spring Boot binds from, which include the files of a placeholder configurer. */
+    private PropertySources sources(ConfigurableListableBeanFactory beans) {
+        Collection<PropertySourcesPlaceholderConfigurer> configurers = beans.getBeansOfType(
+                        PropertySourcesPlaceholderConfigurer.class, false, false)
+                .values();
+        return configurers.size() == 1
+                ? configurers.iterator().next().getAppliedPropertySources()
+                : environment.getPropertySources();
+    }
+}

@@ -1,0 +1,106 @@
+package io.raftify.autoconfigure;
+
+import io.raftify.node.StorageType;
+import java.io.File;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Supplies the settings of a single member: on request, or for an unconfigured application in a test or under DevTools. */
+final class Standalone {
+
+    private static final Logger log = LoggerFactory.getLogger(Standalone.class);
+
+    private static final String NAME = "raftify.standalone";
+    private static final String NODE_ID = "raftify.node-id";
+    private static final String JOIN = "raftify.cluster.join";
+    private static final String HOST = "127.0.0.1";
+    private static final int PORT = 7400;
+
+    private final PropertyValues values;
+    private final @Nullable ClassLoader classLoader;
+
+    Standalone(PropertyValues values, @Nullable ClassLoader classLoader) {
+        this.values = values;
+        this.classLoader = classLoader;
+    }
+
+    /** Sets the missing properties if the member is standalone, and returns its peers. */
+    Map<String, String> complete(Map<String, String> peers) {
+        boolean unconfigured = peers.isEmpty()
+                && !values.isTrue(JOIN)
+                && Stream.of(NAME, NODE_ID, DataDirProperty.NAME)
+                        .allMatch(name -> values.raw(name).isBlank());
+        if (!values.isTrue(NAME) && !(unconfigured && (inSpringTest() || underDevTools()))) {
+            return peers;
+        }
+        if (values.get(NODE_ID).isBlank()) {
+            values.set(NODE_ID, peers.size() == 1 ? peers.keySet().iterator().next() : "n1");
+        }
+        String nodeId = values.get(NODE_ID);
+        boolean disposable = values.get(DataDirProperty.NAME).isBlank() && inSpringTest();
+        if (disposable) {
+            values.set("raftify.storage.type", StorageType.MEMORY);
+        } else if (values.get(DataDirProperty.NAME).isBlank()) {
+            values.set(DataDirProperty.NAME, "raftify-data/" + nodeId);
+        }
+        if (unconfigured && !disposable) {
+            log.warn(
+                    "No cluster is configured, so this DevTools run uses a standalone member. To deploy the application, set '{}=true' or list the members.",
+                    NAME);
+        }
+        return peers.isEmpty() ? Map.of(nodeId, HOST + ":" + port(disposable ? 0 : PORT)) : peers;
+    }
+
+    /** Ignoring the other peers could create one cluster per member. Only a member that has grown may list them. */
+    void checkAlone(Map<String, String> peers) {
+        if (values.isTrue(NAME)
+                && peers.size() > 1
+                && !new File(values.get(DataDirProperty.NAME), "member.id").exists()) {
+            throw new ConfigurationException(
+                    "The property '" + NAME + "' is true, but '" + PeersProperty.NAME + "' lists " + peers.keySet()
+                            + ".",
+                    "To form or join that cluster, set '" + NAME
+                            + "=false'. To run alone, remove the other peers, or override them with '"
+                            + PeersProperty.NAME + "=" + values.get(NODE_ID) + "=" + HOST + ":" + PORT + "'.");
+        }
+    }
+
+    /** Test libraries on the class path are not enough: they may have been deployed by accident. */
+    private static boolean inSpringTest() {
+        return StackWalker.getInstance()
+                .walk(frames ->
+                        frames.anyMatch(frame -> frame.getClassName().startsWith("org.springframework.test.context.")));
+    }
+
+    /** DevTools does not use its class loader for a packaged application, except for remote restarts. */
+    private boolean underDevTools() {
+        return classLoader != null
+                && classLoader.getClass().getName().startsWith("org.springframework.boot.devtools.")
+                && values.raw("spring.devtools.remote.secret").isEmpty();
+    }
+
+    private static int port(int preferred) {
+        try (ServerSocket probe = new ServerSocket()) {
+            probe.bind(new InetSocketAddress(HOST, preferred));
+            return probe.getLocalPort();
+        } catch (IOException unavailable) {
+            if (preferred == 0) {
+                throw new ConfigurationException(
+                        "The standalone member cannot listen on " + HOST + ": " + unavailable.getMessage(),
+                        "Set its address in '" + PeersProperty.NAME + "'.",
+                        unavailable);
+            }
+            log.warn(
+                    "Port {} is in use, so the standalone member uses a random one. Other members need a fixed address to reach it: set one in '{}'.",
+                    preferred,
+                    PeersProperty.NAME);
+            return port(0);
+        }
+    }
+}
