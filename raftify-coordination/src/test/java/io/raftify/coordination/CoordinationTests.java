@@ -132,18 +132,22 @@ class CoordinationTests {
         FencedLock lock = registry.obtain(name);
         Thread.currentThread().interrupt();
         lock.lock();
-        assertThat(Thread.interrupted()).isTrue();
-        long token = lock.token();
-        assertThat(registry.obtain(name).tryLock()).isTrue();
-        lock.unlock();
-        registry.renewLock(name, Duration.ofHours(1));
+        try {
+            assertThat(Thread.interrupted()).isTrue();
+            long token = lock.token();
+            assertThat(registry.obtain(name).tryLock()).isTrue();
+            lock.unlock();
+            registry.renewLock(name, Duration.ofHours(1));
 
-        assertThat(holder().ticket().ttlMillis()).isEqualTo(3_600_000);
-        assertThat(lock.token()).isEqualTo(token);
-        assertThat(threads.submit(() -> lock.tryLock()).get()).isFalse();
-        assertThatThrownBy(threads.submit(lock::unlock)::get).hasCauseInstanceOf(IllegalMonitorStateException.class);
-        assertThat(tryAcquire(1)).isEmpty();
-        lock.unlock();
+            assertThat(holder().ticket().ttlMillis()).isEqualTo(3_600_000);
+            assertThat(lock.token()).isEqualTo(token);
+            assertThat(threads.submit(() -> lock.tryLock()).get()).isFalse();
+            assertThatThrownBy(threads.submit(lock::unlock)::get)
+                    .hasCauseInstanceOf(IllegalMonitorStateException.class);
+            assertThat(tryAcquire(1)).isEmpty();
+        } finally {
+            lock.unlock();
+        }
         assertThat(lock.valid()).isFalse();
         tryAcquire(1).orElseThrow().close();
     }
