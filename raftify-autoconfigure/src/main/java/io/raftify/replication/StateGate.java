@@ -81,7 +81,8 @@ final class StateGate implements StateAccess {
         try {
             return work.run();
         } finally {
-            inside.remove();
+            // Not remove(): clearing and recreating the weak entry for each call is far slower.
+            inside.set(Inside.NOTHING);
             lock.writeLock().unlock();
         }
     }
@@ -117,8 +118,8 @@ final class StateGate implements StateAccess {
                 checkNotBroken();
             }
         } finally {
-            freshness.remove();
-            inside.remove();
+            freshness.set(null);
+            inside.set(Inside.NOTHING);
             lock.readLock().unlock();
         }
     }
