@@ -180,6 +180,15 @@ groups:
           summary: "{{ $labels.job }} evicts idempotency keys early. Late retries are applied again."
           runbook_url: docs/troubleshooting.md#idempotency-keys-are-evicted
 
+      - alert: RaftifyIdempotencyBudgetFull
+        expr: min by (namespace, job) (increase(raftify_idempotency_rejections_total[10m])) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.job }} rejects calls because it has no space for their idempotency keys."
+          runbook_url: docs/troubleshooting.md#idempotency-keys-are-evicted
+
       - alert: RaftifyTimersOverdue
         expr: min by (namespace, job, task) (raftify_timers_overdue_seconds) > 60
         for: 5m

@@ -336,6 +336,21 @@ tests:
           - labels: '{alertname="RaftifyIdempotencyKeysEvicted",job="shop"}'
             value: 1
 
+  - name: RaftifyIdempotencyBudgetFull
+    interval: 1m
+    input_series:
+      - series: 'raftify_idempotency_rejections_total{job="shop",instance="a"}'
+        values: 0x29 1+1x30
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 55m
+        exp_samples:
+          - labels: '{alertname="RaftifyIdempotencyBudgetFull",job="shop"}'
+            value: 1
+
   - name: RaftifyTimersOverdue
     interval: 1m
     input_series:

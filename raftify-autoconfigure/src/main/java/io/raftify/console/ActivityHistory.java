@@ -99,7 +99,9 @@ public final class ActivityHistory implements CallObserver, AutoCloseable {
         long nanos = System.nanoTime();
         double seconds = (nanos - lastSample) / 1e9;
         lastSample = nanos;
-        if (samples.size() == SAMPLES) {
+        if (samples.size() == 1 && !samples.getFirst().hasLeader()) {
+            samples.clear(); // Startup is not an outage.
+        } else if (samples.size() == SAMPLES) {
             samples.removeFirst();
         }
         samples.addLast(new Sample(

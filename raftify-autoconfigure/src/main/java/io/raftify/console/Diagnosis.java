@@ -70,7 +70,7 @@ final class Diagnosis {
                     self,
                     self + " was removed from the cluster",
                     "It serves no calls",
-                    "Stop it, or add it again with raftify add.",
+                    "Stop it, or add it again with `raftify add`.",
                     "A member is not ready");
         } else if (status.role() == Role.STOPPED) {
             add(
@@ -86,7 +86,7 @@ final class Diagnosis {
                     self,
                     self + " does not serve its state",
                     refusal,
-                    "Fix the cause first. If the replicas have diverged, then run raftify repair on this member.",
+                    "Fix the cause first. If the replicas have diverged, then run `raftify repair` on this member.",
                     "A member is not ready");
         } else if (status.parked() != null) {
             parked(Severity.CRITICAL, self, status.parked());
@@ -142,7 +142,7 @@ final class Diagnosis {
                     null,
                     "No quorum",
                     reach + "Commands and linearizable queries fail here",
-                    "Start the missing members with their data, or restore the network. Use raftify recover only if their data is permanently lost.",
+                    "Start the missing members with their data, or restore the network. Use `raftify recover` only if their data is permanently lost.",
                     "Calls fail with NoLeaderException");
         } else if (status.leaderId() == null) {
             add(
@@ -166,7 +166,7 @@ final class Diagnosis {
                     null,
                     "No redundancy",
                     "A cluster with fewer than three voters is unavailable while any of them is down",
-                    "For production, grow it to three voters with raftify add.",
+                    "For production, grow it to three voters with `raftify add`.",
                     "A member is unreachable");
         }
         status.peers().forEach(this::checkPeer);
@@ -290,7 +290,7 @@ final class Diagnosis {
                     null,
                     "A format upgrade is pending",
                     "The cluster is at level " + format.level() + ", and this version supports " + format.supported(),
-                    "Raise the level once all members are upgraded and you will not roll back.",
+                    "Run `raftify upgrade` once all members are upgraded and you will not roll back.",
                     "A format upgrade is pending");
         }
     }

@@ -3,11 +3,14 @@
 const POLL_MILLIS = 2000;
 const TABLE_POLL_MILLIS = 5000;
 const TIMEOUT_MILLIS = 8000;
+const OVERDUE_MILLIS = 60000;
+const SEVERITIES = ['CRITICAL', 'WARNING', 'NOTE'];
 const MAX_ROWS = 20;
 const NONE = '–';
 
 const byId = id => document.getElementById(id);
 let paused = false;
+let timerFindings = [];
 
 // Strings become text nodes. Nothing here parses HTML, and the page's security policy forbids it.
 function element(tag, className, ...children) {
@@ -34,6 +37,7 @@ function show(id, ...children) {
 
 const note = text => element('p', 'soft', text);
 const tag = (tone, text) => element('span', `tag ${tone}`, text);
+const withCode = text => text.split('`').map((part, i) => i % 2 === 1 ? element('code', '', part) : part);
 const facts = rows => element('dl', '', ...rows.flatMap(([name, value, tone]) => [element('dt', tone ?? '', name), element('dd', '', value)]));
 
 function table(headings, rows, whenEmpty) {
@@ -74,10 +78,11 @@ function findingCard({severity, title, detail, action, runbook}) {
   return element('div', `card finding ${severity.toLowerCase()}`,
     element('h3', '', title, runbook && element('small', '', `Troubleshooting guide: ${runbook}`)),
     element('p', '', detail),
-    action && element('p', '', element('strong', '', 'What to do: '), action));
+    action && element('p', '', element('strong', '', 'What to do: '), ...withCode(action)));
 }
 
-function showFindings({findings, failuresTolerated}) {
+function showFindings({findings: ofMember, failuresTolerated}) {
+  const findings = [...ofMember, ...timerFindings].sort((one, other) => SEVERITIES.indexOf(one.severity) - SEVERITIES.indexOf(other.severity));
   const [tone, text] = {CRITICAL: ['critical', 'Critical'], WARNING: ['warning', 'Degraded']}[findings[0]?.severity] ?? ['good', 'Healthy'];
   showVerdict(tone, text);
   const healthy = {
@@ -97,7 +102,7 @@ function memberCard(member, data) {
     ? tag(member.role === 'LEADER' ? 'solid blue' : 'plain', member.role[0] + member.role.slice(1).toLowerCase())
     : null;
   const silence = member.silenceMillis;
-  const contact = silence == null ? 'never' : silence < 2000 ? 'just now' : `${duration(silence - silence % 1000)} ago`;
+  const contact = silence == null ? 'never' : up && silence < 2000 ? 'just now' : `${duration(Math.ceil(silence / 1000) * 1000)} ago`;
   return element('div', `card member ${tone}`,
     element('h3', '', member.id, role, tag(tone, up ? whenUp : whenDown), self ? element('small', '', 'this member') : null),
     facts([
@@ -191,6 +196,13 @@ function showLocks({total, locks}) {
 
 // By task, because the key of a single timer is usually a command's argument.
 function showTimers({tasks}) {
+  timerFindings = tasks.filter(task => task.overdueMillis > OVERDUE_MILLIS).map(task => ({
+    severity: 'WARNING',
+    title: `The task ${task.task} is overdue`,
+    detail: `It should have run ${duration(task.overdueMillis)} ago.`,
+    action: "Search the leader's log for this task. Its handler may be failing or blocked.",
+    runbook: 'Timers are overdue',
+  }));
   showFirst('timers', tasks.length, ['Task', 'Kind', 'Pending', 'Overdue by'],
     tasks.toSorted((one, other) => other.overdueMillis - one.overdueMillis)
       .map(task => [task.task, task.kind.toLowerCase(), whole(task.pending), task.overdueMillis > 0 ? duration(task.overdueMillis) : NONE]),

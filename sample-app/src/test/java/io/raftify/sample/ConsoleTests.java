@@ -43,6 +43,7 @@ class ConsoleTests {
             browser.awaitText("#members", "n1", "n2", "n3", "Leader", "Ready");
             browser.awaitText("#commands", "sell");
             browser.awaitText("#state", "boxOffice");
+            browser.awaitText("#timers", "box-office.", "Pending");
             browser.screenshot("console-healthy");
             assertThat(browser.evaluate("fetch('?part=data').then(answer => answer.text())")
                             .asString())
