@@ -7,8 +7,8 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>raftify-lmdb</artifactId>
-  <name>raftify: the log in LMDB</name>
-  <description>The log store for raftify.storage.type=lmdb. Included in the starter.</description>
+  <name>raftify: storage in LMDB</name>
+  <description>Stored maps, idempotency keys, and the log store for raftify.storage.type=lmdb. Included in the starter.</description>
 
   <dependencies>
     <dependency>
