@@ -60,7 +60,9 @@ class ActuatorOverHttpTests {
             "parked",
             "peers",
             "storage",
-            "commands");
+            "commands",
+            "format",
+            "warnings");
     private static final List<String> PEER = List.of(
             "nodeId",
             "voter",
