@@ -37,7 +37,7 @@ public final class RaftifyMonitoringAutoConfiguration {
                 beans, properties.slowCallThreshold(), node.status().leaderId());
         node.addListener(log);
         node.addTimingListener(log);
-        return log::started;
+        return log;
     }
 
     @Bean
