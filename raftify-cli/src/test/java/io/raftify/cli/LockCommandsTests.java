@@ -45,6 +45,8 @@ class LockCommandsTests {
                 "n1",
                 List.of(OpenSecurity.class),
                 "--spring.autoconfigure.exclude=",
+                "--spring.security.user.name=operator",
+                "--spring.security.user.password=secret",
                 "--management.endpoint.raftlocks.access=unrestricted")) {
             Lease lease = acquire(member, NAME);
             acquire(member, "other");
