@@ -42,7 +42,9 @@ final class StartupCheck {
             if (newest != null) {
                 // It may be an unpacked backup, or the last process may have ended before syncing its name.
                 for (Path file : DurableFiles.list(newest)) {
-                    DurableFiles.sync(file);
+                    if (!file.toString().endsWith(".tmp")) {
+                        DurableFiles.sync(file);
+                    }
                 }
                 DataDirectory.sync(newest);
                 DataDirectory.sync(snapshots);

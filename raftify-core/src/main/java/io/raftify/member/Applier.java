@@ -222,12 +222,12 @@ final class Applier {
                 tables.committed(checkpoint);
             }
             schedule.written(upTo, size);
+            checkpoints.snapshotStored(size);
         } catch (IOException | RuntimeException | Error notWritten) {
             throw snapshotFailed(upTo.index(), notWritten);
         }
         snapshotIndex = upTo.index();
         snapshotFailure = null;
-        checkpoints.snapshotEnded(null);
         log.debug(
                 "Member {} wrote a snapshot up to index {} in {} ms",
                 self,
@@ -245,7 +245,7 @@ final class Applier {
                 reason,
                 why);
         snapshotFailure = reason;
-        checkpoints.snapshotEnded(reason);
+        checkpoints.snapshotFailed(reason);
         snapshotFailures.incrementAndGet();
         schedule.failed();
         return new IOException("The snapshot could not be written: " + reason);
@@ -257,7 +257,7 @@ final class Applier {
             applied.giving(index);
             StoredSnapshot content = SnapshotFile.read(file);
             tables.restore(file, restored -> state.restore(Checkpoints.withTables(content, restored)));
-            checkpoints.snapshotEnded(null);
+            checkpoints.snapshotStored(Files.size(file));
             failStop.awaitsSnapshot(false);
             snapshotIndex = index;
             schedule.restored(index, Files.size(file));

@@ -38,10 +38,12 @@ final class Checkpoints implements ReplicaTables, MemberTables.Owner {
     private final BooleanSupplier canSnapshot;
     private final FailStop failStop;
     private final DiskRoom room;
+    private final long leastDueBytes;
     private final MemberTables tables;
 
     private boolean pausing;
     private volatile boolean stalled;
+    private volatile boolean warnedOfHeap;
     private volatile long progressAt;
     private volatile long failedAt;
     private volatile @Nullable String snapshotFailure;
@@ -58,11 +60,12 @@ final class Checkpoints implements ReplicaTables, MemberTables.Owner {
         this.canSnapshot = canSnapshot;
         this.failStop = failStop;
         this.room = room;
+        this.leastDueBytes = dueBytes(settings.snapshotBytes());
         Path parent = Objects.requireNonNullElse(settings.dataDir(), snapshots.path());
         this.tables = new MemberTables(
                 parent.resolve(SnapshotTables.NAME).toAbsolutePath().normalize(),
                 !snapshots.temporary(),
-                dueBytes(settings.snapshotBytes()),
+                leastDueBytes,
                 this);
     }
 
@@ -90,10 +93,23 @@ final class Checkpoints implements ReplicaTables, MemberTables.Owner {
         return tables;
     }
 
-    /** Takes null for a snapshot that was written or installed. */
-    void snapshotEnded(@Nullable String failure) {
+    void snapshotFailed(String failure) {
         failedAt = System.nanoTime();
         snapshotFailure = failure;
+    }
+
+    /** A snapshot was written or restored. Each checkpoint writes its heap state again, so a large one makes them rarer. */
+    void snapshotStored(long heapStateBytes) {
+        snapshotFailure = null;
+        tables.checkpointBytes(dueBytes(Math.max(leastDueBytes, heapStateBytes)));
+        if (!tables.isOnDisk() && storedBytes() > dueBytes(0) && !warnedOfHeap) {
+            warnedOfHeap = true;
+            log.warn(
+                    "Member {} keeps {} MiB of stored maps and idempotency keys in the heap, and writes all of it with every snapshot."
+                            + " Keeping them on disk needs a store other than 'memory', and io.raftify:raftify-lmdb with its native library.",
+                    self,
+                    storedBytes() >> 20);
+        }
     }
 
     /** A snapshot during a merge would write that merge's delta again. */

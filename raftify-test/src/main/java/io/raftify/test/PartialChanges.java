@@ -3,6 +3,7 @@ package io.raftify.test;
 import io.raftify.node.CommittedCommand;
 import io.raftify.node.StateMachine;
 import io.raftify.node.StateSnapshot;
+import io.raftify.node.StateTables;
 import io.raftify.node.StoredSnapshot;
 import io.raftify.replication.ReplicatedBeans;
 import io.raftify.replication.ReplicatedFields;
@@ -70,6 +71,11 @@ final class PartialChanges implements StateMachine {
                     field.name() == null ? field.bean() : field.bean() + "." + field.name(), field.digest()));
             return digests;
         });
+    }
+
+    @Override
+    public void attach(StateTables tables) {
+        next.attach(tables);
     }
 
     @Override

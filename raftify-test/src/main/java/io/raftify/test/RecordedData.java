@@ -4,6 +4,7 @@ import io.raftify.engine.OfflineReplay;
 import io.raftify.member.OfflineReplica;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.HistorySettings;
+import io.raftify.replication.ReplicatedFields;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,7 +60,12 @@ record RecordedData<T>(Class<T> beanClass, List<Class<?>> others, List<String> p
                     throw new IOException("Its commands have nothing to be compared with, because " + outcomes()
                             + " is missing. Copy the whole data directory, or use a backup.");
                 }
-                requirements.accept(beanClass.cast(AopTestUtils.getUltimateTargetObject(context.bean(beanClass))));
+                T bean = beanClass.cast(AopTestUtils.getUltimateTargetObject(context.bean(beanClass)));
+                // A stored map is readable only under the read lock.
+                ReplicatedFields.read(context.replicatedBeans(), fields -> {
+                    requirements.accept(bean);
+                    return bean;
+                });
             }
         } finally {
             FileSystemUtils.deleteRecursively(copy);

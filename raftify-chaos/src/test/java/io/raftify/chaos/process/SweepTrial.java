@@ -132,7 +132,7 @@ final class SweepTrial implements AutoCloseable {
 
     private void snapshot(SweptMember member) throws IOException {
         long before = member.node.status().snapshotIndex();
-        if (!failing(() -> member.result(member.node.snapshot())) && !member.failed()) {
+        if (!failing(() -> member.until("the merge", member.snapshot())) && !member.failed()) {
             assertThat(member.node.status().snapshotIndex()).isEqualTo(before);
         }
         if (!persistent) {
@@ -219,9 +219,8 @@ final class SweepTrial implements AutoCloseable {
         requireAcknowledged(member);
     }
 
-    private void requireAcknowledged(SweptMember member) {
-        assertThat(member.ledger.lines().stream()
-                        .map(String::strip)
+    private void requireAcknowledged(SweptMember member) throws IOException {
+        assertThat(member.lines().stream()
                         .filter(line -> !uncertain.contains(line))
                         .toList())
                 .as("acknowledged commands")

@@ -1,21 +1,29 @@
 package io.raftify.chaos.process;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.raftify.engine.JRaftNodeProvider;
 import io.raftify.member.Ledger;
 import io.raftify.member.MemberParts;
+import io.raftify.member.ReplicaTables;
 import io.raftify.node.CommittedCommand;
 import io.raftify.node.PeerAddress;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.StateMachine;
 import io.raftify.node.StateSnapshot;
+import io.raftify.node.StateTables;
+import io.raftify.node.StorageType;
 import io.raftify.node.StoredSnapshot;
 import io.raftify.transport.MemberTransport.InboundHandler;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -36,9 +44,13 @@ final class SweptMember implements AutoCloseable {
     final Path directory;
 
     private volatile boolean closing;
+    private volatile ReplicaTables replicaTables = ReplicaTables.NONE;
+    private final State state;
 
     SweptMember(String nodeId, String storageType, Path directory, Map<String, InboundHandler> network) {
         this.directory = directory;
+        // Tables work the same with every log store.
+        this.state = new State(storageType.equals(StorageType.FILE));
         RaftNodeSettings settings = RaftNodeSettings.builder()
                 .nodeId(nodeId)
                 .clusterName("sweep")
@@ -50,11 +62,27 @@ final class SweptMember implements AutoCloseable {
                 .electionTimeout(Duration.ofSeconds(1))
                 .heartbeatInterval(Duration.ofMillis(50))
                 .build();
-        this.node = new MemberParts(
-                        MemberParts::openStore,
-                        any -> new DirectTransport(nodeId, network),
-                        JRaftNodeProvider.parts().engines())
-                .create(settings, new State());
+        this.node = new MemberParts(MemberParts::openStore, any -> new DirectTransport(nodeId, network), parts -> {
+                    replicaTables = parts.replica().tables();
+                    return JRaftNodeProvider.parts().engines().create(parts);
+                })
+                .create(settings, state);
+    }
+
+    /** Writes a snapshot, and returns a condition that holds once its new rows are merged. */
+    BooleanSupplier snapshot() throws IOException {
+        long before = replicaTables.storedBytes();
+        result(node.snapshot());
+        return () -> !state.usesTables || replicaTables.storedBytes() > before;
+    }
+
+    /** The lines in the heap, after comparing the table with them. */
+    List<String> lines() throws IOException {
+        try {
+            return state.lines();
+        } catch (UncheckedIOException failed) {
+            throw new IOException(failed);
+        }
     }
 
     boolean failed() {
@@ -104,8 +132,39 @@ final class SweptMember implements AutoCloseable {
 
     private final class State implements StateMachine {
 
+        private final boolean usesTables;
+        private StateTables tables = StateTables.inMemory();
+
+        State(boolean usesTables) {
+            this.usesTables = usesTables;
+        }
+
         @Override
-        public byte[] apply(CommittedCommand command) {
+        public synchronized void attach(StateTables empty) {
+            tables = empty;
+        }
+
+        private List<String> rows() {
+            return tables.table("lines").scan(null, true, false, 100).stream()
+                    .map(row -> new String(row.getValue(), StandardCharsets.UTF_8))
+                    .toList();
+        }
+
+        synchronized List<String> lines() {
+            List<String> lines = ledger.lines().stream().map(String::strip).toList();
+            if (usesTables) {
+                assertThat(rows()).as("rows of the table").isEqualTo(lines);
+            }
+            return lines;
+        }
+
+        @Override
+        public synchronized byte[] apply(CommittedCommand command) {
+            if (usesTables) {
+                // The key depends on the table, so a table that is ahead of its snapshot gets a row twice.
+                String line = new String(command.bytes(), StandardCharsets.UTF_8).strip();
+                tables.table("lines").put(new byte[] {(byte) rows().size()}, line.getBytes(StandardCharsets.UTF_8));
+            }
             return ledger.apply(command);
         }
 
@@ -118,8 +177,9 @@ final class SweptMember implements AutoCloseable {
         }
 
         @Override
-        public void restore(StoredSnapshot snapshot) throws IOException {
+        public synchronized void restore(StoredSnapshot snapshot) throws IOException {
             ledger.restore(snapshot);
+            tables = Objects.requireNonNull(snapshot.tables());
         }
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftify.chaos.process.SweepTrial.Scenario;
 import io.raftify.node.StorageType;
 import io.raftify.storage.file.LogOnDisk;
+import io.raftify.storage.lmdb.LmdbBlockFileProvider;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -24,6 +25,8 @@ final class WindowsSimulation {
         Thread.currentThread().setUncaughtExceptionHandler(IoErrorSweep::abort);
         Path root = Path.of(arguments[0]);
         SweptDisk disk = new SweptDisk(root, 0);
+        // Loads the native library for the real platform.
+        new LmdbBlockFileProvider().create(root.resolve("unused.lmdb"), false).close();
         System.setProperty("os.name", "Windows 11");
         try (SweepTrial trial = new SweepTrial(StorageType.FILE, root, disk, 0, false)) {
             trial.writeTemplates();

@@ -2,9 +2,16 @@ package io.raftify.storage.table;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /** Opens block files. Found by {@link java.util.ServiceLoader}; {@code raftify-lmdb} provides it. */
 public interface BlockFileProvider {
+
+    /** Why files cannot be written on this host; null if they can. Loads native code. */
+    @Nullable String obstacle();
+
+    /** Predicts that there is no {@link #obstacle}, on an ordinary host without loading native code. */
+    boolean seemsUsable();
 
     /** Creates an empty file that only its owner may read. Unless it is synced, a crash may corrupt it. */
     BlockFile create(Path file, boolean synced) throws IOException;

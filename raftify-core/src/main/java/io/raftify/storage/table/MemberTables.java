@@ -45,7 +45,8 @@ public final class MemberTables implements AutoCloseable {
 
     private final TableDirectory directory;
     private final Owner owner;
-    private final long checkpointBytes;
+    private final boolean onDisk;
+    private volatile long checkpointBytes;
     private final Merger merger;
 
     /** Files of earlier runs. They are deleted once it is known that the newest snapshot does not need them. */
@@ -62,7 +63,9 @@ public final class MemberTables implements AutoCloseable {
      * @param checkpointBytes the heap size of the changes that make a checkpoint due
      */
     public MemberTables(Path directory, boolean onDisk, long checkpointBytes, Owner owner) {
-        this.directory = new TableDirectory(directory, onDisk ? TableDirectory.findProvider() : null, owner);
+        BlockFileProvider provider = onDisk ? TableDirectory.findProvider() : null;
+        this.onDisk = provider != null && provider.seemsUsable();
+        this.directory = new TableDirectory(directory, provider, owner);
         this.owner = owner;
         this.checkpointBytes = checkpointBytes;
         this.merger = new Merger(owner, owner);
@@ -70,8 +73,13 @@ public final class MemberTables implements AutoCloseable {
         leftovers.addAll(this.directory.files());
     }
 
+    /** Whether rows are expected to leave the heap. If LMDB then fails to load, they stay there. */
     public boolean isOnDisk() {
-        return directory.isOnDisk();
+        return onDisk;
+    }
+
+    public void checkpointBytes(long bytes) {
+        checkpointBytes = bytes;
     }
 
     public StateTables current() {
@@ -120,7 +128,7 @@ public final class MemberTables implements AutoCloseable {
         }
         if (restored != null && !manifest.isComplete()) {
             merger.submit(restored);
-        } else if (restored != null && isOnDisk()) {
+        } else if (restored != null && directory.isOnDisk()) {
             shrink(state, manifest, restored);
         }
     }

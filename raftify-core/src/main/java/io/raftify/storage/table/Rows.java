@@ -5,17 +5,11 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Rows in key order, read on demand by one thread. */
 final class Rows {
-
-    private static final Logger log = LoggerFactory.getLogger(Rows.class);
-    private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     @FunctionalInterface
     interface Source {
@@ -27,7 +21,6 @@ final class Rows {
     private @Nullable Row head;
     private boolean ended;
     private long count;
-    private long loggedAt;
 
     Rows(Source source) {
         this.source = source;
@@ -111,13 +104,11 @@ final class Rows {
 
     /** Logs the progress of a long operation. */
     Rows logged(String operation) {
-        loggedAt = System.nanoTime();
+        ProgressLog progress = new ProgressLog(operation);
         return new Rows(() -> {
-            if (count % 256 == 0 && System.nanoTime() - loggedAt > LOG_INTERVAL_NANOS) {
-                loggedAt = System.nanoTime();
-                log.info("{}: {} rows so far", operation, count);
-            }
-            return next();
+            Row row = next();
+            progress.advance(row == null ? 0 : (long) row.key().length + row.value().length);
+            return row;
         });
     }
 }

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Reads the tables of a snapshot, whether or not a member uses it. A snapshot is identified by its state file, which is
@@ -90,16 +89,16 @@ public final class SnapshotTables {
             return;
         }
         try (Generation generation = directoryOf(state).open(manifest, false)) {
-            AtomicLong sum = new AtomicLong();
-            BlockScan.all(key -> {
-                        Block block = generation.covering(key);
-                        sum.addAndGet(block.checksum());
-                        return block;
-                    })
-                    .logged("Verifying " + generation.path())
-                    .drain();
+            ProgressLog progress = new ProgressLog("Verifying " + generation.path());
+            long sum = 0;
+            for (byte[] covered = Keys.MIN; Keys.isBelow(covered, Keys.MAX); ) {
+                Block block = generation.covering(Keys.successor(covered));
+                sum += block.checksum();
+                covered = block.high();
+                progress.advance(block.end());
+            }
             FileHeader before = generation.header();
-            if (sum.get() != before.sum() && generation.covering(Keys.MIN).sequence() == before.sequence()) {
+            if (sum != before.sum() && generation.covering(Keys.MIN).sequence() == before.sequence()) {
                 throw generation.outdatedBlock();
             }
         }

@@ -33,8 +33,9 @@ record TableDirectory(Path path, @Nullable BlockFileProvider provider, RoomCheck
                 .orElse(null);
     }
 
+    /** Loads native code, so ask only once a table is used. */
     boolean isOnDisk() {
-        return provider != null;
+        return provider != null && provider.obstacle() == null;
     }
 
     /** Never zero, because of the variant bits. */
@@ -55,7 +56,7 @@ record TableDirectory(Path path, @Nullable BlockFileProvider provider, RoomCheck
     }
 
     BlockFile createFile(Path file, boolean synced) throws IOException {
-        if (provider == null) {
+        if (provider == null || !isOnDisk()) {
             return new HeapBlockFile();
         }
         create();
@@ -71,6 +72,11 @@ record TableDirectory(Path path, @Nullable BlockFileProvider provider, RoomCheck
             if (isOnDisk()) {
                 DataDirectory.sync(path);
                 DataDirectory.sync(path.toAbsolutePath().resolveSibling("."));
+            } else if (provider != null) {
+                log.warn(
+                        "Stored maps and idempotency keys stay in the heap instead of {}. {}",
+                        path,
+                        provider.obstacle());
             }
             return created;
         } catch (IOException | RuntimeException failed) {

@@ -1,10 +1,33 @@
 package io.raftify.storage.lmdb;
 
 import io.raftify.node.NodeStartException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 
 /** Loads the LMDB library that lmdbjava bundles. */
 final class NativeLibrary {
     private NativeLibrary() {}
+
+    /** Whether a library is bundled for this platform, and can be executed where it is extracted. */
+    static boolean isOrdinaryHost() {
+        String platform = System.getProperty("os.name") + " " + System.getProperty("os.arch");
+        if (!platform.matches("(Linux|Mac.*) (amd64|x86_64|aarch64)|Windows.* amd64")
+                || System.getProperty("lmdbjava.native.lib") != null
+                || System.getProperty("lmdbjava.extract.dir") != null) {
+            return false;
+        }
+        try {
+            Path probe = Files.createTempFile("raftify-", ".probe");
+            try {
+                return probe.toFile().setExecutable(true) && Files.isExecutable(probe);
+            } finally {
+                Files.delete(probe);
+            }
+        } catch (IOException unwritable) {
+            return false;
+        }
+    }
 
     static void load() {
         // lmdbjava extracts the library through the context class loader, which may not see its jar.
