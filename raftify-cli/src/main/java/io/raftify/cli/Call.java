@@ -10,7 +10,6 @@ import io.grpc.TlsChannelCredentials;
 import io.raftify.client.CallFailedException;
 import io.raftify.client.CallFailedException.Fate;
 import io.raftify.client.RaftClient;
-import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -53,13 +52,19 @@ final class Call extends Subcommand {
 
     @Override
     void run(Raftify cli) {
-        String used = key != null ? key : UUID.randomUUID().toString();
+        if ("".equals(key)) {
+            cli.err()
+                    .println(
+                            "--key is empty, so this call gets a new key, and repeating it applies the command again.");
+        }
+        String used = key != null && !key.isEmpty() ? key : UUID.randomUUID().toString();
+        String json = ArgumentTypes.unquote(arguments);
         try (RaftClient beans = new RaftClient(
-                List.of(service.getAuthority()),
+                List.of(ArgumentTypes.requireAddress("--service (or RAFTIFY_SERVICE)", service)),
                 credentials(cli, service),
                 PATIENCE_WITH_CALLS,
                 channel -> channel.maxInboundMessageSize(LARGEST_RESULT))) {
-            cli.out().println(query ? beans.query(name, arguments) : beans.call(name, arguments, used));
+            cli.out().println(query ? beans.query(name, json) : beans.call(name, json, used));
             cli.out().flush();
         } catch (CallFailedException failed) {
             Status.Code code = Status.fromThrowable(failed).getCode();
@@ -79,15 +84,11 @@ final class Call extends Subcommand {
         Path authority = cli.authority();
         TlsChannelCredentials.Builder tls = TlsChannelCredentials.newBuilder();
         if (authority != null) {
-            try {
-                tls.trustManager(authority.toFile());
-            } catch (IOException unreadable) {
-                throw new Failure(
-                        Failure.NO_ANSWER, "The certificates in " + authority + " cannot be used: " + unreadable);
-            }
+            tls.trustManager(Member.trustManagers(authority));
         }
-        ChannelCredentials channel =
-                "https".equals(service.getScheme()) ? tls.build() : InsecureChannelCredentials.create();
+        ChannelCredentials channel = String.valueOf(service.getScheme()).matches("(?i)https|grpcs")
+                ? tls.build()
+                : InsecureChannelCredentials.create();
         String authorization = cli.authorization();
         return authorization == null
                 ? channel

@@ -21,6 +21,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -35,6 +36,8 @@ final class Member {
     /** Longer than the endpoint takes for one request. */
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
+    private static final int LONGEST_EXCERPT = 1_000;
+
     private final String endpointId;
     private final URI endpoint;
     private final @Nullable String authorization;
@@ -45,7 +48,10 @@ final class Member {
      * @param authority certificates, as PEM, that are trusted instead of the machine's
      */
     Member(URI at, @Nullable String authorization, @Nullable Path authority) {
-        String path = at.getPath() == null ? "" : at.getPath().replaceAll("/+$", "");
+        String path = at.getRawPath()
+                .replaceAll("/+", "/")
+                .replaceFirst("/$", "")
+                .replaceFirst("/actuator/(raft|health)$", "/actuator");
         this.endpointId = "raft";
         this.endpoint = at.resolve((path.isEmpty() ? "/actuator" : path) + "/raft");
         this.authorization = authorization;
@@ -69,6 +75,16 @@ final class Member {
     }
 
     private static SSLContext trusting(Path authority) {
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(null, trustManagers(authority), null);
+            return context;
+        } catch (GeneralSecurityException unavailable) {
+            throw new Failure(Failure.NO_ANSWER, "TLS is not available: " + unavailable);
+        }
+    }
+
+    static TrustManager[] trustManagers(Path authority) {
         try (InputStream pem = Files.newInputStream(authority)) {
             KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
             trusted.load(null, null);
@@ -78,9 +94,7 @@ final class Member {
             }
             TrustManagerFactory managers = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
             managers.init(trusted);
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, managers.getTrustManagers(), null);
-            return context;
+            return managers.getTrustManagers();
         } catch (IOException | GeneralSecurityException unusable) {
             throw new Failure(Failure.NO_ANSWER, "The certificates in " + authority + " cannot be used: " + unusable);
         }
@@ -88,7 +102,11 @@ final class Member {
 
     /** @param view what of the endpoint, with a slash before it; empty for all */
     JsonNode get(String view) {
-        return send(HttpRequest.newBuilder(URI.create(endpoint + view)));
+        JsonNode answer = send(HttpRequest.newBuilder(URI.create(endpoint + view)));
+        if (endpointId.equals("raft") && view.isEmpty() && !answer.has("nodeId")) {
+            throw notAMember(answer.toString());
+        }
+        return answer;
     }
 
     JsonNode post(String action, Map<String, ?> arguments) {
@@ -146,7 +164,10 @@ final class Member {
         try {
             return http.send(authorized(request.timeout(PATIENCE)), HttpResponse.BodyHandlers.ofString());
         } catch (IOException unreachable) {
-            throw new Failure(Failure.NO_ANSWER, "No answer from " + endpoint + ": " + unreachable);
+            throw new Failure(
+                    Failure.NO_ANSWER,
+                    "No answer from " + endpoint + ": " + unreachable
+                            + "\nCheck that the member runs, and that --at has the scheme and HTTP port of its actuator, not its Raft port.");
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new Failure(Failure.NO_ANSWER, "Interrupted");
@@ -194,14 +215,14 @@ final class Member {
         }
         return status == 403
                 ? "this user lacks permission. Check --user or --token."
-                : "the application rejected the credentials, or this user lacks permission. Check --user or --token.";
+                : "the application rejected the credentials, or this user lacks permission. Check --user or --token. --user takes NAME:PASSWORD.";
     }
 
     private static String detail(HttpResponse<String> response) {
         try {
             return reason(response);
         } catch (Failure notJson) {
-            return response.body();
+            return excerpt(response.body());
         }
     }
 
@@ -215,7 +236,15 @@ final class Member {
         try {
             return JSON.readTree(body);
         } catch (JacksonException noJson) {
-            throw new Failure(Failure.NO_ANSWER, "This is no answer of a member: " + body);
+            throw notAMember(body);
         }
+    }
+
+    private static Failure notAMember(String body) {
+        return new Failure(Failure.NO_ANSWER, "This is no answer of a member: " + excerpt(body) + "\nCheck --at.");
+    }
+
+    private static String excerpt(String body) {
+        return Terminal.singleLine(body.length() > LONGEST_EXCERPT ? body.substring(0, LONGEST_EXCERPT) + "..." : body);
     }
 }

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +59,8 @@ final class Migrate implements Runnable {
     public void run() {
         Raftify raftify = Objects.requireNonNull(parent, "set by picocli");
         Map<String, MemberStoreProvider> providers = Migration.providers();
-        MemberStoreProvider provider = providers.get(type);
+        MemberStoreProvider provider =
+                providers.getOrDefault(type, providers.get(type.strip().toLowerCase(Locale.ROOT)));
         if (provider == null) {
             throw new Failure(
                     CommandLine.ExitCode.USAGE,

@@ -2,11 +2,11 @@ package io.raftify.cli;
 
 import java.io.PrintWriter;
 import java.net.URI;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -76,28 +76,28 @@ public final class Raftify {
             scope = ScopeType.INHERIT,
             paramLabel = "SECONDS",
             defaultValue = "600",
+            converter = ArgumentTypes.Seconds.class,
             description = "How long to go on with a change, or to wait for data of a backup. Default: ${DEFAULT-VALUE}")
     private long timeout = 600;
+
+    private Charset charset = StandardCharsets.UTF_8;
 
     private Raftify() {}
 
     public static void main(String[] arguments) {
         // What reads data directories can log, and nothing here takes that.
         System.setProperty("slf4j.internal.verbosity", "ERROR");
-        System.exit(commandLine().execute(arguments));
+        CommandLine line = commandLine();
+        line.<Raftify>getCommand().charset = Charset.defaultCharset();
+        System.exit(line.execute(arguments));
     }
 
     static CommandLine commandLine() {
         CommandLine line = new CommandLine(new Raftify());
         Subcommands.addTo(line);
-        line.setExecutionExceptionHandler((thrown, command, parsed) -> {
-            if (!(thrown instanceof Failure failure)) {
-                throw thrown;
-            }
-            command.getErr().println(failure.getMessage());
-            command.getErr().flush();
-            return failure.exitCode();
-        });
+        ArgumentTypes.register(line);
+        line.setParameterExceptionHandler((invalid, arguments) -> ErrorReport.usage(invalid));
+        line.setExecutionExceptionHandler((thrown, command, parsed) -> ErrorReport.failure(thrown, command));
         return line;
     }
 
@@ -106,11 +106,26 @@ public final class Raftify {
     }
 
     Member member() {
-        return new Member(at, authorization(), authority);
+        String authorization = authorization();
+        return new Member(
+                at(), authorization != null ? authorization : Credentials.header(null, at.getUserInfo()), authority);
     }
 
+    /** The URL of the actuator, without credentials. */
     URI at() {
-        return at;
+        String option = "--at (or RAFTIFY_AT)";
+        String address = ArgumentTypes.requireAddress(option, at);
+        if (!String.valueOf(at.getScheme()).matches("(?i)https?")) {
+            throw new Failure(
+                    CommandLine.ExitCode.USAGE, option + " must use http or https, not " + at.getScheme() + ".");
+        }
+        if (at.getHost() == null) {
+            throw new Failure(
+                    CommandLine.ExitCode.USAGE,
+                    option + " has '" + address
+                            + "', which is not a valid host name. Use one without underscores, or the IP address.");
+        }
+        return URI.create(at.getScheme() + "://" + address + at.getRawPath());
     }
 
     @Nullable Path authority() {
@@ -120,11 +135,7 @@ public final class Raftify {
     @Nullable String authorization() {
         String bearer = token != null ? token : System.getenv("RAFTIFY_TOKEN");
         String basic = user != null ? user : System.getenv("RAFTIFY_USER");
-        return bearer != null
-                ? "Bearer " + bearer
-                : basic != null
-                        ? "Basic " + Base64.getEncoder().encodeToString(basic.getBytes(StandardCharsets.UTF_8))
-                        : null;
+        return Credentials.header(bearer, basic);
     }
 
     private CommandLine line() {
@@ -132,11 +143,11 @@ public final class Raftify {
     }
 
     PrintWriter out() {
-        return line().getOut();
+        return Terminal.of(line().getOut(), charset);
     }
 
     PrintWriter err() {
-        return line().getErr();
+        return Terminal.of(line().getErr(), charset);
     }
 
     void print(JsonNode answer, Runnable text) {

@@ -15,7 +15,7 @@ final class Table {
     }
 
     void row(String... cells) {
-        rows.add(Arrays.asList(cells));
+        rows.add(Arrays.stream(cells).map(Terminal::singleLine).toList());
     }
 
     void print(PrintWriter out) {
