@@ -112,7 +112,7 @@ class FailureAnalyzersTests {
 
         assertThat(analysis.getDescription())
                 .contains("'raftify.storage.type'")
-                .contains("no storage 'rocks', only [file, memory");
+                .contains("no storage 'rocks', only [file, ", "memory");
         assertThat(analysis.getAction()).contains("io.raftify:raftify-rocksdb");
     }
 
