@@ -3,6 +3,7 @@ package io.raftify.autoconfigure;
 import io.raftify.node.StorageType;
 import java.io.File;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.Map;
@@ -87,7 +88,7 @@ final class Standalone {
 
     private static int port(int preferred) {
         try (ServerSocket probe = new ServerSocket()) {
-            probe.bind(new InetSocketAddress(HOST, preferred));
+            probe.bind(new InetSocketAddress(InetAddress.getAllByName(HOST)[0], preferred));
             return probe.getLocalPort();
         } catch (IOException unavailable) {
             if (preferred == 0) {
