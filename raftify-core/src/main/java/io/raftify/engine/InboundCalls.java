@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
@@ -164,6 +165,11 @@ final class InboundCalls implements AutoCloseable {
             return failed.toBuilder()
                     .setErrorResponse(
                             failed.getErrorResponse().toBuilder().setErrorCode(RaftError.EINTERNAL.getNumber()))
+                    .build();
+        }
+        if (part instanceof ErrorResponse failed && failed.getErrorCode() == RaftError.EIO.getNumber()) {
+            return failed.toBuilder()
+                    .setErrorCode(RaftError.EINTERNAL.getNumber())
                     .build();
         }
         return part;

@@ -37,6 +37,7 @@ final class LogRetention {
     private final Map<String, Long> lastFetch = new ConcurrentHashMap<>();
     private final Map<String, Lag> lags = new HashMap<>();
     private long postponedAfter;
+    private long tablesFetchedAt = System.nanoTime() - ACTIVE_NANOS;
 
     LogRetention(
             PeerWatch peers,
@@ -56,6 +57,15 @@ final class LogRetention {
     void received(String peer, PeerMessage request) {
         if (request.kind() == PeerMessage.Kind.SNAPSHOT_PART) {
             lastFetch.put(peer, System.nanoTime());
+            retainForTransfer();
+        }
+    }
+
+    /** Checkpoints may come before the next check, and the peer's last report may be from before it lost its disk. */
+    private synchronized void retainForTransfer() {
+        if (tables.storedBytes() > 0) {
+            tablesFetchedAt = System.nanoTime();
+            consensus.retainLog(0);
         }
     }
 
@@ -78,7 +88,9 @@ final class LogRetention {
             }
         });
         schedule.postpone(!waiting.isEmpty());
-        consensus.retainLog(tables.storedBytes() == 0 ? Long.MAX_VALUE : oldestNeeded(own, waiting));
+        synchronized (this) {
+            consensus.retainLog(tables.storedBytes() == 0 ? Long.MAX_VALUE : oldestNeeded(own, waiting));
+        }
         if (waiting.isEmpty()) {
             postponedAfter = 0;
         } else if (postponedAfter == 0) {
@@ -99,11 +111,15 @@ final class LogRetention {
         if (logBytes > room.left()) {
             return oldest;
         }
+        boolean fitsTransfer = logBytes < Math.max(MIN_RETAINED_BYTES, 2 * tables.storedBytes());
+        if (fitsTransfer && System.nanoTime() - tablesFetchedAt < ACTIVE_NANOS) {
+            return 0;
+        }
         for (String peer : own.members().all()) {
             MemberReport report = peers.report(peer);
             if (report != null
                     && (receiving.contains(peer)
-                            ? logBytes < Math.max(MIN_RETAINED_BYTES, 2 * tables.storedBytes())
+                            ? fitsTransfer
                             : logBytes < tables.storedBytes() / 2 && report.getLastIndex() >= own.firstIndex())) {
                 oldest = Math.min(oldest, report.getLastIndex());
             }

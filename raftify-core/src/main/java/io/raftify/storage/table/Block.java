@@ -28,10 +28,12 @@ final class Block {
     private static final int LOW_LENGTH_AT = 24;
     private static final int HIGH_LENGTH_AT = 26;
 
+    private final byte[] encoded;
     private final ByteBuffer bytes;
 
-    private Block(ByteBuffer bytes) {
-        this.bytes = bytes;
+    private Block(byte[] encoded) {
+        this.encoded = encoded;
+        this.bytes = ByteBuffer.wrap(encoded);
     }
 
     /** Encodes the blocks of one transaction. */
@@ -39,7 +41,8 @@ final class Block {
 
         Block encode(byte[] low, byte[] high, ByteBuffer content) {
             int end = HEADER_BYTES + low.length + high.length + content.remaining();
-            ByteBuffer bytes = ByteBuffer.allocate(Math.max(end, blockBytes / 2 + 1))
+            byte[] encoded = new byte[Math.max(end, blockBytes / 2 + 1)];
+            ByteBuffer bytes = ByteBuffer.wrap(encoded)
                     .putInt(0)
                     .putInt(end)
                     .putLong(generation)
@@ -49,7 +52,8 @@ final class Block {
                     .put(low)
                     .put(high)
                     .put(content);
-            return new Block(bytes.putInt(0, checksumOf(bytes.array())));
+            bytes.putInt(0, checksumOf(encoded));
+            return new Block(encoded);
         }
     }
 
@@ -60,7 +64,7 @@ final class Block {
             throw new DamagedTablesException(path, "a block is missing");
         }
         byte[] value = found.getValue();
-        Block block = new Block(ByteBuffer.wrap(value));
+        Block block = new Block(value);
         if (value.length < HEADER_BYTES || block.checksum() != checksumOf(value)) {
             throw new DamagedTablesException(path, "a block does not match its checksum");
         }
@@ -91,7 +95,7 @@ final class Block {
     }
 
     byte[] encoded() {
-        return bytes.array();
+        return encoded;
     }
 
     private int highAt() {

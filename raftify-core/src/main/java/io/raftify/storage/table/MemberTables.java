@@ -7,6 +7,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
@@ -195,7 +196,7 @@ public final class MemberTables implements AutoCloseable {
 
     private void deleteLeftovers() {
         Generation used = current.existingGeneration();
-        for (Path file : leftovers) {
+        for (Path file : List.copyOf(leftovers)) {
             if (leftovers.remove(file) && (used == null || !file.equals(used.path()))) {
                 TableDirectory.delete(file);
             }

@@ -1,7 +1,6 @@
 package io.raftify.storage.table;
 
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 
 /** A row or a deletion. Encoded as the lengths of the key (2 bytes) and the value (4 bytes, -1 for a deletion), then both. */
 @SuppressWarnings("ArrayRecordComponent")
@@ -37,13 +36,19 @@ record Row(byte[] key, byte[] value) {
     }
 
     static byte[] keyAt(ByteBuffer rows, int at) {
-        return Arrays.copyOfRange(rows.array(), at + HEADER_BYTES, at + HEADER_BYTES + keyLength(rows, at));
+        return copy(rows, at + HEADER_BYTES, keyLength(rows, at));
+    }
+
+    private static byte[] copy(ByteBuffer rows, int from, int length) {
+        byte[] bytes = new byte[length];
+        rows.get(from, bytes);
+        return bytes;
     }
 
     static byte[] valueAt(ByteBuffer rows, int at) {
         return valueLength(rows, at) < 0
                 ? DELETED
-                : Arrays.copyOfRange(rows.array(), at + HEADER_BYTES + keyLength(rows, at), after(rows, at));
+                : copy(rows, at + HEADER_BYTES + keyLength(rows, at), valueLength(rows, at));
     }
 
     static Row decode(ByteBuffer rows, int at) {

@@ -92,7 +92,9 @@ final class Page {
     }
 
     byte[] keyBytes(int node) {
-        return Arrays.copyOfRange(bytes.array(), offset(node) + NODE_HEADER_BYTES, valueOffset(node));
+        byte[] key = new byte[bytes.getChar(offset(node) + NODE_KEY_SIZE_AT)];
+        bytes.get(offset(node) + NODE_HEADER_BYTES, key);
+        return key;
     }
 
     /** The first node with a key that is not below the given one; {@link #nodes()} if there is none. */
