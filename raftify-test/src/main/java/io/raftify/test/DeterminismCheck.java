@@ -1,5 +1,6 @@
 package io.raftify.test;
 
+import io.raftify.replication.ReplicatedFields;
 import io.raftify.test.Recording.Entry;
 import io.raftify.test.Recording.Query;
 import java.io.ByteArrayInputStream;
@@ -120,7 +121,8 @@ final class DeterminismCheck<T> {
     private @Nullable String queryDifference(List<Query> queries, int after, BeanContext replica, String where) {
         for (Query query : queries) {
             if (query.after() == after) {
-                Answer answer = ask(query, target(replica));
+                // A stored map is readable only under the read lock.
+                Answer answer = ReplicatedFields.read(replica.replicatedBeans(), fields -> ask(query, target(replica)));
                 if (!Likeness.alike(query.thrown(), answer.thrown) || !Likeness.alike(query.answer(), answer.value)) {
                     return "The answer of " + query.call() + " was " + answer(query.answer(), query.thrown())
                             + "; " + where + " it was " + answer(answer.value, answer.thrown)
