@@ -35,6 +35,8 @@ class DocumentedNamesTests {
                         .forEach(used::add);
             }
         }
+        // raftify-coordination is not on this class path, and checks its own properties.
+        used.removeIf(name -> name.startsWith("raftify.coordination."));
 
         assertThat(used).isNotEmpty().filteredOn(name -> !known.contains(name)).isEmpty();
     }
