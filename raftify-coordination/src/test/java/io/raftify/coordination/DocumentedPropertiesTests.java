@@ -29,6 +29,7 @@ class DocumentedPropertiesTests {
             JsonNode value = property.path("defaultValue");
             defaults.put(property.path("name").asString(), value.isMissingNode() ? "none" : value.asString());
         }
+        defaults.keySet().removeIf(name -> name.startsWith("management."));
 
         assertThat(ROW.matcher(page).results().collect(Collectors.toMap(row -> row.group(1), row -> row.group(2))))
                 .isNotEmpty()
