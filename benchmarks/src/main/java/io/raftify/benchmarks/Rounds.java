@@ -83,8 +83,7 @@ final class Rounds implements AutoCloseable {
      */
     private void warmUp(Cluster cluster, List<Cell> cells) {
         Duration each = options.quick() ? options.warmUp() : FIRST_WARM_UP;
-        if (!options.quick()
-                && !cells.stream().allMatch(cell -> cell.operation().locks())) {
+        if (!options.quick()) {
             measure(cluster, MANY_WRITES, Duration.ZERO, LOAD_WARM_UP);
             // What runs once for each group, as the connections do, is still not compiled after large groups.
             measure(cluster, FEW_WRITES, Duration.ZERO, LOAD_WARM_UP.dividedBy(2));

@@ -99,17 +99,7 @@ final class Comparisons {
     private void measure() throws Exception {
         List<Side> sides = new ArrayList<>(results.keySet());
         for (Side side : sides) {
-            // Every cluster warms up equally long, however many workloads it has.
-            long workloads = sides.stream()
-                    .filter(other -> other.target().equals(side.target()))
-                    .count();
-            print(
-                    "warm-up",
-                    side,
-                    side.target()
-                            .measure(
-                                    side.workload(),
-                                    settings.time().multipliedBy(5).dividedBy(workloads)));
+            print("warm-up", side, side.target().measure(side.workload(), warmUp(side)));
         }
         for (int round = 1; round <= settings.rounds(); round++) {
             Collections.reverse(sides);
@@ -123,6 +113,18 @@ final class Comparisons {
                 print("round " + round, side, result);
             }
         }
+    }
+
+    /** On few cores, the JIT compiler needs minutes under full load. A cluster's concurrent workloads share that time. */
+    private Duration warmUp(Side side) {
+        if (side.target() instanceof EtcdCluster || side.workload().callers() == 1) {
+            return settings.time();
+        }
+        return settings.warmUp()
+                .dividedBy(results.keySet().stream()
+                        .filter(other -> other.target().equals(side.target())
+                                && other.workload().callers() > 1)
+                        .count());
     }
 
     /** Waits up to five seconds for background work, such as a checkpoint, that would slow down the next contender. */

@@ -20,6 +20,7 @@ record Settings(
         int callers,
         int rounds,
         Duration time,
+        Duration warmUp,
         boolean growth,
         boolean jfr,
         List<String> jvmOptions,
@@ -34,8 +35,9 @@ record Settings(
               --etcd-entries N   in etcd (100000)
               --keyed-calls N    between a call and its retry (5000000)
               --callers N        concurrent callers (64)
-              --rounds N         measurements of each workload, after a warm-up round (3)
+              --rounds N         measurements of each workload, after the warm-up (5)
               --seconds N        length of a measurement (6)
+              --warm-up N        seconds of unmeasured load on each raftify cluster (150)
               --growth           instead of the rows: fills one member and reports what grows
               --jfr              writes a flight recording for each member and workload
               --jvm OPTION       for the members, after -Xmx256m; repeatable, and -D sets a property
@@ -56,9 +58,11 @@ record Settings(
                 "--callers",
                 "64",
                 "--rounds",
-                "3",
+                "5",
                 "--seconds",
                 "6",
+                "--warm-up",
+                "150",
                 "--work",
                 "benchmarks/target/stored"));
         List<String> jvmOptions = new ArrayList<>();
@@ -89,6 +93,7 @@ record Settings(
                 number(values, "--callers"),
                 number(values, "--rounds"),
                 Duration.ofSeconds(number(values, "--seconds")),
+                Duration.ofSeconds(number(values, "--warm-up")),
                 growth,
                 List.of(arguments).contains("--jfr"),
                 List.copyOf(jvmOptions),
