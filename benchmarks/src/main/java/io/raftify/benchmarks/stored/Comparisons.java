@@ -3,6 +3,7 @@ package io.raftify.benchmarks.stored;
 import io.raftify.benchmarks.contender.Measurement;
 import io.raftify.benchmarks.report.Spread;
 import io.raftify.benchmarks.stored.Workload.Write;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
