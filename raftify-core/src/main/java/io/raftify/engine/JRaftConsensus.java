@@ -338,7 +338,14 @@ final class JRaftConsensus implements Consensus {
 
     @Override
     public void receive(String peer, int kind, ByteString payload, MemberTransport.Responder responder) {
-        inbound.receive(peer, kind, payload, responder);
+        if (kind == MessageKind.INSTALL_SNAPSHOT.number()
+                && services.tables().isUsed()
+                && hooks.requests().isApplying()) {
+            // The snapshot would be loaded after these entries anyway, and they may need checkpoints to fit the heap.
+            responder.refuse("this member is still applying earlier entries");
+        } else {
+            inbound.receive(peer, kind, payload, responder);
+        }
     }
 
     @Override

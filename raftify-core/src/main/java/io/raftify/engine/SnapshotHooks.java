@@ -24,6 +24,7 @@ record SnapshotHooks(SnapshotRequests requests, RetainedLog retained) {
     void install(NodeImpl node, LongSupplier appliedIndex) {
         try {
             Object executor = field(node, "snapshotExecutor").get(node);
+            requests.watch((FSMCaller) field(executor, "fsmCaller").get(executor));
             wrap(
                     executor,
                     "fsmCaller",

@@ -20,6 +20,17 @@ final class SnapshotRequests {
     private static final int SPARE_SLOTS = 1_024;
 
     private final AtomicReference<@Nullable Request> waiting = new AtomicReference<>();
+    private volatile @Nullable FSMCaller queue;
+
+    void watch(FSMCaller caller) {
+        queue = caller;
+    }
+
+    /** Whether committed entries are being applied. The engine takes no snapshot while it receives one. */
+    boolean isApplying() {
+        FSMCaller caller = queue;
+        return caller != null && caller.getLastAppliedIndex() < caller.getLastCommittedIndex();
+    }
 
     /** Replaces {@link FSMCaller#onSnapshotSave}. The engine has one request at a time. */
     boolean submit(FSMCaller caller, SaveSnapshotClosure done) {

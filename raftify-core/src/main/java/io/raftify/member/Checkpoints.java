@@ -118,6 +118,11 @@ final class Checkpoints implements ReplicaTables, MemberTables.Owner {
     }
 
     @Override
+    public boolean isUsed() {
+        return tables.isUsed();
+    }
+
+    @Override
     public boolean isCheckpointDue() {
         return tables.isCheckpointDue();
     }

@@ -9,6 +9,11 @@ public interface ReplicaTables {
 
     ReplicaTables NONE = new ReplicaTables() {};
 
+    /** Whether there are rows that need checkpoints. */
+    default boolean isUsed() {
+        return false;
+    }
+
     /** Whether a requested snapshot must be taken after the current entry, instead of after all committed ones. */
     default boolean isCheckpointDue() {
         return false;

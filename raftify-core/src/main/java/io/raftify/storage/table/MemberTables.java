@@ -92,10 +92,15 @@ public final class MemberTables implements AutoCloseable {
         current.requireUsable();
     }
 
+    /** Whether a snapshot includes tables. */
+    public boolean isUsed() {
+        return owner.isDurable() && current.isUsed();
+    }
+
     /** Fixes the tables for a snapshot; null if it includes none. */
     public @Nullable Checkpoint freeze() {
         requireUsable();
-        return owner.isDurable() && current.isUsed() ? current.freeze() : null;
+        return isUsed() ? current.freeze() : null;
     }
 
     /** The checkpoint's snapshot is now the one that a restart finds. */
@@ -235,8 +240,13 @@ public final class MemberTables implements AutoCloseable {
     public boolean isFull() {
         TableSet set = current;
         Checkpoint merging = merger.unmerged();
-        long unmerged = Math.max(0, set.frozenBytes() - (merging == null ? 0 : merging.mergedBytes()));
-        return set.activeBytes() + unmerged / 4 * 3 > 2 * checkpointBytes && owner.isDurable();
+        long limit = 2 * checkpointBytes;
+        long frozen = set.frozenBytes();
+        long unmerged = Math.max(0, frozen - (merging == null ? 0 : merging.mergedBytes()));
+        // Rows that were in the heap from the start have had their space, and would stop all commands for a long merge.
+        long exempt = Math.max(0, set.firstFrozenBytes() - limit);
+        double counted = exempt < frozen ? 1 - (double) exempt / frozen : 0;
+        return set.activeBytes() + unmerged * counted * 0.75 > limit && owner.isDurable();
     }
 
     /** Stops the member if its block file was deleted or replaced. May block on the disk. */

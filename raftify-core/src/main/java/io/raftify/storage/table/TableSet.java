@@ -27,9 +27,11 @@ final class TableSet implements StateTables {
     private final AtomicLong activeBytes = new AtomicLong();
     private final Object opening = new Object();
 
-    private long nextTable = 1;
+    private final AtomicLong nextTable = new AtomicLong(1);
     private long checkpoints;
     private volatile long frozenBytes;
+    private volatile long firstFrozenBytes;
+    private boolean wasFrozen;
     private volatile @Nullable Generation generation;
     private volatile DataDirectory.@Nullable OpenFile file;
     private volatile @Nullable IOException unusable;
@@ -67,7 +69,7 @@ final class TableSet implements StateTables {
             }
         }
         // A load that no snapshot includes may have left rows under higher IDs.
-        nextTable = Math.max(manifest.nextTable(), generation().header().nextTable());
+        nextTable.set(Math.max(manifest.nextTable(), generation().header().nextTable()));
         checkpoints = manifest.checkpoint() - 1;
         return freeze();
     }
@@ -120,7 +122,7 @@ final class TableSet implements StateTables {
             Rows sorted = sort.sorted().logged("Loading the table " + name);
             if (durable) {
                 // No snapshot knows the new ID, so these rows may reach the file ahead of one.
-                generation().merge(sorted, Generation.NO_CHECKPOINT, nextTable, directory.room());
+                generation().merge(sorted, Generation.NO_CHECKPOINT, nextTable.get(), directory.room());
                 table.reset(id, true);
             } else {
                 int prefix = Keys.prefix(id).length;
@@ -139,13 +141,13 @@ final class TableSet implements StateTables {
         return owner.isDurable();
     }
 
-    /** Whether any table was ever written to. Apply thread only. */
+    /** Whether any table was ever written to. */
     boolean isUsed() {
-        return nextTable > 1;
+        return nextTable.get() > 1;
     }
 
     long newTableId() {
-        return nextTable++;
+        return nextTable.getAndIncrement();
     }
 
     void countActive(long bytes) {
@@ -160,17 +162,27 @@ final class TableSet implements StateTables {
         return frozenBytes;
     }
 
+    /** The size of this set's first checkpoint, until that is merged. It holds all rows if the format level was just raised. */
+    long firstFrozenBytes() {
+        return firstFrozenBytes;
+    }
+
     synchronized Checkpoint freeze() {
         checkpoints++;
         List<Table.Layer> layers = new ArrayList<>();
         tables.values().forEach(table -> layers.addAll(table.freeze(checkpoints)));
         frozenBytes = layers.stream().mapToLong(Table.Layer::bytes).sum();
-        return new Checkpoint(this, checkpoints, nextTable, ids(), layers);
+        if (!wasFrozen) {
+            wasFrozen = true;
+            firstFrozenBytes = frozenBytes;
+        }
+        return new Checkpoint(this, checkpoints, nextTable.get(), ids(), layers);
     }
 
     synchronized void release(long merged) {
         tables.values().forEach(table -> table.release(merged));
         frozenBytes = tables.values().stream().mapToLong(Table::frozenBytes).sum();
+        firstFrozenBytes = 0;
     }
 
     TableDirectory directory() {

@@ -13,7 +13,9 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Counters in a table, with their total in the heap. A command increments a number of counters that its index selects. */
 @NullMarked
@@ -25,6 +27,7 @@ final class Counters implements StateMachine {
     private long totalAtSnapshot;
     private long longestInterval;
     private int restores;
+    private volatile CompletableFuture<@Nullable Void> released = CompletableFuture.completedFuture(null);
 
     Counters(int counters) {
         this.counters = counters;
@@ -35,8 +38,22 @@ final class Counters implements StateMachine {
         tables = empty;
     }
 
+    /** Blocks the next command until {@link #release}. */
+    void hold() {
+        released = new CompletableFuture<>();
+    }
+
+    void release() {
+        released.complete(null);
+    }
+
     @Override
-    public synchronized byte[] apply(CommittedCommand command) {
+    public byte[] apply(CommittedCommand command) {
+        released.join();
+        return increment(command);
+    }
+
+    private synchronized byte[] increment(CommittedCommand command) {
         SplittableRandom random = new SplittableRandom(command.index());
         StateTable table = tables.table("counters");
         try {

@@ -49,6 +49,8 @@ class TableCheckpointTests {
 
     @Test
     void interruptedMergeIsCompletedAfterARestart() throws IOException {
+        member.fill(1, 0);
+        member.checkpoint();
         member.fill(ROWS, 1);
         member.mergeSteps.set(1);
         member.tables.committed(member.writeSnapshot());
@@ -65,6 +67,24 @@ class TableCheckpointTests {
         member.awaitMerge();
         member.assertFilled(ROWS, 1);
         assertThat(member.tables.isFull()).isFalse();
+    }
+
+    @Test
+    void rowsFromFormatLevelOneDoNotStopChangesWhileTheyAreMerged() throws IOException {
+        member.durable = false;
+        member.fill(5_000, 1);
+        member.durable = true;
+        member.mergeSteps.set(0);
+        member.tables.committed(member.writeSnapshot());
+
+        member.fill(10, 2);
+        assertThat(member.tables.isFull()).isFalse();
+
+        for (int failedSnapshots = 0; failedSnapshots < 20; failedSnapshots++) {
+            member.table("t").put(key(failedSnapshots), new byte[(int) TableFixture.CHECKPOINT_BYTES / 4]);
+            member.tables.freeze();
+        }
+        assertThat(member.tables.isFull()).isTrue();
     }
 
     @Tag("slow")

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftify.engine.JRaftNodeProvider;
@@ -24,6 +25,7 @@ import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.RepairSettings;
 import io.raftify.storage.DurableFiles;
 import io.raftify.storage.SmallDisk;
+import io.raftify.transport.CallFailure;
 import io.raftify.transport.MemberTransport;
 import io.raftify.transport.grpc.GrpcMemberTransport;
 import java.io.ByteArrayInputStream;
@@ -40,6 +42,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.apache.commons.io.FileUtils;
@@ -61,6 +64,8 @@ class TableClusterTests {
     private final Map<String, Counters> states = new TreeMap<>();
     private final AtomicBoolean holdTransfers = new AtomicBoolean();
     private final CompletableFuture<Runnable> heldRequest = new CompletableFuture<>();
+    private final AtomicInteger installRequests = new AtomicInteger();
+    private volatile String unreachable = "";
     private long acknowledged;
 
     @TempDir
@@ -68,6 +73,7 @@ class TableClusterTests {
 
     @AfterEach
     void stopAll() {
+        states.values().forEach(Counters::release);
         nodes.values().forEach(RaftNode::close);
     }
 
@@ -155,6 +161,32 @@ class TableClusterTests {
         }
     }
 
+    /** The engine takes no snapshot while it receives one. */
+    @Tag("slow")
+    @Test
+    void slowMemberAppliesItsBacklogInBoundedMemoryBeforeItInstallsASnapshot() throws Exception {
+        startCluster(3);
+        increment(10, 500);
+        assertAgreement();
+        String follower = follower();
+        states.get(follower).hold();
+        increment(60, 500);
+        long committed = leader().status().commitIndex();
+        until(() -> nodes.get(follower).status().lastIndex() >= committed);
+        unreachable = follower;
+        increment(2, 500);
+        until(() -> leader().snapshot().get() < leader().status().firstIndex());
+
+        installRequests.set(0);
+        unreachable = "";
+        until(() -> installRequests.get() > 1 || hasSnapshotAfter(follower, committed));
+        states.get(follower).release();
+
+        assertAgreement();
+        assertThat(states.get(follower).restores()).isOne();
+        assertThat(states.get(follower).longestInterval()).isLessThan(4_000);
+    }
+
     @Tag("slow")
     @Test
     void damagedOrMissingBlockFileIsRepairedFromPeers() throws Exception {
@@ -231,11 +263,19 @@ class TableClusterTests {
         return nodes.get(name);
     }
 
-    /** Can hold back one request for the rows of a snapshot. */
+    /** Can hold back one request for the rows of a snapshot, and fail the calls to one member. */
     private MemberTransport transport(RaftNodeSettings settings) {
         MemberTransport real = new GrpcMemberTransport(settings);
         return (MemberTransport) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {MemberTransport.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("call") && arguments[0].equals(unreachable)) {
+                        ((MemberTransport.Callback) arguments[4])
+                                .complete(null, new CallFailure(CallFailure.Kind.NOT_SENT, "unreachable"));
+                        return null;
+                    }
+                    if (method.getName().equals("call") && isInstallRequest((ByteString) arguments[2])) {
+                        installRequests.incrementAndGet();
+                    }
                     if (method.getName().equals("call")
                             && isLaterChunk((ByteString) arguments[2])
                             && holdTransfers.getAndSet(false)) {
@@ -253,6 +293,18 @@ class TableClusterTests {
         } catch (InvalidProtocolBufferException otherRequest) {
             return false;
         }
+    }
+
+    private static boolean isInstallRequest(ByteString payload) {
+        try {
+            return InstallSnapshotRequest.parseFrom(payload).getUri().startsWith("remote://");
+        } catch (InvalidProtocolBufferException otherRequest) {
+            return false;
+        }
+    }
+
+    private boolean hasSnapshotAfter(String name, long index) throws IOException {
+        return new MemberFiles(root.resolve(name)).snapshot().index() > index;
     }
 
     private void wipe(String name) throws IOException {
