@@ -50,8 +50,7 @@ public final class Checkpoint {
     void write(Path file, long state) throws IOException {
         TableDirectory directory = set.directory();
         Generation generation = set.generation();
-        Manifest manifest =
-                new Manifest(state, generation.id(), generation.syncedSequence(), number, nextTable, tables);
+        Manifest manifest = new Manifest(state, generation.id(), syncedSequence(generation), number, nextTable, tables);
         if (directory.isOnDisk()) {
             RowEncoder.write(file, manifest, rows(layers), directory.room());
         } else {
@@ -69,6 +68,17 @@ public final class Checkpoint {
         }
         set.checkInPlace();
         set.requireOpen();
+    }
+
+    private long syncedSequence(Generation generation) throws IOException {
+        try {
+            return generation.syncedSequence();
+        } catch (BlockFile.NoSpaceException full) {
+            throw full;
+        } catch (IOException failed) {
+            set.stop(failed); // The file takes no further writes, so every later snapshot would fail too.
+            throw failed;
+        }
     }
 
     private static Rows rows(List<Table.Layer> layers) {
