@@ -16,8 +16,6 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -44,9 +42,6 @@ final class StoredKeys implements KeyStore {
     private static final String INDEX = "raftify.keys";
     private static final String LONG_LIVED = "raftify.keys.long";
     private static final String SHORT_LIVED = "raftify.keys.short";
-    private static final List<String> TABLES = List.of(INDEX, LONG_LIVED, SHORT_LIVED);
-
-    private final StateTables tables;
 
     /** From a key's id to the number of its row, which is inverted for a short-lived key. */
     private final StateTable index;
@@ -67,7 +62,6 @@ final class StoredKeys implements KeyStore {
     private volatile Usage usage = new Usage(0, 0, 0, KeyBudget.NONE);
 
     private StoredKeys(StateTables tables) {
-        this.tables = tables;
         this.index = tables.table(INDEX);
         this.longLived = new KeyQueue(tables.table(LONG_LIVED));
         this.shortLived = new KeyQueue(tables.table(SHORT_LIVED));
@@ -258,49 +252,16 @@ final class StoredKeys implements KeyStore {
     @Override
     public void write(DataOutputStream out) throws IOException {
         out.writeInt(MARKER);
-        boolean withRows = !tables.isDurable();
-        out.writeBoolean(withRows);
-        if (withRows) {
-            for (String name : TABLES) {
-                writeRows(tables.table(name), out);
-            }
-        }
         longLived.writePositions(out);
         shortLived.writePositions(out);
         out.writeLong(migratedEnd);
-        writeBytes(limitsOf(policy).toByteArray(), out);
-    }
-
-    private static void writeRows(StateTable table, DataOutputStream out) throws IOException {
-        byte[] last = null;
-        List<Map.Entry<byte[], byte[]>> rows;
-        do {
-            rows = table.scan(last, false, false, 1024);
-            for (Map.Entry<byte[], byte[]> row : rows) {
-                out.writeBoolean(true);
-                writeBytes(row.getKey(), out);
-                writeBytes(row.getValue(), out);
-                last = row.getKey();
-            }
-        } while (!rows.isEmpty());
-        out.writeBoolean(false);
-    }
-
-    private static void writeBytes(byte[] bytes, DataOutputStream out) throws IOException {
-        out.writeInt(bytes.length);
-        out.write(bytes);
+        byte[] limits = limitsOf(policy).toByteArray();
+        out.writeInt(limits.length);
+        out.write(limits);
     }
 
     /** Reads what follows the {@link #MARKER}. The tables are those of the same snapshot. */
     static StoredKeys read(DataInputStream in, StateTables tables) throws IOException {
-        if (in.readBoolean()) {
-            for (String name : TABLES) {
-                StateTable table = tables.table(name);
-                while (in.readBoolean()) {
-                    table.put(in.readNBytes(in.readInt()), in.readNBytes(in.readInt()));
-                }
-            }
-        }
         StoredKeys keys = new StoredKeys(tables);
         keys.longLived.readPositions(in);
         keys.shortLived.readPositions(in);

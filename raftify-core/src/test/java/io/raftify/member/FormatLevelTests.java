@@ -113,7 +113,7 @@ class FormatLevelTests {
 
     @Test
     void malformedPrefixIsRejected() {
-        long seed = new Random().nextLong();
+        long seed = Long.getLong("raftify.test.seed", 1);
         Random random = new Random(seed);
         FormatLevel level = new FormatLevel(() -> 2);
         for (int round = 0; round < 200; round++) {

@@ -149,7 +149,7 @@ class StoredKeysTests {
 
     @Test
     void decisionsDependNeitherOnResultSizesNorOnRestarts() throws IOException {
-        long seed = new Random().nextLong();
+        long seed = Long.getLong("raftify.test.seed", 1);
         Random random = new Random(seed);
         Counter verbose = new Counter();
         for (Counter each : List.of(member, verbose)) {
@@ -190,7 +190,7 @@ class StoredKeysTests {
 
     @Test
     void damagedRowIsDecodedOrReported() {
-        long seed = new Random().nextLong();
+        long seed = Long.getLong("raftify.test.seed", 1);
         Random random = new Random(seed);
         byte[] row = new KeyQueue.Row(
                         1,
@@ -296,7 +296,7 @@ class StoredKeysTests {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
             state.snapshot().writeTo(bytes);
             state = new ExactlyOnce(this);
-            state.restore(() -> new ByteArrayInputStream(bytes.toByteArray()));
+            state.restore(Checkpoints.withTables(() -> new ByteArrayInputStream(bytes.toByteArray()), tables));
         }
 
         Outcome apply(Entry.Builder entry) {

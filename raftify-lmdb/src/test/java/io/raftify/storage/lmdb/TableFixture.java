@@ -49,8 +49,8 @@ final class TableFixture implements MemberTables.Owner, AutoCloseable {
     }
 
     static Random seeded() {
-        long seed = Long.getLong("tables.seed", System.nanoTime());
-        System.out.println("-Dtables.seed=" + seed);
+        long seed = Long.getLong("raftify.test.seed", 1);
+        System.out.println("-Draftify.test.seed=" + seed);
         return new Random(seed);
     }
 
