@@ -89,8 +89,12 @@ final class HeapWatch implements AutoCloseable {
         if (directory == null || status.snapshotIndex() == 0) {
             return status.storage().sizeBytes();
         }
+        // With tables on disk, a snapshot's table file holds recent changes or a transfer, and is never loaded twice.
+        boolean tablesOnDisk = Files.isDirectory(Path.of(directory, "tables"));
         try (Stream<Path> files = Files.walk(Path.of(directory, "snapshots"))) {
-            return files.mapToLong(file -> file.toFile().length()).sum();
+            return files.filter(file -> !(tablesOnDisk && file.endsWith("tables")))
+                    .mapToLong(file -> file.toFile().length())
+                    .sum();
         }
     }
 

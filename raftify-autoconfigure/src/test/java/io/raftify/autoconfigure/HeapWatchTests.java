@@ -3,17 +3,24 @@ package io.raftify.autoconfigure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.actuate.RaftHealthIndicator;
+import io.raftify.annotation.ReplicatedCommand;
+import io.raftify.annotation.ReplicatedState;
 import io.raftify.node.RaftNode;
+import io.raftify.replication.StoredMap;
 import java.io.IOException;
 import java.lang.ref.Reference;
 import java.nio.file.Path;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 
 @NullMarked
 @ExtendWith(OutputCaptureExtension.class)
@@ -42,6 +49,38 @@ class HeapWatchTests {
 
             checkRepeatedly(watch, 10, 40);
             assertThat(indicator.health().getDetails()).doesNotContainKey("heapWarning");
+        }
+    }
+
+    @Tag("slow")
+    @Test
+    void storedMapOnDiskIsNotStateThatFillsTheHeap(@TempDir Path directory) throws Exception {
+        try (Members members = new Members(1, directory, App.class).start()) {
+            HeapWatch watch = members.bean("n1", HeapWatch.class);
+            watch.close();
+            members.bean("n1", Pages.class).write(1_000);
+            members.bean("n1", RaftNode.class).snapshot().get();
+
+            checkRepeatedly(watch, 21, 40);
+            assertThat(watch.warning()).isNull();
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableAutoConfiguration
+    @Import(Pages.class)
+    static class App {}
+
+    static class Pages {
+
+        @ReplicatedState
+        private final StoredMap<Integer, String> pages = StoredMap.create();
+
+        @ReplicatedCommand("pages.write")
+        public void write(int count) {
+            for (int page = 0; page < count; page++) {
+                pages.put(page, "x".repeat(1_000));
+            }
         }
     }
 
