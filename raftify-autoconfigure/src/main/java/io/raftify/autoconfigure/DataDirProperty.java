@@ -16,9 +16,9 @@ final class DataDirProperty {
 
     private static final Logger log = LoggerFactory.getLogger(DataDirProperty.class);
 
-    /** The variable syntax of shells, Kubernetes and Windows. */
+    /** The variable syntax of shells, Kubernetes, Windows, Helm and Maven. */
     private static final Pattern FOREIGN_VARIABLE =
-            Pattern.compile("(?<!\\w)\\$[A-Za-z_]\\w*|\\$\\(\\w+\\)|%[A-Za-z_]\\w{2,}%");
+            Pattern.compile("(?<!\\w)\\$[A-Za-z_]\\w*|\\$\\(\\w+\\)|%[A-Za-z_]\\w{2,}%|\\{\\{.+?}}|(?<!\\w)@[\\w.-]+@");
 
     private static final Pattern LEADING_PLACEHOLDER = Pattern.compile("(\\$\\{[^:}]+})[/\\\\]");
 

@@ -52,7 +52,7 @@ final class InvalidSettingFailureAnalyzer extends AbstractFailureAnalyzer<Invali
                 "Set 'raftify.node-id' to the name of this member among the keys of"
                         + " 'raftify.cluster.peers', or list it there. A key with characters other than letters, digits,"
                         + " '-' and '.' must be written in brackets, as in 'raftify.cluster.peers[node_1]'."
-                        + " In the environment, list all in one variable: RAFTIFY_CLUSTER_PEERS=app-0=host0:7400,app-1=host1:7400.";
+                        + " A key in the name of an environment variable becomes lower case, so list all in one variable: RAFTIFY_CLUSTER_PEERS=app-0=host0:7400,app-1=host1:7400.";
             case "peers" ->
                 "Set 'raftify.cluster.peers.<node id>' to host:port for every member, this one included,"
                         + " for example 'raftify.cluster.peers." + environment.getProperty("raftify.node-id", "n1")

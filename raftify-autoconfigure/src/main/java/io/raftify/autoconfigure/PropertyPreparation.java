@@ -1,20 +1,28 @@
 package io.raftify.autoconfigure;
 
 import io.raftify.node.StorageType;
+import io.raftify.replication.ReplicatedBeans;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.config.InstantiationAwareBeanPostProcessor;
+import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.context.support.PropertySourcesPlaceholderConfigurer;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.PropertySources;
 
-/** Checks, normalizes and completes the {@code raftify.*} properties before any bean is bound to them. */
+/**
+ * Checks, normalizes and completes the {@code raftify.*} properties just before the first bean reads them. Not earlier: beans of the
+ * application may still add some, such as the peers.
+ */
 final class PropertyPreparation implements BeanFactoryPostProcessor {
 
     private final ConfigurableEnvironment environment;
     private Map<String, String> peers = Map.of();
+    private boolean prepared;
 
     PropertyPreparation(ConfigurableEnvironment environment) {
         this.environment = environment;
@@ -22,19 +30,38 @@ final class PropertyPreparation implements BeanFactoryPostProcessor {
 
     @Override
     public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
-        if (Boolean.getBoolean("spring.aot.processing")) {
-            return; // The build does not have the environment of the deployment.
+        beans.addBeanPostProcessor(new InstantiationAwareBeanPostProcessor() {
+            @Override
+            public @Nullable Object postProcessBeforeInstantiation(Class<?> type, String name) {
+                if (readsProperties(type)) {
+                    prepareOnce(beans);
+                }
+                return null;
+            }
+        });
+    }
+
+    private static boolean readsProperties(Class<?> type) {
+        return type == ReplicatedBeans.class
+                || (type.getName().startsWith("io.raftify.")
+                        && type.isAnnotationPresent(ConfigurationProperties.class));
+    }
+
+    private synchronized void prepareOnce(ConfigurableListableBeanFactory beans) {
+        if (prepared) {
+            return;
         }
         PropertyValues values = new PropertyValues(environment, sources(beans));
         List<KnownProperty> known = KnownProperty.load(beans.getBeanClassLoader());
         new UnknownProperties(known, values).report();
         known.forEach(property -> ScalarProperties.normalize(property, values));
         if (configuresMember(beans)) {
-            prepareMember(values, new Standalone(values, beans.getBeanClassLoader()));
+            prepareMember(values, new Standalone(values, environment, beans.getBeanClassLoader()));
         }
         if (!values.raw(PeersProperty.NAME).isEmpty() && peers.isEmpty()) {
             values.set(PeersProperty.NAME, ""); // Unused, but the binder would reject a string.
         }
+        prepared = true;
     }
 
     private void prepareMember(PropertyValues values, Standalone standalone) {
@@ -56,7 +83,7 @@ final class PropertyPreparation implements BeanFactoryPostProcessor {
     }
 
     /** The addresses by node id, in whichever form they were configured. */
-    Map<String, String> peers() {
+    synchronized Map<String, String> peers() {
         return peers;
     }
 

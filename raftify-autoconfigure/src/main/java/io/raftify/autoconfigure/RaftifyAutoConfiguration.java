@@ -7,6 +7,7 @@ import io.raftify.replication.ReplicationSettings;
 import java.lang.reflect.Modifier;
 import java.nio.file.Path;
 import org.springframework.beans.factory.annotation.AnnotatedBeanDefinition;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
@@ -16,6 +17,7 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.context.annotation.Role;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 
@@ -48,6 +50,12 @@ public final class RaftifyAutoConfiguration {
     @Bean
     static PropertyPreparation raftifyPropertyPreparation(ConfigurableEnvironment environment) {
         return new PropertyPreparation(environment);
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static NewerSections raftifyNewerSections() {
+        return new NewerSections();
     }
 
     @Bean

@@ -2,15 +2,23 @@ package io.raftify.autoconfigure;
 
 import io.raftify.node.StorageType;
 import java.io.File;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.boot.cloud.CloudPlatform;
+import org.springframework.core.env.Environment;
+import org.springframework.util.ResourceUtils;
 
 /** Supplies the settings of a single member: on request, or for an unconfigured application in a test or under DevTools. */
 final class Standalone {
@@ -22,12 +30,15 @@ final class Standalone {
     private static final String JOIN = "raftify.cluster.join";
     private static final String HOST = "127.0.0.1";
     private static final int PORT = 7400;
+    private static final List<String> BUILD_FILES = List.of("pom.xml", "build.gradle", "build.gradle.kts");
 
     private final PropertyValues values;
+    private final Environment environment;
     private final @Nullable ClassLoader classLoader;
 
-    Standalone(PropertyValues values, @Nullable ClassLoader classLoader) {
+    Standalone(PropertyValues values, Environment environment, @Nullable ClassLoader classLoader) {
         this.values = values;
+        this.environment = environment;
         this.classLoader = classLoader;
     }
 
@@ -48,7 +59,7 @@ final class Standalone {
         if (disposable) {
             values.set("raftify.storage.type", StorageType.MEMORY);
         } else if (values.get(DataDirProperty.NAME).isBlank()) {
-            values.set(DataDirProperty.NAME, "raftify-data/" + nodeId);
+            useDefaultDirectory("raftify-data/" + nodeId);
         }
         if (unconfigured && !disposable) {
             log.warn(
@@ -56,6 +67,17 @@ final class Standalone {
                     NAME);
         }
         return peers.isEmpty() ? Map.of(nodeId, HOST + ":" + port(disposable ? 0 : PORT)) : peers;
+    }
+
+    /** A container without a volume, or another working directory, would otherwise lose the data without a word. */
+    private void useDefaultDirectory(String directory) {
+        values.set(DataDirProperty.NAME, directory);
+        if (values.isTrue(NAME) && !new File(directory).exists()) {
+            log.warn(
+                    "The standalone member starts empty in '{}', below the working directory. In a container, set '{}' to a volume.",
+                    new File(directory).getAbsolutePath(),
+                    DataDirProperty.NAME);
+        }
     }
 
     /** Ignoring the other peers could create one cluster per member. Only a member that has grown may list them. */
@@ -79,11 +101,23 @@ final class Standalone {
                         frames.anyMatch(frame -> frame.getClassName().startsWith("org.springframework.test.context.")));
     }
 
-    /** DevTools does not use its class loader for a packaged application, except for remote restarts. */
+    /** DevTools alone is not enough: it also runs in an image with unpacked classes, if it was deployed by accident. */
     private boolean underDevTools() {
-        return classLoader != null
-                && classLoader.getClass().getName().startsWith("org.springframework.boot.devtools.")
-                && values.raw("spring.devtools.remote.secret").isEmpty();
+        CloudPlatform platform = CloudPlatform.getActive(environment);
+        return classLoader instanceof URLClassLoader restarting
+                && restarting.getClass().getName().startsWith("org.springframework.boot.devtools.")
+                && (platform == null || platform == CloudPlatform.NONE)
+                && values.raw("spring.devtools.remote.secret").isEmpty()
+                && Stream.of(restarting.getURLs()).anyMatch(Standalone::isInProject);
+    }
+
+    private static boolean isInProject(URL classes) {
+        try {
+            return Stream.iterate(ResourceUtils.getFile(classes), Objects::nonNull, File::getParentFile)
+                    .anyMatch(directory -> BUILD_FILES.stream().anyMatch(name -> new File(directory, name).exists()));
+        } catch (FileNotFoundException notADirectory) {
+            return false;
+        }
     }
 
     private static int port(int preferred) {

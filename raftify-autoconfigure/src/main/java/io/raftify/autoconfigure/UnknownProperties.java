@@ -23,8 +23,8 @@ final class UnknownProperties {
     private static final String PREFIX = "raftify";
 
     /** The variables of the CLI, and those that Kubernetes sets for a service whose name starts with the prefix. */
-    private static final Pattern OTHER_VARIABLES =
-            Pattern.compile("raftify\\.(at|user|token|service|opts|debug|(.*\\.)?(service\\.(host|port.*)|port\\[.*))");
+    private static final Pattern OTHER_VARIABLES = Pattern.compile(
+            "raftify(\\[\\d+])?\\.(at|user|token|service|opts|debug|(.*\\.)?(service\\.(host|port.*)|port\\[.*))");
 
     private final List<KnownProperty> known;
     private final PropertyValues values;
@@ -81,11 +81,12 @@ final class UnknownProperties {
         return spelling.equals(name) || (property.hasElements() && spelling.isAncestorOf(name));
     }
 
-    /** An empty YAML section, another program's variable, or a key that a known property refers to. */
+    /** An empty YAML section, a setting of tests, another program's variable, or a key that a known property refers to. */
     private boolean isHarmless(ConfigurationProperty property, boolean variables) {
         ConfigurationPropertyName name = property.getName();
         String value = property.getValue().toString();
-        return (variables && (OTHER_VARIABLES.matcher(name.toString()).matches() || value.startsWith("tcp://")))
+        return name.toString().startsWith("raftify.test.")
+                || (variables && (OTHER_VARIABLES.matcher(name.toString()).matches() || value.startsWith("tcp://")))
                 || known.stream()
                         .anyMatch(each -> (value.matches("|\\{}") && name.isAncestorOf(each.name()))
                                 || flat(values.raw(each.name().toString()))

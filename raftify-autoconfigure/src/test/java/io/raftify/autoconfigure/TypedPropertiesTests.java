@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftify.node.RaftNodeSettings;
+import io.raftify.replication.ReplicatedBeans;
 import io.raftify.replication.ReplicationSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
@@ -35,6 +37,7 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.support.PropertySourcesPlaceholderConfigurer;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.core.io.ByteArrayResource;
@@ -54,12 +57,14 @@ class TypedPropertiesTests {
         $DATA         | $DATA was not expanded
         $(POD_NAME)   | $(POD_NAME) was not expanded
         %DATA%        | %DATA% was not expanded
+        {{ .Data }}   | {{ .Data }} was not expanded
+        @data.dir@    | @data.dir@ was not expanded
         """)
     void unexpandedVariableIsRejectedUnlessDataIsAlreadyThere(String variable, String message, CapturedOutput output)
             throws IOException {
         Path literal = directory.resolve(variable).resolve("n1");
         String yaml = "data-dir: '" + literal + "'";
-        assertThatThrownBy(() -> settings(yaml)).hasMessageContaining(message);
+        assertThatThrownBy(() -> settings(yaml)).hasStackTraceContaining(message);
         assertThat(directory).isEmptyDirectory();
 
         Files.createFile(Files.createDirectories(literal).resolve("member.lock"));
@@ -136,7 +141,9 @@ class TypedPropertiesTests {
     @Test
     void wrongPrefixAndMisspelledVariableAreReportedWithoutValues(CapturedOutput output) {
         variables.put("RAFTIFY_ELECTION_TIMOUT", "hunter2");
-        load("{spring.raftify.node-id: n1, raftfy.data-dir: d}").close();
+        try (ConfigurableApplicationContext context = load("{spring.raftify.node-id: n1, raftfy.data-dir: d}")) {
+            context.getBean(RaftifyProperties.class);
+        }
 
         assertThat(output)
                 .contains("mean 'raftify.node-id'", "mean 'raftify.data-dir'", "RAFTIFY_ELECTION_TIMOUT")
@@ -158,11 +165,13 @@ class TypedPropertiesTests {
                 "h",
                 "RAFTIFY_PORT_80_TCP_PORT",
                 "80",
+                "RAFTIFY_0_SERVICE_HOST",
+                "h",
                 "RAFTIFY_BASE",
                 "base"));
 
         RaftNodeSettings settings = settings(
-                "dataDir: '${RAFTIFY_BASE}/n1', proposal.max_pending: 3, snapshot.interval: 0, state.discard: [a.b], read: , repair: {}");
+                "dataDir: '${RAFTIFY_BASE}/n1', proposal.max_pending: 3, snapshot.interval: 0, state.discard: [a.b], read: , repair: {}, test.seed: 1");
 
         assertThat(settings.peers()).containsOnlyKeys("n1", "n2");
         // The build passes system properties of its own to the tests.
@@ -250,7 +259,46 @@ class TypedPropertiesTests {
     }
 
     @Test
-    void standaloneNeedsNoOtherProperty() {
+    void propertiesThatABeanAddsAreUsed() {
+        try (ConfigurableApplicationContext context = context("data-dir: '${VOLUME}/n1'")) {
+            // As a DynamicPropertyRegistrar or a discovery bean does, after the bean factory was post-processed.
+            context.getEnvironment()
+                    .getPropertySources()
+                    .addFirst(new MapPropertySource(
+                            "discovered", Map.of("raftify.cluster.peers.n2", "b:2", "VOLUME", directory.toString())));
+
+            RaftNodeSettings settings = context.getBean(RaftNodeSettings.class);
+
+            assertThat(settings.peers()).containsOnlyKeys("n1", "n2");
+            assertThat(settings.dataDir()).isEqualTo(directory.resolve("n1"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"format", "monitoring", "repair", "replay", "state", "storage.lmdb"})
+    void applicationMayOwnAKeyThatLaterBecameASection(String key, CapturedOutput output) {
+        try (ConfigurableApplicationContext context = context(key + ": mine")) {
+            assertThat(context.getBean(RaftNodeSettings.class).nodeId()).isEqualTo("n1");
+            assertThat(context.getBean(FormatProperties.class).maxLevel()).isNull();
+            assertThat(context.getBean(MonitoringProperties.class).slowCallThreshold())
+                    .hasSeconds(1);
+            assertThat(context.getEnvironment().getProperty("raftify." + key)).isEqualTo("mine");
+        }
+        assertThat(output).contains("'raftify." + key + "'", "unknown and ignored");
+    }
+
+    @Test
+    void valuesThatCodeReadsFromTheEnvironmentAreNormalizedToo() {
+        try (ConfigurableApplicationContext context = context("proposal.atomic: '\"true\"'")) {
+            context.getBean(ReplicatedBeans.class);
+
+            assertThat(context.getEnvironment().getProperty("raftify.proposal.atomic"))
+                    .isEqualTo("true");
+        }
+    }
+
+    @Test
+    void standaloneNeedsNoOtherPropertyAndNamesItsNewDirectory(CapturedOutput output) {
         try (ConfigurableApplicationContext context = load("raftify.standalone: true")) {
             RaftNodeSettings settings = context.getBean(RaftNodeSettings.class);
 
@@ -258,6 +306,8 @@ class TypedPropertiesTests {
             assertThat(settings.storageType()).isEqualTo("file");
             assertThat(settings.peers()).containsOnlyKeys("n1");
         }
+        assertThat(output)
+                .contains("starts empty in '" + Path.of("raftify-data", "n1").toAbsolutePath(), "volume");
     }
 
     private String peersOf(String nodeId, String peers) {
@@ -291,10 +341,13 @@ class TypedPropertiesTests {
             }
         };
         context.setEnvironment(environment(yaml));
-        context.register(PropertySourcesPlaceholderConfigurer.class, RaftifyAutoConfiguration.class);
+        context.register(PropertySourcesPlaceholderConfigurer.class, RaftifyAutoConfiguration.class, Monitoring.class);
         context.refresh();
         return context;
     }
+
+    @EnableConfigurationProperties(MonitoringProperties.class)
+    static class Monitoring {}
 
     private ConfigurableEnvironment environment(String yaml) {
         ConfigurableEnvironment environment = new StandardEnvironment();
