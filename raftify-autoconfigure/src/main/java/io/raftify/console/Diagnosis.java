@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +62,7 @@ final class Diagnosis {
                     Severity.CRITICAL,
                     self,
                     self + " has stopped after a failure",
-                    Objects.requireNonNullElse(status.failure(), "Its log has the cause"),
+                    withoutValues(Objects.requireNonNullElse(status.failure(), "Its log has the cause")),
                     "Fix the cause and restart it. Open another member's console for the state of the cluster.",
                     "A member is not ready");
         } else if (status.role() == Role.REMOVED) {
@@ -119,6 +120,28 @@ final class Diagnosis {
                     "Fix the cause that the health detail snapshotFailure names.",
                     "Snapshots fail");
         }
+    }
+
+    /** The message of what a command threw can quote its arguments. */
+    private static String withoutValues(String failure) {
+        return failure.replaceFirst("(?s)(could not be applied: [\\w.$]+):.*", "$1. Its log has the details");
+    }
+
+    /** Shows {@link RaftNode#warnings()}, each of which names its own action. */
+    void checkWarnings(Map<String, String> warnings) {
+        warnings.forEach((name, warning) -> {
+            if (name.equals("otherCluster")) {
+                add(
+                        Severity.CRITICAL,
+                        null,
+                        "Two clusters have the same name",
+                        warning,
+                        "",
+                        "A member does not catch up after recovery");
+            } else {
+                add(Severity.WARNING, self, self + " needs an operator", warning, "", "A member is not ready");
+            }
+        });
     }
 
     void checkCluster() {

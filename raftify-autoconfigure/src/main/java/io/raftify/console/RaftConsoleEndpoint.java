@@ -132,6 +132,7 @@ public final class RaftConsoleEndpoint {
         String refusal = stateMachine == null ? null : stateMachine.refusal();
         Diagnosis diagnosis = new Diagnosis(status, samples);
         diagnosis.checkMember(refusal);
+        diagnosis.checkWarnings(node.warnings());
         diagnosis.checkCluster();
         diagnosis.checkCalls(stateMachine == null ? null : stateMachine.inProgress());
         diagnosis.checkUpkeep(node, heapWarning.get());

@@ -234,6 +234,7 @@ async function updateTable(id, link, render, whenAbsent) {
     if (link) render(await getJson(link));
     else show(id, note(whenAbsent));
   } catch (failure) {
+    if (id === 'timers') timerFindings = [];
     show(id, note(failure.message));
   }
 }

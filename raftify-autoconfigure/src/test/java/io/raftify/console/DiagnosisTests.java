@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -56,6 +57,33 @@ class DiagnosisTests {
         assertThat(titles(Role.LEADER, "n1")).containsExactly("No redundancy");
     }
 
+    @Test
+    void failureIsShownWithoutTheMessageOfTheApplicationsException() {
+        Diagnosis diagnosis = new Diagnosis(
+                status(
+                        Role.FAILED,
+                        null,
+                        "Entry 7 (term 1) could not be applied: java.lang.NumberFormatException: For input\n\"secret\""),
+                List.of());
+
+        diagnosis.checkMember(null);
+
+        assertThat(diagnosis.findings().toString())
+                .contains("Entry 7", "NumberFormatException")
+                .doesNotContain("secret");
+    }
+
+    @Test
+    void warningsOfTheMemberAreFindings() {
+        Diagnosis diagnosis = new Diagnosis(status(Role.LEADER, "n1", null), List.of());
+
+        diagnosis.checkWarnings(Map.of("snapshotDamage", "Damaged", "otherCluster", "Split"));
+
+        assertThat(diagnosis.findings())
+                .map(finding -> finding.severity() + " " + finding.detail())
+                .containsExactly("CRITICAL Split.", "WARNING Damaged.");
+    }
+
     private static PeerStatus peer(String id, Role role, int silentSeconds, long applied) {
         return new PeerStatus(
                 id,
@@ -73,8 +101,9 @@ class DiagnosisTests {
                 null);
     }
 
-    private static List<String> titles(Role role, @Nullable String leader, PeerStatus... peers) throws IOException {
-        NodeStatus status = new NodeStatus(
+    private static NodeStatus status(
+            Role role, @Nullable String leader, @Nullable String failure, PeerStatus... peers) {
+        return new NodeStatus(
                 "n1",
                 "test",
                 role,
@@ -91,8 +120,12 @@ class DiagnosisTests {
                 true,
                 List.of(peers),
                 new StorageStatus("memory", "none", null, 1, 0, null),
-                null,
+                failure,
                 null);
+    }
+
+    private static List<String> titles(Role role, @Nullable String leader, PeerStatus... peers) throws IOException {
+        NodeStatus status = status(role, leader, null, peers);
         LatencyHistogram.Summary idle = new LatencyHistogram().drain(1);
         Diagnosis diagnosis = new Diagnosis(
                 status,
