@@ -7,6 +7,7 @@ import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -120,9 +121,16 @@ final class JsonArguments {
         return read;
     }
 
-    /** Without Jackson's advice to configure the mapper, which a remote caller cannot follow. */
+    /** With the field, and without Jackson's advice to configure the mapper, which a remote caller cannot follow. */
     private static String reason(JacksonException unreadable) {
-        return String.valueOf(unreadable.getOriginalMessage()).replaceFirst(" \\(but could if coercion.*", "");
+        String path = unreadable.getPath().stream()
+                .map(step ->
+                        step.getPropertyName() != null ? "." + step.getPropertyName() : "[" + step.getIndex() + "]")
+                .collect(Collectors.joining())
+                .replaceFirst("^\\.", "");
+        return String.valueOf(unreadable.getOriginalMessage())
+                        .replaceFirst(" \\((but could if coercion|set `?DeserializationFeature).*", "")
+                + (path.isEmpty() ? "" : " (at " + path + ")");
     }
 
     private static UnsupportedArgumentException refused(String why) {

@@ -25,6 +25,8 @@ class JsonArgumentsTests {
 
     record Line(String sku, Integer quantity, BigDecimal price) {}
 
+    record Amount(long cents) {}
+
     @JsonIgnoreProperties(ignoreUnknown = true)
     record Open(String name) {}
 
@@ -36,6 +38,8 @@ class JsonArgumentsTests {
         void count(long[] counts);
 
         void open(Open value);
+
+        void move(Amount amount);
     }
 
     @ParameterizedTest
@@ -50,12 +54,15 @@ class JsonArgumentsTests {
         order | [[{"sku":"a"},{"suk":"b"}]]        | 'suk'. Did you mean 'sku'?
         order | [[{"sku":"a","quantiy":1}]]        | Did you mean 'quantity'?
         order | [[{"qty":1}]]                      | Did you mean 'quantity'?
+        order | [[{},{"quantity":1.5}]]            | at [1].quantity
+        move  | [{"cnets":5}]                      | cents
         order | [[{"SKU":"a"}]]                    | Did you mean 'sku'?
         """)
     void argumentThatWouldBeAlteredIsRejected(String method, String arguments, String message) {
         assertThatThrownBy(() -> read(method, arguments))
                 .isInstanceOf(UnsupportedArgumentException.class)
-                .hasMessageContaining(message);
+                .hasMessageContaining(message)
+                .hasMessageNotContaining("DeserializationFeature");
     }
 
     @Test

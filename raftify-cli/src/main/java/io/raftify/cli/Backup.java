@@ -13,6 +13,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Downloads a backup. The file gets its name only when it is complete and synced. */
 @Command(name = "backup", description = "Saves the state of the cluster in a file, from which a new cluster can begin.")
@@ -34,15 +36,24 @@ final class Backup implements Runnable {
         if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
             throw new Failure(Failure.REFUSED, file + " already exists. Choose another name.");
         }
+        if (!Files.isDirectory(file.toAbsolutePath().resolveSibling("."))) {
+            throw new Failure(Failure.REFUSED, "The directory of " + file + " does not exist. Create it first.");
+        }
         try {
             long index = download(cli, file);
-            cli.out()
-                    .println(
-                            stale
-                                    ? file + " has this member's state up to entry " + index
-                                            + ". It may lack acknowledged commands."
-                                    : file + " has everything that was acknowledged until now.");
-            cli.out().flush();
+            JsonNode saved = JsonMapper.shared()
+                    .createObjectNode()
+                    .put("file", file.toString())
+                    .put("index", index)
+                    .put("stale", stale);
+            cli.print(
+                    saved,
+                    () -> cli.out()
+                            .println(
+                                    stale
+                                            ? file + " has this member's state up to entry " + index
+                                                    + ". It may lack acknowledged commands."
+                                            : file + " has everything that was acknowledged until now."));
         } catch (IOException failed) {
             throw new Failure(Failure.REFUSED, file + " could not be written: " + failed);
         }

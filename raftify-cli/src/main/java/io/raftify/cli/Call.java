@@ -47,7 +47,8 @@ final class Call extends Subcommand {
             names = "--service",
             paramLabel = "URL",
             defaultValue = "${env:RAFTIFY_SERVICE:-http://localhost:9090}",
-            description = "Where a member's gRPC server is; https for TLS. Default: ${DEFAULT-VALUE}")
+            description =
+                    "Where a member's gRPC server is; https for TLS. Default: RAFTIFY_SERVICE, or http://localhost:9090")
     private URI service = URI.create("http://localhost:9090");
 
     @Override

@@ -2,6 +2,8 @@ package io.raftify.cli;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.ConnectException;
+import java.net.ProtocolException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -160,18 +162,34 @@ final class Member {
         return (authorization == null ? request : request.header("Authorization", authorization)).build();
     }
 
+    /** Asynchronous, because the timeout of a request does not cover the body of the answer. */
     private HttpResponse<String> exchange(HttpRequest.Builder request) {
+        CompletableFuture<HttpResponse<String>> answer =
+                http.sendAsync(authorized(request), HttpResponse.BodyHandlers.ofString());
         try {
-            return http.send(authorized(request.timeout(PATIENCE)), HttpResponse.BodyHandlers.ofString());
-        } catch (IOException unreachable) {
-            throw new Failure(
-                    Failure.NO_ANSWER,
-                    "No answer from " + endpoint + ": " + unreachable
-                            + "\nCheck that the member runs, and that --at has the scheme and HTTP port of its actuator, not its Raft port.");
+            return answer.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        } catch (ExecutionException unreachable) {
+            Throwable cause = unreachable.getCause();
+            // A protocol error quotes the bytes that it received.
+            throw noAnswer(
+                    cause instanceof ProtocolException
+                            ? ": this port does not speak HTTP."
+                            : cause instanceof ConnectException ? ": no connection could be made." : ": " + cause);
+        } catch (TimeoutException stalled) {
+            throw noAnswer(" within " + PATIENCE.toSeconds() + " s.");
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new Failure(Failure.NO_ANSWER, "Interrupted");
+        } finally {
+            answer.cancel(true);
         }
+    }
+
+    private Failure noAnswer(String detail) {
+        return new Failure(
+                Failure.NO_ANSWER,
+                "No answer from " + endpoint + detail
+                        + "\nCheck that the member runs, and that --at has the scheme and HTTP port of its actuator, not its Raft port.");
     }
 
     private JsonNode send(HttpRequest.Builder request) {
@@ -192,7 +210,10 @@ final class Member {
             case 404, 405 ->
                 "There is no such operation at " + response.uri()
                         + ". Expose the endpoint (management.endpoints.web.exposure.include=" + endpointId
-                        + ") and open it (management.endpoint." + endpointId + ".access=" + access + ")";
+                        + ") and open it (management.endpoint." + endpointId + ".access=" + access + ")"
+                        + (endpointId.equals("raftlocks")
+                                ? ". It also needs the dependency io.raftify:raftify-coordination"
+                                : "");
             default -> answered + detail;
         };
     }

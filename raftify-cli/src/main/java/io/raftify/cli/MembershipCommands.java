@@ -2,6 +2,7 @@ package io.raftify.cli;
 
 import static io.raftify.cli.Raftify.text;
 
+import io.raftify.node.PeerAddress;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -34,6 +35,7 @@ final class MembershipCommands {
                 if (status.has("format")) {
                     table.row("format", format(status.path("format")));
                 }
+                addUnreachablePeers(status, table);
                 status.path("warnings")
                         .properties()
                         .forEach(warning ->
@@ -45,6 +47,28 @@ final class MembershipCommands {
                 }
                 table.print(cli.out());
             });
+        }
+
+        private static void addUnreachablePeers(JsonNode status, Table table) {
+            int voters = role(status).equals("learner") ? 0 : 1;
+            int reached = voters;
+            for (JsonNode peer : status.path("peers")) {
+                boolean connected = peer.path("connected").asBoolean();
+                if (peer.path("voter").asBoolean()) {
+                    voters++;
+                    reached += connected ? 1 : 0;
+                }
+                if (!connected) {
+                    table.row(
+                            "unreachable",
+                            text(peer, "nodeId") + " at " + text(peer, "address") + ": " + text(peer, "lastError"));
+                }
+            }
+            if (reached <= voters / 2 && !status.hasNonNull("leaderId") && !status.hasNonNull("failure")) {
+                table.row(
+                        "no quorum",
+                        reached + " of " + voters + " voters are connected. Start the others, or restore the network.");
+            }
         }
     }
 
@@ -74,6 +98,14 @@ final class MembershipCommands {
 
         @Override
         void run(Raftify cli) {
+            try {
+                PeerAddress.parse(address);
+            } catch (IllegalArgumentException malformed) {
+                throw new Failure(
+                        Failure.REFUSED,
+                        "Nothing changed: '" + address + "' is not an address, because " + malformed.getMessage()
+                                + ". Use HOST:PORT, with the Raft port of " + nodeId + ".");
+            }
             change(cli, "add", Map.of("nodeId", nodeId, "address", address, "learner", learner));
         }
     }

@@ -45,7 +45,7 @@ public final class Raftify {
             scope = ScopeType.INHERIT,
             paramLabel = "URL",
             defaultValue = "${env:RAFTIFY_AT:-http://localhost:8080}",
-            description = "Where a member's actuator is. Default: ${DEFAULT-VALUE}")
+            description = "Where a member's actuator is. Default: RAFTIFY_AT, or http://localhost:8080")
     private URI at = URI.create("http://localhost:8080");
 
     @Option(
@@ -93,7 +93,17 @@ public final class Raftify {
     }
 
     static CommandLine commandLine() {
-        CommandLine line = new CommandLine(new Raftify());
+        CommandLine line = new CommandLine(new Raftify()) {
+            /** Picocli prints a stack trace for an unreadable {@code @file}. */
+            @Override
+            public ParseResult parseArgs(String... arguments) {
+                try {
+                    return super.parseArgs(arguments);
+                } catch (InitializationException unreadable) {
+                    throw new ParameterException(this, unreadable.getMessage(), unreadable);
+                }
+            }
+        };
         Subcommands.addTo(line);
         ArgumentTypes.register(line);
         line.setParameterExceptionHandler((invalid, arguments) -> ErrorReport.usage(invalid));

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.reactor.netty.NettyReactiveWebServerFactory;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Downloading a backup. */
 class BackupTests {
@@ -47,11 +48,20 @@ class BackupTests {
             return DataDirectories.run(
                     "backup",
                     directory.resolve("backup.zip"),
+                    "--json",
                     "--timeout=" + (stalls ? 1 : 60),
                     "--at=http://localhost:" + server.getAddress().getPort());
         } finally {
             server.stop(0);
         }
+    }
+
+    @Test
+    void resultIsPrintedAsJsonOnRequest() throws IOException {
+        Run run = download(200, 0, Files.readAllBytes(RestoreTests.RELEASED), false);
+
+        assertThat(JsonMapper.shared().readTree(run.out()).path("file").asString())
+                .endsWith("backup.zip");
     }
 
     @ParameterizedTest

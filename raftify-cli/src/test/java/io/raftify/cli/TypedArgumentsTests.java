@@ -10,11 +10,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -92,6 +96,7 @@ class TypedArgumentsTests {
         log --at=# -n 1.5                        | whole number
         log --at=# -n 9999999999                 | out of range
         verify ${DATA}/n1                        | did not expand
+        status --at=# @.                         | argument file
         statsu                                   | status
         """)
     void badInputIsAUsageError(String line, String message) {
@@ -139,6 +144,34 @@ class TypedArgumentsTests {
         assertThat(run.err()).contains("Check").doesNotContain("\tat ");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        add n4 127.0.0.1     | Use HOST:PORT
+        backup absent/x.zip  | Create it first
+        locks                | raftify-coordination
+        """)
+    void errorNamesTheAction(String line, String action) {
+        DataDirectories.Run run = DataDirectories.run((Object[]) (line + " --at " + address).split(" ", -1));
+
+        assertThat(run.err()).contains(action).doesNotContain("Exception");
+        assertThat(run.exitCode()).isNotZero();
+    }
+
+    @Test
+    void statusNamesUnreachablePeersAndALostQuorum() {
+        String peers = """
+                {"nodeId":"n1","role":"FOLLOWER","peers":[
+                  {"nodeId":"n2","voter":true,"connected":%s},
+                  {"nodeId":"n3","voter":true,"connected":false,"address":"c:3","lastError":"refused"}]}""";
+        body = peers.replace("%s", "true");
+        assertThat(DataDirectories.succeeds("status", "--at", address).out())
+                .contains("n3 at c:3: refused")
+                .doesNotContain("n2", "no quorum");
+
+        body = peers.replace("%s", "false");
+        assertThat(DataDirectories.succeeds("status", "--at", address).out()).contains("no quorum", "1 of 3 voters");
+    }
+
     @Test
     void credentialsAreAcceptedAsPasted() {
         DataDirectories.succeeds("status", "--at", address, "--token", "Bearer abc\r\n");
@@ -148,6 +181,45 @@ class TypedArgumentsTests {
                         .out())
                 .doesNotContain("pw");
         assertThat(authorization).isEqualTo("Basic YW5uOnB3");
+    }
+
+    @Test
+    @Tag("slow")
+    @Timeout(120)
+    void answerThatNeverEndsIsGivenUp() {
+        server.createContext("/actuator/raft", exchange -> {
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody().write('{');
+            exchange.getResponseBody().flush();
+        });
+
+        DataDirectories.Run run = DataDirectories.run("status", "--at", address);
+
+        assertThat(run.exitCode()).isEqualTo(4);
+        assertThat(run.err()).contains("No answer", "30 s");
+    }
+
+    @Test
+    @Tag("slow")
+    void usageDoesNotShowCredentialsFromTheEnvironment(@TempDir Path directory) throws Exception {
+        Path output = directory.resolve("output");
+        ProcessBuilder builder = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        Raftify.class.getName(),
+                        "call")
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile());
+        builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
+        builder.environment().put("RAFTIFY_AT", "ann:hunter%32@" + address);
+        builder.environment().put("RAFTIFY_SERVICE", "ann:hunter2@" + address);
+        Process process = builder.start();
+        try {
+            assertThat(process.waitFor(2, TimeUnit.MINUTES)).isTrue();
+        } finally {
+            process.destroyForcibly();
+        }
+
+        assertThat(output).content().contains("Usage: raftify call").doesNotContain("hunter");
     }
 
     @Test
