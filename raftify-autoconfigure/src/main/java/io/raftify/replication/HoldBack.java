@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -292,7 +294,16 @@ public final class HoldBack implements RaftNodeListener {
                         method.beanName()));
     }
 
+    /** Called on the apply thread. The listener that hears announcements runs on another thread, and may be behind. */
     boolean isAnnouncedByPeer(String name) {
+        RaftNode member = node.get();
+        if (member != null) {
+            // The status takes a lock of the engine, whose holder may be waiting for the apply thread.
+            CompletableFuture.runAsync(
+                            () -> member.status().peers().forEach(peer -> builds.hear(member, peer.nodeId())))
+                    .completeOnTimeout(null, 1, TimeUnit.SECONDS)
+                    .join();
+        }
         return builds.anyHas(name);
     }
 

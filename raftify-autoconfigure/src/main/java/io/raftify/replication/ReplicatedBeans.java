@@ -44,7 +44,8 @@ public final class ReplicatedBeans implements SmartInitializingSingleton {
     private final ThrownHere thrownHere = new ThrownHere();
     private final Divergence divergence = new Divergence(gate::condemn, gate::mended);
 
-    private final AppliedCommands appliedCommands = new AppliedCommands(this::canHold);
+    private final AppliedCommands appliedCommands =
+            new AppliedCommands(this::canHold, command -> retired().skips(command));
 
     private final TaskHandlers tasks = new TaskHandlers();
     private volatile RetiredBeans retired = new RetiredBeans(List.of());
@@ -99,7 +100,7 @@ public final class ReplicatedBeans implements SmartInitializingSingleton {
                 found.add(bean);
             }
         }
-        tasks.finish(found.beans.values()).ifPresent(found::add);
+        tasks.finish(found.beans.values(), codecs.primary()).ifPresent(found::add);
         retired = RetiredBeans.of(beanFactory, found.beans.values());
         proxied.refuseAllBut(found.byTarget.keySet());
         OtherContexts.refuseAbove(beanFactory);

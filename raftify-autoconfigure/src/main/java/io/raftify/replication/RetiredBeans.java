@@ -38,6 +38,10 @@ record RetiredBeans(List<RetiredBean> all) {
         return all.stream().anyMatch(retired -> retired.bean().equals(bean));
     }
 
+    boolean skips(String command) {
+        return all.stream().anyMatch(retired -> retired.skips(command));
+    }
+
     /** The settings, with the state of these beans among the data that may be discarded. */
     HistorySettings addTo(HistorySettings settings) {
         Set<String> discard = new HashSet<>(settings.discard());

@@ -154,11 +154,12 @@ final class TaskHandlers {
     }
 
     /** Finds the timers. Returns the table as a replicated bean, or nothing if there is no handler: such an application stores no table. */
-    Optional<ReplicatedBean> finish(Collection<ReplicatedBean> beans) {
+    Optional<ReplicatedBean> finish(Collection<ReplicatedBean> beans, CommandCodec codec) {
         beans.forEach(bean -> bean.commands().values().forEach(this::addIfTimer));
         if (names().isEmpty()) {
             return Optional.empty();
         }
+        checkCodec(codec);
         return Optional.of(new ReplicatedBean(
                 TimerTable.BEAN,
                 TimerTable.class,
@@ -166,6 +167,21 @@ final class TaskHandlers {
                 Map.of(COMPLETE.method(), COMPLETE),
                 Map.of(),
                 new BeanState(TimerTable.BEAN, TimerTable.class, List.of(), table)));
+    }
+
+    /** Effects would otherwise run, but never complete. */
+    private static void checkCodec(CommandCodec codec) {
+        for (Class<?> type : List.of(String.class, long.class, void.class)) {
+            Optional<String> problem = codec.problemWith(type);
+            if (problem.isPresent()) {
+                throw new CheckedBean(TimerTable.BEAN, TimerTable.class)
+                        .refused(
+                                null,
+                                "The codec '" + codec.id() + "' cannot encode " + type.getSimpleName()
+                                        + ", which timers and effects need: " + problem.get() + ".",
+                                "Support String, long and void in the codec.");
+            }
+        }
     }
 
     private void addIfTimer(ReplicatedMethod command) {

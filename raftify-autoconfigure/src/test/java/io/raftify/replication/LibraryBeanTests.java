@@ -145,6 +145,32 @@ class LibraryBeanTests {
     }
 
     @Test
+    void beanThatIsAddedAgainAfterItsRetirementWaitsForEveryMember() {
+        List<byte[]> snapshots = new ArrayList<>();
+        runner.run(context -> {
+            context.getBean(Latch.class).lock();
+            snapshots.add(context.getBean(SingleMemberNode.class).writeSnapshot());
+        });
+        context(Script.class)
+                .withBean(RetiredBean.class, () -> new RetiredBean("latch", "latch."))
+                .run(context -> {
+                    SingleMemberNode node = context.getBean(SingleMemberNode.class);
+                    node.restore(snapshots.get(0));
+                    snapshots.add(node.writeSnapshot());
+                });
+        runner.run(context -> {
+            Latch latch = context.getBean(Latch.class);
+            SingleMemberNode node = withPeer(context);
+            node.restore(snapshots.get(1));
+            assertThatThrownBy(latch::lock).isInstanceOf(UnsupportedCommandException.class);
+            peerHas(node, "script.plain");
+            assertThatThrownBy(latch::lock).isInstanceOf(UnsupportedCommandException.class);
+            peerHas(node, "latch.lock", "latch.unlock");
+            latch.lock();
+        });
+    }
+
+    @Test
     void remoteClientsAndTheAtomicPropertyDoNotReachIt() {
         runner.withPropertyValues("raftify.proposal.atomic=true").run(context -> {
             JsonCalls remote = new JsonCalls(context.getBean(ReplicatedBeans.class), context, new JsonMapper());

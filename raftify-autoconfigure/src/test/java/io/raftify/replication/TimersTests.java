@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -231,11 +232,16 @@ class TimersTests {
     void memberStopsInsteadOfDivergingIfOnlyItsPeerHasTheHandler() {
         runner.run(peer -> context(Script.class).run(context -> {
             SingleMemberNode node = context.getBean(SingleMemberNode.class);
-            node.announcedBy(
+            // As just after a restart: listeners run on another thread, and may not have been told yet.
+            node.seenAs(HoldBackTests.with(true, List.of(HoldBackTests.peer("n2", true))));
+            node.announcedQuietlyBy(
                     "n2", HoldBack.BUILD, peer.getBean(SingleMemberNode.class).announced("n1", HoldBack.BUILD));
 
-            assertThatThrownBy(() -> Script.run(context, command -> command.schedule("send", "a", HOUR)))
-                    .isInstanceOf(NodeStoppedException.class);
+            Script.run(peer, command -> {});
+            Script.with(context, command -> command.schedule("send", "a", HOUR));
+            byte[] entry = peer.getBean(SingleMemberNode.class).entries().get(0);
+
+            assertThatThrownBy(node.arrives(entry)::join).hasCauseInstanceOf(NodeStoppedException.class);
             assertThat(node.status().failure()).contains("'send'", "on every member");
         }));
     }
@@ -289,6 +295,18 @@ class TimersTests {
                                 .getFailure()
                                 .isInstanceOf(ReplicatedBeanException.class)
                                 .hasMessageContaining(message)));
+    }
+
+    @Test
+    void codecThatCannotWriteACompletionFailsAtStartup() {
+        CommandCodec codec = Mockito.mock(CommandCodec.class);
+        Mockito.when(codec.id()).thenReturn("strings");
+        Mockito.when(codec.problemWith(long.class)).thenReturn(Optional.of("it is no string"));
+        context(Script.class)
+                .withBean(CommandCodec.class, () -> codec)
+                .run(context -> assertThat(context).hasNotFailed());
+        runner.withBean(CommandCodec.class, () -> codec)
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("cannot encode long"));
     }
 
     private static List<String> keys(ApplicationContext context) {

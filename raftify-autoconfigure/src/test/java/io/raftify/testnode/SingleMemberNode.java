@@ -233,12 +233,17 @@ public final class SingleMemberNode implements RaftNode {
 
     /** From now on, another member is taken to have announced this. */
     public void announcedBy(String peer, String part, byte @Nullable [] content) {
+        announcedQuietlyBy(peer, part, content);
+        listeners.forEach(listener -> listener.announced(peer));
+    }
+
+    /** The same, before the listeners have been told. */
+    public void announcedQuietlyBy(String peer, String part, byte @Nullable [] content) {
         if (content == null) {
             announced.remove(peer + "/" + part);
         } else {
             announced.put(peer + "/" + part, content);
         }
-        listeners.forEach(listener -> listener.announced(peer));
     }
 
     @Override

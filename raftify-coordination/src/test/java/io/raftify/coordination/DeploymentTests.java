@@ -115,7 +115,10 @@ class DeploymentTests {
         deploy(List.of(Retirement.class), n1, n2);
         cluster.awaitAgreement();
 
-        deploy(module, n1, n2, n3);
+        // The others would skip the entry, and later grant the same lock again.
+        deploy(module, n1);
+        assertThatThrownBy(() -> acquire(n1, "other")).isInstanceOf(UnsupportedCommandException.class);
+        deploy(module, n2, n3);
         TestApplication.awaitAdmission(cluster);
         assertThat(acquire(n3, "other").orElseThrow().token()).isGreaterThan(last.token());
         assertThat(n1.bean(MetadataStore.class).get("key")).isNull();

@@ -31,6 +31,7 @@ public final class AppliedCommands implements LibraryState {
     private Set<String> beansInSnapshot = Set.of();
 
     private final Predicate<Applied> known;
+    private final Predicate<String> skipped;
 
     /**
      * A command as entries hold it, and the bean whose state it changed.
@@ -70,7 +71,13 @@ public final class AppliedCommands implements LibraryState {
 
     /** @param known whether this build of the application can hold a state in which that was applied */
     public AppliedCommands(Predicate<Applied> known) {
+        this(known, command -> false);
+    }
+
+    /** @param skipped whether this build skips the entries of a command, because its library bean is retired */
+    public AppliedCommands(Predicate<Applied> known, Predicate<String> skipped) {
         this.known = known;
+        this.skipped = skipped;
     }
 
     public void add(Applied applied, long index) {
@@ -82,9 +89,10 @@ public final class AppliedCommands implements LibraryState {
         return beansInSnapshot.contains(bean);
     }
 
-    /** Whether any command was applied to the bean. */
+    /** Whether the command of any entry was applied to the bean. */
     public boolean uses(String bean) {
-        return first.keySet().stream().anyMatch(applied -> applied.bean().equals(bean));
+        return first.keySet().stream()
+                .anyMatch(applied -> !applied.isWithin() && applied.bean().equals(bean));
     }
 
     public boolean isEmpty() {
@@ -130,7 +138,11 @@ public final class AppliedCommands implements LibraryState {
             if (!known.test(applied)) {
                 throw unknown(applied, index);
             }
-            read.put(applied, index);
+            // A member that skips a command does not park at it, so it must be held back again if the bean returns.
+            read.merge(
+                    skipped.test(applied.command()) ? Applied.within(applied.command(), applied.bean()) : applied,
+                    index,
+                    Math::min);
         }
         beansInSnapshot = read.keySet().stream().map(Applied::bean).collect(Collectors.toSet());
         return () -> first = read;
