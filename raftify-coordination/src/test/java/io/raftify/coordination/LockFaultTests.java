@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Injects faults into a lock's holder while callers on all members contend. Set {@code locks.rounds} and {@code locks.seed}. */
+/** Injects faults into a lock's holder while callers on all members contend. Set {@code locks.rounds} for more. */
 @Tag("slow")
 @RaftClusterTest(
         classes = TestApplication.class,
@@ -96,8 +96,8 @@ class LockFaultTests {
 
     @Test
     void tokensGrowAndStaleHoldersAreFenced(RaftCluster cluster) throws Exception {
-        long seed = Long.getLong("locks.seed", new Random().nextLong());
-        System.out.println("locks.seed=" + seed);
+        long seed = Long.getLong("raftify.test.seed", 1);
+        System.out.println("raftify.test.seed=" + seed);
         Random random = new Random(seed);
         TestApplication.awaitAdmission(cluster);
         ExecutorService threads = Executors.newCachedThreadPool();

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.event.EventListener;
 
-/** Timers, effects and events on three members. {@code -Dtimers.rounds} and {@code -Dseed} control the random series. */
+/** Timers, effects and events on three members. Set {@code timers.rounds} for a longer random series. */
 @NullMarked
 @RaftClusterTest(
         timeout = "120s",
@@ -156,8 +156,8 @@ class TimerFaultTests {
     @Test
     @Tag("slow")
     void everyTimerFiresOnceAndEveryEffectRunsUnderFaults(RaftCluster cluster) {
-        long seed = Long.getLong("seed", System.nanoTime());
-        System.out.println("TimerFaultTests: -Dseed=" + seed);
+        long seed = Long.getLong("raftify.test.seed", 1);
+        System.out.println("raftify.test.seed=" + seed);
         Random random = new Random(seed);
         Fault[] faults = Fault.values();
         for (int round = 0; round < Integer.getInteger("timers.rounds", 2 * faults.length); round++) {

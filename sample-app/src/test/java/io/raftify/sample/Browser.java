@@ -16,12 +16,12 @@ import tools.jackson.databind.JsonNode;
 
 /** A headless Chromium that reaches only loopback, driven through the WebDriver protocol. */
 @NullMarked
-final class Browser implements AutoCloseable {
+public final class Browser implements AutoCloseable {
 
     private final LocalTool driver;
     private final String session;
 
-    Browser(LocalTool driver) throws IOException, InterruptedException {
+    public Browser(LocalTool driver) throws IOException, InterruptedException {
         this.driver = driver;
         Map<String, Object> options = Map.of(
                 "binary",
@@ -42,11 +42,11 @@ final class Browser implements AutoCloseable {
         this.session = "/session/" + created.at("/value/sessionId").asString();
     }
 
-    void open(String url) throws IOException, InterruptedException {
+    public void open(String url) throws IOException, InterruptedException {
         driver.post(session + "/url", Map.of("url", url));
     }
 
-    JsonNode evaluate(String expression, Object... arguments) throws IOException, InterruptedException {
+    public JsonNode evaluate(String expression, Object... arguments) throws IOException, InterruptedException {
         return driver.post(session + "/execute/sync", Map.of("script", "return " + expression, "args", arguments))
                 .path("value");
     }
@@ -56,13 +56,13 @@ final class Browser implements AutoCloseable {
                 .asString();
     }
 
-    void awaitText(String selector, String... parts) {
+    public void awaitText(String selector, String... parts) {
         await().atMost(Duration.ofMinutes(1))
                 .pollInterval(Duration.ofMillis(300))
                 .untilAsserted(() -> assertThat(text(selector)).contains(parts));
     }
 
-    void screenshot(String name) throws IOException, InterruptedException {
+    public void screenshot(String name) throws IOException, InterruptedException {
         Files.write(
                 Path.of("target", name + ".png"),
                 Base64.getDecoder()

@@ -21,7 +21,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** A program from the PATH that serves JSON on loopback. */
 @NullMarked
-final class LocalTool implements AutoCloseable {
+public final class LocalTool implements AutoCloseable {
 
     private static final JsonMapper JSON = new JsonMapper();
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -32,7 +32,7 @@ final class LocalTool implements AutoCloseable {
     private final Process process;
 
     /** Starts the command, in which {@code {port}} stands for a free port. Its output goes to the build directory. */
-    LocalTool(String name, String... arguments) throws IOException {
+    public LocalTool(String name, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(findOrSkip(name)));
         Stream.of(arguments).forEach(each -> command.add(each.replace("{port}", String.valueOf(port))));
         process = new ProcessBuilder(command)
