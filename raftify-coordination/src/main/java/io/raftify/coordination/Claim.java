@@ -71,6 +71,13 @@ final class Claim {
         }
     }
 
+    /** Ends the claim unless its caller may have the lock. */
+    synchronized void endIfWaiting() {
+        if (token == LockTable.WAITING) {
+            end();
+        }
+    }
+
     synchronized boolean alive() {
         if (remainingNanos() <= 0) {
             end();

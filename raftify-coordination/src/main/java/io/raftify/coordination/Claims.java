@@ -43,6 +43,10 @@ final class Claims implements LockTable.Listener, AutoCloseable {
         byOwner.put(claim.owner(), claim);
     }
 
+    boolean contains(String owner) {
+        return byOwner.containsKey(owner);
+    }
+
     Stream<Claim> stream() {
         return byOwner.values().stream();
     }
@@ -55,7 +59,13 @@ final class Claims implements LockTable.Listener, AutoCloseable {
         }
     }
 
-    /** Wakes the waiters. Open leases are left to expire, because their holders may still be working. */
+    /** Rejects new claims and wakes the waiters. */
+    void stopWaiting() {
+        closed = true;
+        byOwner.values().forEach(Claim::endIfWaiting);
+    }
+
+    /** Open leases are left to expire, because their holders may still be working. */
     @Override
     public void close() {
         closed = true;

@@ -4,6 +4,7 @@ import io.raftify.coordination.LockTable.Change;
 import io.raftify.coordination.LockTable.Reply;
 import io.raftify.node.OutcomeUnknownException;
 import io.raftify.node.OverloadedException;
+import io.raftify.node.RaftException;
 import io.raftify.node.RaftNode;
 import java.time.Duration;
 import java.util.List;
@@ -15,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Acquires, renews and releases the locks of this process. */
-final class LockClient {
+final class LockClient implements AutoCloseable {
 
     static final Duration MIN_TTL = Duration.ofSeconds(1);
     static final Duration MAX_TTL = Duration.ofDays(1);
@@ -131,11 +132,33 @@ final class LockClient {
         for (int from = 0; from < due.size(); from += BATCH) {
             renew(due.subList(from, Math.min(from + BATCH, due.size())), 0);
         }
+        releaseEnded();
+    }
+
+    /** Releases one batch, and returns whether there may be more. */
+    private boolean releaseEnded() {
         List<Claim> ended =
                 claims.stream().filter(Claim::needsRelease).limit(BATCH).toList();
         if (!ended.isEmpty()) {
             send(Change.release(owners(ended)));
             ended.forEach(claims::remove);
+        }
+        return ended.size() == BATCH;
+    }
+
+    /** Runs before the member stops. A ticket that is left in a queue would block the lock for its whole lease. */
+    @Override
+    public void close() {
+        claims.stopWaiting();
+        try {
+            boolean more = true;
+            while (more) {
+                more = releaseEnded();
+            }
+        } catch (RaftException failure) {
+            log.warn(
+                    "Some lock requests were not withdrawn at shutdown, and end with their leases: {}",
+                    failure.getMessage());
         }
     }
 
@@ -153,7 +176,9 @@ final class LockClient {
 
     private List<Long> send(Change change) {
         Reply reply = table.apply(change, null);
-        if (reply.grantedElsewhere()) {
+        // A follower would apply the entry only after the next heartbeat.
+        reply.grants().forEach(claims::statusChanged);
+        if (!reply.grants().keySet().stream().allMatch(claims::contains)) {
             // A read sends the commit index to the followers now. If it fails, the next heartbeat does.
             CompletableFuture<Long> unused = node.readIndex(FLUSH_TIMEOUT);
         }

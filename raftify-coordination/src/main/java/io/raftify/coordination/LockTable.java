@@ -30,7 +30,7 @@ class LockTable {
     static final long TABLE_FULL = -2;
     static final long QUEUE_FULL = -3;
 
-    /** A restore raises the term to the time in milliseconds, and no cluster grants this many locks in a millisecond. */
+    /** A restore raises the term to the time in milliseconds, and no cluster appends this many entries in a millisecond. */
     private static final long TOKENS_PER_TERM = 1_000_000;
 
     enum Operation {
@@ -63,8 +63,8 @@ class LockTable {
         }
     }
 
-    /** The status of each owner (before a removal), and whether a lock passed to a member other than the proposer. */
-    record Reply(List<Long> statuses, boolean grantedElsewhere) {}
+    /** The status of each owner (before a removal), and the tokens of the waiters that a lock passed to, by owner. */
+    record Reply(List<Long> statuses, Map<String, Long> grants) {}
 
     /** A place in a queue. {@code renewal} is the log index of the last renewal. */
     record Ticket(String owner, String name, String member, long ttlMillis, long renewal, long token, long grantedAt) {
@@ -115,16 +115,16 @@ class LockTable {
                         case EXPIRE -> remove(owner, change.renewedUpTo(), vacated);
                     });
         }
-        boolean grantedElsewhere = false;
+        Map<String, Long> grants = new TreeMap<>();
         for (String name : vacated) {
             List<String> queue = queues.get(name);
             if (queue != null) {
                 Ticket next = grant(first(queue), context);
                 listener.statusChanged(next.owner(), next.token());
-                grantedElsewhere |= !next.member().equals(context.proposer());
+                grants.put(next.owner(), next.token());
             }
         }
-        return new Reply(statuses, grantedElsewhere);
+        return new Reply(statuses, grants);
     }
 
     @ReplicatedQuery(ReadConsistency.LOCAL)
@@ -189,7 +189,9 @@ class LockTable {
     }
 
     private Ticket grant(Ticket ticket, CommandContext context) {
-        lastToken = Math.max(lastToken + 1, Math.multiplyExact(context.term(), TOKENS_PER_TERM));
+        // The index keeps tokens growing if the module is removed, which deletes the counter, and added again.
+        long floor = Math.addExact(Math.multiplyExact(context.term(), TOKENS_PER_TERM), context.index());
+        lastToken = Math.max(lastToken + 1, floor);
         Ticket granted = ticket.granted(lastToken, context.time());
         tickets.put(granted.owner(), granted);
         return granted;

@@ -26,7 +26,8 @@ final class PeriodicTask implements SmartLifecycle, AutoCloseable {
             try {
                 task.run();
                 failing = false;
-            } catch (RuntimeException failure) {
+            } catch (RuntimeException | Error failure) {
+                // Even after an Error: if this thread ended on the leader, no lease in the cluster would expire.
                 if (!failing && !closed) {
                     log.warn("Task {} failed and will be retried: {}", name, failure.toString());
                 }

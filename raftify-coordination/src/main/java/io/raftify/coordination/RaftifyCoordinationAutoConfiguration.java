@@ -19,9 +19,9 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.SearchStrategy;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.context.annotation.DependsOn;
 import org.springframework.core.NativeDetector;
 import org.springframework.integration.metadata.MetadataStore;
 import org.springframework.integration.support.locks.LockRegistry;
@@ -90,9 +90,12 @@ public final class RaftifyCoordinationAutoConfiguration {
         return new PeriodicTask("raftify-lease-renewal", client::maintain);
     }
 
-    /** The dependency keeps leases renewed until the beans that use locks are destroyed. */
     @Bean
-    @DependsOn("raftifyLeaseRenewal")
+    ShutdownOrder raftifyLockShutdownOrder(ConfigurableApplicationContext context) {
+        return new ShutdownOrder(context, "raftifyLeaseRenewal");
+    }
+
+    @Bean
     @ConditionalOnMissingBean
     RaftLocks raftLocks(LockClient client) {
         return (name, ttl, wait) -> client.acquire(name, ttl, wait).map(Lease.class::cast);
@@ -103,7 +106,6 @@ public final class RaftifyCoordinationAutoConfiguration {
     static class IntegrationConfiguration {
 
         @Bean
-        @DependsOn("raftifyLeaseRenewal")
         @ConditionalOnBooleanProperty("raftify.coordination.lock-registry.enabled")
         @ConditionalOnMissingBean(LockRegistry.class)
         RaftLockRegistry raftLockRegistry(LockClient client, CoordinationProperties properties) {

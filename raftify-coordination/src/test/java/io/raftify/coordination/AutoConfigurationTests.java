@@ -11,10 +11,13 @@ import io.raftify.node.NodeStoppedException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.actuate.endpoint.SecurityContext;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -52,6 +55,33 @@ class AutoConfigurationTests {
             context.close();
             assertThat(lease.valid()).isFalse();
             assertThatThrownBy(() -> locks.acquire("lock", MINUTE, MINUTE)).isInstanceOf(NodeStoppedException.class);
+        });
+    }
+
+    /** Like an executor that awaits its tasks when it is destroyed: it does not depend on the locks that they use. */
+    static class Draining implements DisposableBean {
+
+        private Runnable task = () -> {};
+
+        @Override
+        public void destroy() {
+            task.run();
+        }
+    }
+
+    @Test
+    void leasesAreRenewedUntilAllOtherBeansAreDestroyed() {
+        runner.withBean(Draining.class).run(context -> {
+            PeriodicTask renewal = context.getBean("raftifyLeaseRenewal", PeriodicTask.class);
+            RaftLocks locks = context.getBean(RaftLocks.class);
+            FutureTask<Boolean> task = new FutureTask<>(() -> {
+                try (Lease lease = locks.acquire("lock", MINUTE, MINUTE).orElseThrow()) {
+                    return lease.valid() && renewal.isRunning();
+                }
+            });
+            context.getBean(Draining.class).task = task;
+            context.close();
+            assertThat(task.get(0, TimeUnit.SECONDS)).isTrue();
         });
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.raftify.coordination.LockTable.Change;
+import io.raftify.node.NodeStoppedException;
 import io.raftify.node.OverloadedException;
 import io.raftify.test.RaftCluster;
 import io.raftify.test.RaftClusterNode;
@@ -239,6 +240,27 @@ class CoordinationTests {
                     .isEmpty();
             assertThat(lease.valid()).isTrue();
         }
+    }
+
+    @Test
+    @Tag("slow")
+    void stoppingMemberWithdrawsItsWaitersButNotItsHolders() throws Exception {
+        RaftClusterNode leaving = cluster.follower();
+        RaftLocks staying = cluster.leader().bean(RaftLocks.class);
+        Lease first = staying.acquire(name, MINUTE, Duration.ZERO).orElseThrow();
+        Lease working = leaving.bean(RaftLocks.class)
+                .acquire("working", MINUTE, Duration.ZERO)
+                .orElseThrow();
+        Future<Long> waiter = waitOn(cluster.nodes().indexOf(leaving));
+        awaitWaiters(1);
+
+        cluster.stop(leaving);
+        first.close();
+
+        assertThatThrownBy(waiter::get).hasCauseInstanceOf(NodeStoppedException.class);
+        staying.acquire(name, MINUTE, Duration.ZERO).orElseThrow().close();
+        assertThat(working.valid()).isFalse();
+        assertThat(staying.acquire("working", MINUTE, Duration.ZERO)).isEmpty();
     }
 
     @Test

@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class LockTableTests {
@@ -31,15 +32,34 @@ class LockTableTests {
 
     @Test
     void lockSkipsWaitersThatExpireWithTheHolder() {
-        long token = enqueue("holder", "lock");
+        long first = enqueue("holder", "lock");
         enqueue("dead", "lock");
         enqueue("next", "lock");
         enqueue("last", "lock");
         apply(Change.expire(List.of("holder", "dead"), index));
-        assertThat(notified).isEqualTo(Map.of("holder", LockTable.ABSENT, "dead", LockTable.ABSENT, "next", token + 1));
+        long token = table.holders().get(0).ticket().token();
+        assertThat(token).isGreaterThan(first);
+        assertThat(notified).isEqualTo(Map.of("holder", LockTable.ABSENT, "dead", LockTable.ABSENT, "next", token));
 
         apply(Change.release(List.of("holder", "last")));
-        assertThat(apply(Change.renew(List.of("next"), 0))).isEqualTo(token + 1);
+        assertThat(apply(Change.renew(List.of("next"), 0))).isEqualTo(token);
+    }
+
+    @Test
+    @Tag("slow")
+    void tokensGrowAfterABusyTableWasDeleted() {
+        long last = 0;
+        while (index < 2_100_000) {
+            last = enqueue("holder", "lock");
+            apply(Change.release(List.of("holder")));
+        }
+        LockTable addedAgain = new LockTable(notified::put);
+        FixedContext nextTerm = new FixedContext(++index, 2, Instant.EPOCH, "n1");
+        assertThat(addedAgain
+                        .apply(Change.acquire("next", "lock", 1_000, false), nextTerm)
+                        .statuses()
+                        .get(0))
+                .isGreaterThan(last);
     }
 
     @Test
