@@ -41,7 +41,17 @@ public final class PeerVersions {
     boolean runsOtherCode(String peer) {
         CodeVersion mine = own;
         CodeVersion theirs = of(peer);
-        return mine != null && theirs != null && mine.fingerprint() != theirs.fingerprint();
+        return mine != null
+                && theirs != null
+                && (mine.fingerprint() != theirs.fingerprint() || differInLayout(mine, theirs));
+    }
+
+    /** A library, which the fingerprint leaves out, can change how values are serialized. */
+    private static boolean differInLayout(CodeVersion mine, CodeVersion theirs) {
+        return theirs.fields().stream()
+                .anyMatch(field -> mine.successorOf(field)
+                        .filter(here -> here.layout() != field.layout())
+                        .isPresent());
     }
 
     /** The digests of a peer that are comparable with those here, under the names here; null if its version is unknown. */
