@@ -67,6 +67,12 @@ record BeanScan(Map<Method, ReplicatedCommand> commands, Map<Method, ReplicatedQ
             for (Field field : Declarations.fields(level)) {
                 if (field.isAnnotationPresent(ReplicatedState.class)) {
                     state.add(field);
+                } else if (field.getType() == StoredMap.class) {
+                    throw bean.refused(
+                            null,
+                            "The StoredMap '" + field.getName()
+                                    + "' is not marked @ReplicatedState, so a restart would lose its entries.",
+                            "Add the annotation, and mark the methods that change it @ReplicatedCommand.");
                 }
             }
         }

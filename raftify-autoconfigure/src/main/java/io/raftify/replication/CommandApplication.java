@@ -158,10 +158,10 @@ final class CommandApplication {
         try {
             result = command.atomic() ? allOrNothing(command, context) : call(command, context);
         } catch (ThrownException thrown) {
-            maps.end(false);
+            maps.end();
             throw thrown;
         }
-        maps.end(true);
+        maps.end();
         return result;
     }
 
@@ -179,6 +179,8 @@ final class CommandApplication {
             return call(command, context);
         } catch (ThrownException thrown) {
             context.effects().rollBack();
+            // First, because a StreamedState may rebuild itself from a stored map.
+            beans.state().storedMaps().rollBack();
             putBack(before);
             throw thrown;
         }

@@ -12,8 +12,9 @@ import java.util.NavigableMap;
  *
  * <p>Keys are strings, numbers, characters, booleans, {@code UUID}s, {@code Instant}s, {@code LocalDate}s and enums in their
  * natural order, or records of these, which sort by their components in declaration order with null first. {@code put} throws
- * {@link IllegalArgumentException} for a key of more than 500 encoded bytes. Values must be of an immutable type. Neither may be
- * null.
+ * {@link IllegalArgumentException} for a key of more than 500 encoded bytes. Values must be of an immutable type; a record may have
+ * {@code List}, {@code Set} and {@code Map} components if its constructor copies them with {@code copyOf}. Neither keys nor values
+ * may be null.
  *
  * <p>Only commands may change the map, and only commands and queries may read it or its views; anything else throws {@link
  * IllegalStateException}. Iterators tolerate changes to the map. {@code size()} and {@code clear()} take constant time, except on

@@ -7,6 +7,7 @@ import io.raftify.annotation.ReplicatedState;
 import io.raftify.replication.StoredMap;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
@@ -81,6 +82,40 @@ final class Banks {
             @Nullable String owner, @Formerly("cents") long balance) {}
 
     record RenamedAccount(int balance) {}
+
+    record TaggedAccount(int cents, Set<String> tags) {
+        TaggedAccount {
+            tags = tags == null ? Set.of() : Set.copyOf(tags);
+        }
+    }
+
+    /** Accounts from the 101st on have tags. */
+    abstract static class Tagging extends Bank<Id, TaggedAccount> {
+        @Override
+        Map.Entry<Id, TaggedAccount> account(int id) {
+            return Map.entry(new Id(Region.WEST, id), new TaggedAccount(id, id > 100 ? Set.of("a", "b") : Set.of()));
+        }
+    }
+
+    static class Tagged extends Tagging {
+        @ReplicatedState
+        private final Map<Id, TaggedAccount> accounts = StoredMap.create();
+
+        @Override
+        Map<Id, TaggedAccount> accounts() {
+            return accounts;
+        }
+    }
+
+    static class TaggedInHeap extends Tagging {
+        @ReplicatedState
+        private final Map<Id, TaggedAccount> accounts = new HashMap<>();
+
+        @Override
+        Map<Id, TaggedAccount> accounts() {
+            return accounts;
+        }
+    }
 
     static class InHeap extends Bank<Id, Account> {
 

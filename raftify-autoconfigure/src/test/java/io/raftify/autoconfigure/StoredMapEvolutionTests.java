@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.raftify.autoconfigure.Banks.Bank;
+import io.raftify.engine.MemberFiles;
 import io.raftify.node.RaftNode;
 import io.raftify.node.Role;
 import io.raftify.replication.ReplicatedBeans;
@@ -55,6 +56,46 @@ class StoredMapEvolutionTests {
             assertThat(deploy(members, "n1", Banks.Stored.class).audit()).isEqualTo(300);
             assertThat(members.bean("n1", RaftNode.class).formatLevel()).isEqualTo(level);
         }
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void valueGainsACollection(int level) {
+        try (Members members = new Members(1, directory, Banks.App.class, "raftify.format.max-level=" + level)) {
+            openInEach(
+                    members,
+                    List.of(Banks.Stored.class, Banks.Tagged.class, Banks.TaggedInHeap.class, Banks.Tagged.class));
+
+            deploy(members, "n1", Banks.Stored.class);
+            assertThat(members.status("n1").parked()).contains("Account.tags");
+            members.stop("n1");
+
+            assertThat(deploy(members, "n1", Banks.Tagged.class).audit()).isEqualTo(400);
+        }
+    }
+
+    @Tag("slow")
+    @Test
+    void discardedMapLosesItsTable() throws IOException {
+        try (Members members = new Members(1, directory, Banks.App.class)) {
+            openInEach(members, List.of(Banks.Stored.class));
+            assertThat(mapTables()).singleElement().asString().endsWith("bank.accounts");
+
+            members.with(
+                    "n1", List.of("bank=" + Banks.FieldRenamed.class.getName(), "raftify.state.discard=bank.accounts"));
+            members.start("n1").getBean(Bank.class).open(1);
+            members.stop("n1");
+
+            assertThat(mapTables()).singleElement().asString().endsWith("bank.ledger");
+        }
+    }
+
+    private List<String> mapTables() throws IOException {
+        return new MemberFiles(directory.resolve("n1"))
+                .tables().names().stream()
+                        .filter(name -> name.startsWith("map."))
+                        .toList();
     }
 
     @Tag("slow")

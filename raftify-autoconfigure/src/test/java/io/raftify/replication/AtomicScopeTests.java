@@ -19,9 +19,11 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
@@ -49,7 +51,10 @@ class AtomicScopeTests {
             "Record",
             "Constant",
             "Injected",
-            "Container");
+            "Container",
+            "Default",
+            "Anonymous",
+            "Captured");
     private static final List<String> UNKNOWN_ROUTES =
             List.of("Provider", "Lazy", "Global", "Event", "Lambda", "List", "Reflection", "Late");
 
@@ -192,6 +197,11 @@ class AtomicScopeTests {
 
     interface Step {
         void go();
+
+        default void goTwice() {
+            go();
+            go();
+        }
     }
 
     record Helper(Other other) implements Step {
@@ -370,6 +380,30 @@ class AtomicScopeTests {
         @ReplicatedCommand(value = "container", atomic = true)
         public void viaContainer() {
             lent.add(1);
+            abort();
+        }
+
+        @ReplicatedCommand(value = "default", atomic = true)
+        public void viaDefault() {
+            step.goTwice();
+            abort();
+        }
+
+        @ReplicatedCommand(value = "anonymous", atomic = true)
+        public void viaAnonymous() {
+            List.of(1).forEach(new Consumer<Integer>() {
+                @Override
+                public void accept(Integer number) {
+                    other.plainBy(number);
+                }
+            });
+            abort();
+        }
+
+        @ReplicatedCommand(value = "captured", atomic = true)
+        public void viaCaptured() {
+            Step deferred = () -> other.plainBy(2);
+            Optional.of(deferred).ifPresent(Step::goTwice);
             abort();
         }
 

@@ -10,10 +10,14 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
+import io.raftify.node.StateSnapshot;
 import io.raftify.node.StateTable;
 import io.raftify.node.StateTables;
+import io.raftify.replication.state.FieldForm;
+import io.raftify.replication.state.StateDigests;
 import io.raftify.testnode.SingleMemberNode;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -25,6 +29,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -73,8 +78,8 @@ class StoredMapTests {
 
     @Test
     void agreesWithATreeMapThroughRollbacksAndSnapshots() {
-        long seed = Long.getLong("seed", System.nanoTime());
-        System.out.println("StoredMapTests: -Dseed=" + seed);
+        long seed = Long.getLong("raftify.test.seed", 1);
+        System.out.println("StoredMapTests: -Draftify.test.seed=" + seed);
         Random random = new Random(seed);
         context(Scripted.class).run(context -> {
             Scripted bean = context.getBean(Scripted.class);
@@ -198,6 +203,77 @@ class StoredMapTests {
         });
     }
 
+    /** Keeps a sum of the map, which it recomputes instead of serializing it. */
+    static class Summing implements StreamedState {
+
+        @ReplicatedState
+        private final StoredMap<String, Long> amounts = StoredMap.create();
+
+        private long sum;
+
+        @ReplicatedCommand(value = "add", atomic = true)
+        public long add(long amount) {
+            amounts.put("a", amounts.getOrDefault("a", 0L) + amount);
+            sum += amount;
+            if (amounts.getOrDefault("a", 0L) < 0) {
+                throw new IllegalArgumentException("overdrawn");
+            }
+            return sum;
+        }
+
+        @Override
+        public StateSnapshot snapshot() {
+            return out -> {};
+        }
+
+        @Override
+        public void restore(InputStream in) {
+            sum = amounts.getOrDefault("a", 0L);
+        }
+    }
+
+    @Test
+    void streamedStateIsRestoredFromTheRolledBackMap() {
+        context(Summing.class).run(context -> {
+            Summing bean = context.getBean(Summing.class);
+            bean.add(5);
+            assertThatIllegalArgumentException().isThrownBy(() -> bean.add(-9));
+            assertThat(bean.add(1)).isEqualTo(6);
+        });
+    }
+
+    record Name(String text) {}
+
+    record TrimmedName(String text) {
+        TrimmedName {
+            text = text.strip();
+        }
+    }
+
+    static class Names extends Scripted {
+        @ReplicatedState
+        final StoredMap<Long, Name> before = StoredMap.create();
+
+        @ReplicatedState
+        final StoredMap<Long, Name> unchanged = StoredMap.create();
+
+        @ReplicatedState
+        final StoredMap<Long, TrimmedName> after = StoredMap.create();
+    }
+
+    @Test
+    void digestsAreNotComparedAcrossAConstructorThatRewritesRows() {
+        context(Names.class).run(context -> {
+            Map<String, Long> layouts = new StateDigests(
+                            context.getBean(ReplicatedBeans.class).state())
+                    .forms().stream()
+                            .collect(Collectors.toMap(form -> form.name().replaceAll(".*\\.", ""), FieldForm::layout));
+            assertThat(layouts.get("before"))
+                    .isEqualTo(layouts.get("unchanged"))
+                    .isNotEqualTo(layouts.get("after"));
+        });
+    }
+
     @Test
     void plainObjectNeedsNoMember() {
         Scripted plain = new Scripted();
@@ -233,7 +309,25 @@ class StoredMapTests {
         final Map<String, Long> alias = map;
     }
 
-    static class Unmarked extends Scripted {
+    static class Nested extends Scripted {
+        @ReplicatedState
+        final Map<Long, StoredMap<Long, Long>> other = new TreeMap<>();
+    }
+
+    static class Returned extends Scripted {
+        @ReplicatedCommand("all")
+        public StoredMap<String, Long> all() {
+            return map;
+        }
+    }
+
+    static class ForgottenCommand extends Scripted {
+        public void add() {
+            map.put("a", 1L);
+        }
+    }
+
+    static class Unmarked {
         final StoredMap<Long, Long> other = StoredMap.create();
     }
 
@@ -241,7 +335,7 @@ class StoredMapTests {
     void unusableDeclarationFailsTheStartWithItsFix() {
         Map.of(
                         MutableValue.class,
-                        "'lines'",
+                        "lines = List.copyOf(lines)",
                         UnsortedKey.class,
                         "Locale cannot be in a key",
                         NotFinal.class,
@@ -250,6 +344,12 @@ class StoredMapTests {
                         "holds no map",
                         Aliased.class,
                         "holds the same map",
+                        Nested.class,
+                        "one StoredMap with a record key",
+                        Returned.class,
+                        "a copy of its entries",
+                        ForgottenCommand.class,
+                        "Make it a @ReplicatedCommand",
                         Unmarked.class,
                         "is not marked")
                 .forEach((bean, message) -> context(bean)

@@ -97,8 +97,9 @@ enum Cause {
                     + "mark the method @Deterministic(\"why\")."),
     LOCAL_CHANGE("changes the replicated state outside a command (%s): this member alone changes. Change the state in "
             + "a @ReplicatedCommand; helpers of commands may be private or protected."),
-    LOCAL_READ("reads the replicated state outside a command or query (%s): it may be old, and half of a command. "
-            + "Mark the method @ReplicatedQuery, with ReadConsistency.LOCAL if it may be old."),
+    LOCAL_READ(
+            "reads the replicated state outside a command or query (%s): it may be old, and half of a command, and a StoredMap throws. "
+                    + "Mark the method @ReplicatedQuery, with ReadConsistency.LOCAL if it may be old."),
     LEAK("hands out 'this' (%s): commands called on it go past the proxy and stay local. Hand out the proxy "
             + "instead: inject ObjectProvider of the bean's type and call getObject().");
 

@@ -20,8 +20,8 @@ import org.objectweb.asm.tree.analysis.SourceValue;
  */
 final class LocalRule {
 
-    private static final Pattern CHANGE =
-            Pattern.compile("java/(util/(?!stream/)|lang/StringBu)\\S+ (accumulate|add|append"
+    private static final Pattern CHANGE = Pattern.compile(
+            "(java/(util/(?!stream/)|lang/StringBu)\\S+|io/raftify/replication/StoredMap) (accumulate|add|append"
                     + "|clear|compareAndSet|compute|decrement|delete|drainTo|flip|getAnd|increment|insert|lazySet|merge|offer|poll|pop"
                     + "|push|put|remove|replace|retain|set|sort|update)");
 

@@ -164,6 +164,10 @@ final class EncodableTypes {
             return name(type)
                     + " loses its elements, or tells them apart, by what differs between members; use HashMap";
         }
+        if (raw.getName().equals("io.raftify.replication.StoredMap")) {
+            return "a StoredMap can only be a replicated field itself; pass and return a copy of its entries, and replace"
+                    + " nested maps by one StoredMap with a record key";
+        }
         boolean concrete = raw.getName().startsWith("java.util.")
                 && (raw == EnumMap.class || ClassUtils.hasConstructor(raw) && isPubliclyCreatable(raw));
         if (!CONTAINERS.contains(raw) && !concrete) {

@@ -49,7 +49,6 @@ public final class ApplicationState {
         return new ApplicationState(this, List.of(new BeanState(bean.name(), bean.type(), List.of(field), null)));
     }
 
-    /** A view of parts of the beans. */
     /** A view of some beans. */
     public ApplicationState only(List<BeanState> parts) {
         return new ApplicationState(this, parts);

@@ -14,7 +14,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.springframework.util.ReflectionUtils;
 
 /** Holds the state fields of one bean against what can be written, restored in place and put back. */
 final class StateCheck {
@@ -38,7 +37,6 @@ final class StateCheck {
             state.add(check(field, target, state));
         }
         checkFormerNames(state);
-        checkUnmarkedMaps(fields, target);
         for (StateField field : state) {
             String circle = Shapes.problemWithCircles(field.shape());
             if (circle != null) {
@@ -84,17 +82,6 @@ final class StateCheck {
             encodable(what, shapes.problemWith(state.valueType()));
         }
         return state;
-    }
-
-    private void checkUnmarkedMaps(List<Field> marked, Object target) {
-        ReflectionUtils.doWithFields(target.getClass(), field -> {
-            if (field.getType().getName().equals(STORED_MAP) && !marked.contains(field)) {
-                throw refused(
-                        "The StoredMap '" + field.getName()
-                                + "' is not marked @ReplicatedState, so a restart would lose its entries.",
-                        "Add the annotation.");
-            }
-        });
     }
 
     private void bind(String what, StateField state, RangeMap<?, ?> map) {

@@ -131,7 +131,7 @@ final class StateField {
         return new FieldForm(
                 bean + "." + name(),
                 formerly().stream().map(former -> bean + "." + former).toList(),
-                WrittenForms.hash(StateSchema.layout(type) + (stored != null ? StateSchema.of(keyType()) : ordered)),
+                stored != null ? stored.layout() : WrittenForms.hash(StateSchema.layout(type) + ordered),
                 StateDigests.shortened(initialDigest));
     }
 

@@ -73,6 +73,8 @@ final class CommandChanges {
 
     /** Records a failure of this member's storage. Catching the returned exception does not hide it. */
     RuntimeException failed(String field, Throwable cause) {
+        // Set first, because building the message may overflow the stack again.
+        failure = "a StoredMap is unusable on this member";
         String reason = "the StoredMap '" + field + "' is unusable on this member: "
                 + (cause instanceof UncheckedIOException ? cause.getMessage() : cause);
         failure = reason;
@@ -80,18 +82,28 @@ final class CommandChanges {
         return new ReadUnavailableException("The replicated state must not be read: " + reason);
     }
 
+    /** Undoes the changes, if the command is atomic. */
+    void rollBack() {
+        requireNoFailure();
+        if (undo != null) {
+            undo.forEach(Runnable::run);
+            undo = null;
+            cleared.clear();
+        }
+    }
+
     /** Ends the command, and throws if its outcome may depend on a storage failure. */
-    void end(boolean succeeded) {
+    void end() {
+        requireNoFailure();
+        cleared.forEach(MapTable::drop);
+        cleared.clear();
+        undo = null;
+    }
+
+    private void requireNoFailure() {
         if (failure != null) {
             throw new IllegalStateException(failure);
         }
-        if (!succeeded && undo != null) {
-            undo.forEach(Runnable::run);
-        } else {
-            cleared.forEach(MapTable::drop);
-        }
-        cleared.clear();
-        undo = null;
     }
 
     /** The state was replaced by a snapshot. */

@@ -57,6 +57,11 @@ final class Cursor<T> implements Iterator<T> {
         }
         Entries.Row row = Objects.requireNonNull(next);
         next = null;
+        // After a change, the row that hasNext() found is only the last resort.
+        if (entries.version() != batchVersion && hasNext()) {
+            row = Objects.requireNonNull(next);
+            next = null;
+        }
         removable = row.position();
         remaining = remaining.from(row.position(), false);
         return mapper.apply(row);

@@ -16,8 +16,8 @@ interface Entries {
         Object value();
     }
 
-    /** Whether the object has the type of the keys, as far as that is known. */
-    boolean isKey(Object candidate);
+    /** The class of the keys; null if it is unknown, because there has never been one. */
+    @Nullable Class<?> keyClass();
 
     @Nullable Row get(byte[] position);
 

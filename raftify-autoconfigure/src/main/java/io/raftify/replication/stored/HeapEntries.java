@@ -14,11 +14,12 @@ final class HeapEntries implements Entries {
     private record HeapRow(byte[] position, Object key, Object value) implements Row {}
 
     private final NavigableMap<byte[], Row> rows = new TreeMap<>(Arrays::compareUnsigned);
+    private @Nullable Class<?> keyClass;
     private long version;
 
     @Override
-    public boolean isKey(Object candidate) {
-        return true;
+    public @Nullable Class<?> keyClass() {
+        return keyClass;
     }
 
     @Override
@@ -28,7 +29,8 @@ final class HeapEntries implements Entries {
 
     @Override
     public @Nullable Object put(byte[] position, Object key, Object value) {
-        return changed(rows.put(position, new HeapRow(position, key, value)));
+        keyClass = key instanceof Enum<?> constant ? constant.getDeclaringClass() : key.getClass();
+        return changed(rows.put(position, new HeapRow(position, Keys.asDecoded(key), value)));
     }
 
     @Override

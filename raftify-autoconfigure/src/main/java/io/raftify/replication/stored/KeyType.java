@@ -12,7 +12,6 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
-import org.springframework.util.ReflectionUtils;
 
 /** The declared type of a map's keys. Decodes keys that were written with the same type. */
 final class KeyType {
@@ -37,16 +36,7 @@ final class KeyType {
         } else if (!raw.isEnum() && ScalarKey.of(raw) == null) {
             throw new UnfitValueException(raw.getName() + " cannot be in a key");
         }
-        constructor = raw.isRecord() ? canonicalConstructor(raw) : null;
-    }
-
-    private static Constructor<?> canonicalConstructor(Class<?> type) {
-        try {
-            return ReflectionUtils.accessibleConstructor(
-                    type, Keys.components(type).stream().map(Field::getType).toArray(Class<?>[]::new));
-        } catch (NoSuchMethodException impossible) {
-            throw new IllegalStateException(impossible);
-        }
+        constructor = raw.isRecord() ? Keys.constructor(raw) : null;
     }
 
     Class<?> raw() {
@@ -82,12 +72,6 @@ final class KeyType {
         for (KeyType component : components.values()) {
             values.add(component.read(in));
         }
-        try {
-            return Objects.requireNonNull(constructor).newInstance(values.toArray());
-        } catch (ReflectiveOperationException rejected) {
-            throw new IllegalStateException(
-                    "The constructor of " + raw.getName() + " rejects a stored key. It must accept its own output.",
-                    rejected);
-        }
+        return Keys.create(Objects.requireNonNull(constructor), values);
     }
 }

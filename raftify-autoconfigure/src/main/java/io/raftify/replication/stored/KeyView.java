@@ -54,7 +54,7 @@ final class KeyView<K> extends AbstractSet<K> implements NavigableSet<K> {
     }
 
     @Override
-    public Comparator<? super K> comparator() {
+    public @Nullable Comparator<? super K> comparator() {
         return map.comparator();
     }
 

@@ -2,13 +2,16 @@ package io.raftify.replication.stored;
 
 import io.raftify.node.StateTable;
 import io.raftify.replication.encoding.SerializedNames;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.RecordComponent;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ReflectionUtils;
 
@@ -44,11 +47,58 @@ final class Keys {
         }
     };
 
+    private static final ClassValue<List<String>> CONSTANT_NAMES = new ClassValue<>() {
+        @Override
+        protected List<String> computeValue(Class<?> type) {
+            return Stream.of(type.getEnumConstants())
+                    .map(constant -> SerializedNames.of((Enum<?>) constant))
+                    .toList();
+        }
+    };
+
     private Keys() {}
 
     /** The fields of a record, in declaration order. */
     static List<Field> components(Class<?> type) {
         return COMPONENTS.get(type);
+    }
+
+    /** The canonical constructor of a record. */
+    static Constructor<?> constructor(Class<?> type) {
+        try {
+            return ReflectionUtils.accessibleConstructor(
+                    type, components(type).stream().map(Field::getType).toArray(Class<?>[]::new));
+        } catch (NoSuchMethodException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+
+    static Object create(Constructor<?> constructor, List<@Nullable Object> components) {
+        try {
+            return constructor.newInstance(components.toArray());
+        } catch (ReflectiveOperationException rejected) {
+            throw new IllegalStateException(
+                    "The constructor of " + constructor.getDeclaringClass().getName()
+                            + " rejects a stored key. It must accept its own output.",
+                    rejected);
+        }
+    }
+
+    /** The key as a table would return it, where a {@code BigDecimal} has lost its scale. */
+    static Object asDecoded(Object key) {
+        if (key instanceof BigDecimal) {
+            KeyInput in = new KeyInput(encode(key));
+            return ScalarKey.read(in.read(), in);
+        }
+        if (!(key instanceof Record)) {
+            return key;
+        }
+        List<@Nullable Object> values = new ArrayList<>();
+        for (Field component : components(key.getClass())) {
+            Object value = ReflectionUtils.getField(component, key);
+            values.add(value == null ? null : asDecoded(value));
+        }
+        return create(constructor(key.getClass()), values);
     }
 
     /** Encodes a key that is looked up or bounds a range, and so may have any length. */
@@ -92,6 +142,7 @@ final class Keys {
     @SuppressWarnings("EnumOrdinal") // It only sorts. When the enum changes, keys are converted by name.
     private static void writeEnum(Enum<?> constant, KeyOutput out) {
         out.write(ENUM);
-        out.signed(constant.ordinal(), ORDINAL_BYTES).text(SerializedNames.of(constant));
+        out.signed(constant.ordinal(), ORDINAL_BYTES)
+                .text(CONSTANT_NAMES.get(constant.getDeclaringClass()).get(constant.ordinal()));
     }
 }

@@ -41,7 +41,8 @@ final class MapTable {
         if (count <= FEW_ROWS) {
             entries.forEachRemaining(entry -> {
                 Map.Entry<byte[], byte[]> row = format.row(entry);
-                replace(row.getKey(), rows.get(row.getKey()), row.getValue());
+                byte[] key = row.getKey();
+                set(key, row.getValue(), totals.minus(key, rows.get(key)).plus(key, row.getValue()));
             });
             distinct = totals.rows();
         } else {
@@ -54,7 +55,8 @@ final class MapTable {
                 @Override
                 public Map.Entry<byte[], byte[]> next() {
                     Map.Entry<byte[], byte[]> row = format.row(entries.next());
-                    count(row.getKey(), null, row.getValue());
+                    Totals counted = totals.plus(row.getKey(), row.getValue());
+                    totals = counted;
                     return row;
                 }
             });
@@ -64,19 +66,14 @@ final class MapTable {
         }
     }
 
-    /** Changes one row; null stands for an absent one. */
-    void replace(byte[] key, byte @Nullable [] before, byte @Nullable [] after) {
-        if (after == null) {
+    /** Changes one row, or removes it if the value is null. */
+    void set(byte[] key, byte @Nullable [] value, Totals resulting) {
+        if (value == null) {
             rows.remove(key);
         } else {
-            rows.put(key, after);
+            rows.put(key, value);
         }
-        count(key, before, after);
-    }
-
-    private void count(byte[] key, byte @Nullable [] before, byte @Nullable [] after) {
-        Totals changed = totals.minus(key, before).plus(key, after);
-        totals = changed;
+        totals = resulting;
     }
 
     void drop() {

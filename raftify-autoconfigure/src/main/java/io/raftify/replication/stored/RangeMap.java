@@ -3,6 +3,7 @@ package io.raftify.replication.stored;
 import io.raftify.member.wire.Entry;
 import java.util.AbstractMap;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -69,9 +70,14 @@ public class RangeMap<K, V> extends AbstractMap<K, V> implements NavigableMap<K,
         return Map.entry(key(row), value(row));
     }
 
+    private boolean isKey(Object candidate) {
+        Class<?> keyClass = entries().keyClass();
+        return keyClass != null && keyClass.isInstance(candidate);
+    }
+
     /** Null if this view cannot hold the key. */
     private byte @Nullable [] position(@Nullable Object key) {
-        byte[] position = key != null && entries().isKey(key) ? Keys.encode(key) : null;
+        byte[] position = key != null && isKey(key) ? Keys.encode(key) : null;
         return position != null && range.contains(position) ? position : null;
     }
 
@@ -91,6 +97,11 @@ public class RangeMap<K, V> extends AbstractMap<K, V> implements NavigableMap<K,
     public @Nullable V put(K key, V value) {
         Objects.requireNonNull(value, "A StoredMap has no null values. Remove the key instead.");
         byte[] position = Keys.encodeBounded(key);
+        Class<?> keyClass = entries().keyClass();
+        if (keyClass != null && !keyClass.isInstance(key)) {
+            throw new ClassCastException(
+                    key.getClass().getName() + " is not the map's key type, " + keyClass.getName() + ".");
+        }
         range.checkBound(position, true);
         return (V) entries().put(position, key, value);
     }
@@ -136,9 +147,12 @@ public class RangeMap<K, V> extends AbstractMap<K, V> implements NavigableMap<K,
         return row(key) != null;
     }
 
+    /** Null for the natural order, so that a {@code TreeMap} copy can be heap state: a snapshot cannot hold a comparator. */
     @Override
-    public Comparator<? super K> comparator() {
-        return range.descending() ? Keys.ORDER.reversed() : Keys.ORDER;
+    public @Nullable Comparator<? super K> comparator() {
+        Class<?> keyClass = entries().keyClass();
+        Comparator<Object> ascending = keyClass == null || keyClass.isRecord() ? Keys.ORDER : null;
+        return range.descending() ? Collections.reverseOrder(ascending) : ascending;
     }
 
     @Override

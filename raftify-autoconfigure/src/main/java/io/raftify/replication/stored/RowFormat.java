@@ -13,7 +13,6 @@ import io.raftify.replication.encoding.WrittenForms;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.springframework.core.ResolvableType;
 import tools.jackson.core.JacksonException;
@@ -36,17 +35,10 @@ final class RowFormat {
         this.keyType = keyType;
         this.valueType = valueType;
         this.cbor = cbor;
-        requireImmutable("key", keyType, Keys.SUPPORTED);
-        requireImmutable(
-                "value",
-                valueType,
-                "Use a record of strings, numbers, times, enums, Optionals and such records, and put a new value to change it. Keep the elements of a collection in a second StoredMap with a record key, such as (orderId, line).");
-        try {
-            keys = new KeyType(keyType);
-        } catch (UnfitValueException unsupported) {
-            throw new UnfitMapException(String.valueOf(unsupported.getMessage()), Keys.SUPPORTED);
-        }
-        writer = cbor.writer(valueType);
+        keys = keysOf(keyType, cbor);
+        requireSerializable(valueType, cbor, "values", "Use a record.");
+        ValueTypes.requireImmutable(valueType);
+        writer = CanonicalForm.writer(cbor, valueType);
         reader = cbor.reader(valueType);
         // Another Jackson or constructor may give other bytes for the same entry, which would look like divergence.
         Version jackson = cbor.mapper().version();
@@ -54,22 +46,22 @@ final class RowFormat {
                 describe(keyType) + describe(valueType) + jackson.getMajorVersion() + "." + jackson.getMinorVersion());
     }
 
-    private void requireImmutable(String role, ResolvableType type, String fix) {
+    private static KeyType keysOf(ResolvableType type, CborFormat cbor) {
+        requireSerializable(type, cbor, "keys", Keys.SUPPORTED);
+        if (!ImmutableTypes.contains(type)) {
+            throw new UnfitMapException("its key type " + type + " is mutable or recursive", Keys.SUPPORTED);
+        }
+        try {
+            return new KeyType(type);
+        } catch (UnfitValueException unsupported) {
+            throw new UnfitMapException(String.valueOf(unsupported.getMessage()), Keys.SUPPORTED);
+        }
+    }
+
+    private static void requireSerializable(ResolvableType type, CborFormat cbor, String role, String fix) {
         Optional<String> problem = cbor.problemWith(type);
         if (problem.isPresent()) {
-            throw new UnfitMapException("its " + role + "s cannot be serialized: " + problem.get(), fix);
-        }
-        if (!ImmutableTypes.contains(type)) {
-            String components = !type.toClass().isRecord()
-                    ? ""
-                    : WrittenField.all(type).stream()
-                            .filter(field -> !ImmutableTypes.contains(field.type()))
-                            .map(field -> "'" + field.field().getName() + "'")
-                            .collect(Collectors.joining(", ", " or recursive in ", ""));
-            throw new UnfitMapException(
-                    "its " + role + " type " + type + " is mutable" + components
-                            + ", and only immutable ones can be stored",
-                    fix);
+            throw new UnfitMapException("its " + role + " cannot be serialized: " + problem.get(), fix);
         }
     }
 

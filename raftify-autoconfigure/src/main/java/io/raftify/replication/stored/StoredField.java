@@ -29,6 +29,11 @@ public final class StoredField {
         return HashedOutput.hashOf(table().totals().toBytes());
     }
 
+    /** Equal in two versions if equal entries have equal digests in both. */
+    public long layout() {
+        return format.fingerprint();
+    }
+
     /** The serialized size of the entries that images do not contain. Callable from any thread. */
     public long bytesOnDisk() {
         return table().tables().isDurable() ? bytes() : 0;

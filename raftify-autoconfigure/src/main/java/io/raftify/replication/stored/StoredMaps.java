@@ -88,7 +88,7 @@ public final class StoredMaps {
             if (!field.table().tables().equals(tables)) {
                 field.stage(field.toHeap(), tables).run();
             }
-            if (!warnedOfHeap && field.bytes() > SMALL_BYTES && !tables.isDurable()) {
+            if (!warnedOfHeap && field.bytes() > SMALL_BYTES && !tables.isDurable() && !tables.equals(initial)) {
                 warnedOfHeap = true;
                 log.warn(
                         "The StoredMap '{}' is kept in the heap because the cluster is at format level 1. To move it to disk, run 'raftify upgrade'.",
@@ -98,12 +98,17 @@ public final class StoredMaps {
         changes.begin(atomic);
     }
 
+    /** Undoes the changes of the running atomic command. */
+    public void rollBack() {
+        changes.rollBack();
+    }
+
     /**
-     * Called under the write lock after a command. Rolls back an atomic one that failed.
+     * Called under the write lock after a command.
      *
      * @throws IllegalStateException if storage failed, so that the outcome may differ from that on other members
      */
-    public void end(boolean succeeded) {
-        changes.end(succeeded);
+    public void end() {
+        changes.end();
     }
 }

@@ -36,13 +36,17 @@ final class TableEntries implements Entries {
 
     void use(MapTable replacement) {
         table = replacement;
+        invalidateReads();
+    }
+
+    private void invalidateReads() {
         recent.clear();
         version++;
     }
 
     @Override
-    public boolean isKey(Object candidate) {
-        return format.keys().raw().isInstance(candidate);
+    public Class<?> keyClass() {
+        return format.keys().raw();
     }
 
     @Override
@@ -84,9 +88,6 @@ final class TableEntries implements Entries {
 
     @Override
     public @Nullable Object put(byte[] position, Object key, Object value) {
-        if (!isKey(key)) {
-            throw new ClassCastException(key.getClass().getName() + " is not the key type of '" + field + "'.");
-        }
         return write(position, format.encode(value));
     }
 
@@ -101,11 +102,18 @@ final class TableEntries implements Entries {
         Object previous = row == null ? null : row.value();
         byte[] before = row == null ? null : row.bytes;
         if (!Arrays.equals(before, after)) {
+            Totals totalsBefore = table.totals();
+            // Hashed first: a stack overflow there is the command's exception, while one within the table stops the
+            // member.
+            Totals totalsAfter = totalsBefore.minus(position, before).plus(position, after);
             recent.remove(row);
             version++;
             try {
-                table.replace(position, before, after);
-                changes.onRollback(() -> table.replace(position, after, before));
+                table.set(position, after, totalsAfter);
+                changes.onRollback(() -> {
+                    table.set(position, before, totalsBefore);
+                    invalidateReads();
+                });
             } catch (RuntimeException | VirtualMachineError halfway) {
                 throw changes.failed(field, halfway);
             }

@@ -37,8 +37,8 @@ class KeysTests {
     private final Random random = seeded();
 
     private static Random seeded() {
-        long seed = Long.getLong("seed", System.nanoTime());
-        System.out.println("KeysTests: -Dseed=" + seed);
+        long seed = Long.getLong("raftify.test.seed", 1);
+        System.out.println("KeysTests: -Draftify.test.seed=" + seed);
         return new Random(seed);
     }
 
