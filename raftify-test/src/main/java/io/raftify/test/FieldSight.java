@@ -3,6 +3,7 @@ package io.raftify.test;
 import io.raftify.replication.ReplicatedBeans;
 import io.raftify.replication.ReplicatedFields;
 import io.raftify.replication.ReplicatedFields.ReplicatedField;
+import io.raftify.replication.StoredMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,7 +59,13 @@ record FieldSight(String bean, String beanClass, @Nullable String name, String d
     }
 
     static String shortened(@Nullable Object value) {
-        String text = String.valueOf(value);
+        // A stored map may not fit the heap. Each entry takes at least three characters.
+        String text = value instanceof StoredMap<?, ?> map
+                ? map.entrySet().stream()
+                        .limit(LONGEST_TEXT / 3 + 1)
+                        .map(String::valueOf)
+                        .collect(Collectors.joining(", ", "{", "}"))
+                : String.valueOf(value);
         return text.length() <= LONGEST_TEXT ? text : text.substring(0, LONGEST_TEXT) + "…";
     }
 

@@ -1,6 +1,7 @@
 package io.raftify.test;
 
 import io.raftify.annotation.ReplicatedState;
+import io.raftify.replication.stored.RangeMap;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -70,6 +71,10 @@ final class UnmarkedFields {
                 || value instanceof TemporalAmount
                 || value instanceof Record) {
             return true;
+        }
+        if (RangeMap.isView(value)) {
+            // It shows a marked field, and cannot be read here.
+            return false;
         }
         if (value instanceof Optional<?> optional) {
             return isData(optional.orElse(null));

@@ -2,6 +2,7 @@ package io.raftify.test;
 
 import static io.raftify.test.RaftifyAssertions.assertThatBean;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
@@ -13,6 +14,10 @@ import io.raftify.replication.StoredMap;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.TimeZone;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -75,6 +80,59 @@ class StoredMapKitTests {
 
         assertThatBean(Tally.class)
                 .replays(recording, tally -> assertThat(tally.count("a")).isEqualTo(2));
+    }
+
+    static class Ranking {
+
+        @ReplicatedState
+        private final StoredMap<Integer, String> names = StoredMap.create();
+
+        private final NavigableMap<Integer, String> bestFirst = names.descendingMap();
+
+        @ReplicatedCommand("ranking.add")
+        public void add(int score, String name) {
+            names.put(score, name);
+        }
+
+        @ReplicatedCommand("ranking.add-local")
+        public void addLocal(int score) {
+            names.put(score, TimeZone.getDefault().getID());
+        }
+
+        @ReplicatedQuery
+        public String best() {
+            return bestFirst.firstEntry().getValue();
+        }
+    }
+
+    @Test
+    void determinismCheckAcceptsAViewAndFindsADifferentEntry() {
+        assertThatBean(Ranking.class).isDeterministicUnder(ranking -> {
+            ranking.add(2, "b");
+            ranking.add(1, "a");
+            assertThat(ranking.best()).isEqualTo("b");
+        });
+        assertThatThrownBy(() -> assertThatBean(Ranking.class).isDeterministicUnder(ranking -> ranking.addLocal(7)))
+                .isInstanceOf(AssertionError.class)
+                .hasMessageContaining("'names'")
+                .hasMessageContaining("{7=");
+    }
+
+    @Test
+    void onlyTheStartOfAMapIsRead() {
+        AtomicInteger printed = new AtomicInteger();
+        Object value = new Object() {
+            @Override
+            public String toString() {
+                printed.incrementAndGet();
+                return "";
+            }
+        };
+        StoredMap<Integer, Object> map = StoredMap.create();
+        IntStream.range(0, 1_000).forEach(key -> map.put(key, value));
+
+        assertThat(FieldSight.shortened(map)).startsWith("{0=, 1=, ").endsWith("…");
+        assertThat(printed).hasValueLessThan(200);
     }
 
     private static void assertHasTable(Path dataDir) throws IOException {
