@@ -10,7 +10,7 @@ import io.raftify.replication.StoredMap;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The example in large-state.md. */
+/** The examples in large-state.md. */
 class LargeStateTests {
 
     static class Bank {
@@ -29,6 +29,36 @@ class LargeStateTests {
         public List<Account> page(long afterId) {
             return accounts.tailMap(afterId, false).values().stream().limit(50).toList();
         }
+    }
+
+    static class Shop {
+
+        record Order(String buyer, List<String> items) {
+            Order {
+                items = List.copyOf(items);
+            }
+        }
+
+        @ReplicatedState
+        private final StoredMap<Long, Order> orders = StoredMap.create();
+
+        @ReplicatedCommand("shop.place")
+        public void place(long id, Order order) {
+            orders.put(id, order);
+        }
+
+        @ReplicatedQuery
+        public List<String> items(long id) {
+            return orders.getOrDefault(id, new Order("", List.of())).items();
+        }
+    }
+
+    @Test
+    void valueHoldsAList() {
+        assertThatBean(Shop.class).isDeterministicUnder(shop -> {
+            shop.place(1, new Shop.Order("a", List.of("pen", "ink")));
+            assertThat(shop.items(1)).containsExactly("pen", "ink");
+        });
     }
 
     @Test
