@@ -5,6 +5,7 @@ import io.raftify.node.NodeStartException;
 import io.raftify.storage.DataDirectory;
 import io.raftify.storage.DurableFiles;
 import io.raftify.storage.OwnerOnly;
+import io.raftify.storage.table.ProgressLog;
 import io.raftify.storage.table.SnapshotTables;
 import java.io.EOFException;
 import java.io.IOException;
@@ -52,7 +53,7 @@ final class BackupArchive {
                 if (snapshot.matches()) {
                     indexes.add(Long.parseLong(snapshot.group(1)));
                 }
-                copy(zip, entry, OutputStream.nullOutputStream());
+                copy(zip, entry, OutputStream.nullOutputStream(), "Checking");
             }
             if (indexes.size() != 1 || zip.getEntry(NOTE) == null) {
                 throw rejected("it must hold " + NOTE + " and one snapshot");
@@ -116,7 +117,7 @@ final class BackupArchive {
             for (ZipEntry entry : files(zip)) {
                 Path target = Files.createFile(staging.resolve(entry.getName()), OwnerOnly.file(staging));
                 try (OutputStream out = Files.newOutputStream(target)) {
-                    copy(zip, entry, out);
+                    copy(zip, entry, out, "Unpacking");
                 }
                 DurableFiles.sync(target);
             }
@@ -149,9 +150,14 @@ final class BackupArchive {
     }
 
     /** {@link ZipFile} does not verify checksums itself. */
-    private void copy(ZipFile zip, ZipEntry entry, OutputStream out) throws IOException {
+    private void copy(ZipFile zip, ZipEntry entry, OutputStream out, String activity) throws IOException {
+        ProgressLog progress = new ProgressLog(activity + " " + entry.getName());
         try (CheckedInputStream in = new CheckedInputStream(zip.getInputStream(entry), new CRC32())) {
-            in.transferTo(out);
+            byte[] buffer = new byte[64 << 10];
+            for (int length; (length = in.read(buffer)) >= 0; ) {
+                out.write(buffer, 0, length);
+                progress.advance(length);
+            }
             if (in.getChecksum().getValue() != entry.getCrc()) {
                 throw rejected("wrong checksum of " + entry.getName());
             }

@@ -1,5 +1,6 @@
 package io.raftify.cli;
 
+import io.raftify.storage.table.ProgressLog;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
@@ -146,12 +147,19 @@ final class Member {
 
     private static <T> T whileGrowing(CompletableFuture<T> download, Path file, Duration timeout)
             throws IOException, InterruptedException, ExecutionException, TimeoutException {
+        ProgressLog progress = new ProgressLog("Downloading the backup");
+        long size = 0;
+        long grewAt = System.nanoTime();
         while (true) {
-            long size = Files.size(file);
             try {
-                return download.get(timeout.toSeconds(), TimeUnit.SECONDS);
+                return download.get(1, TimeUnit.SECONDS);
             } catch (TimeoutException slow) {
-                if (Files.size(file) == size) {
+                long more = Files.size(file) - size;
+                size += more;
+                progress.advance(more);
+                if (more > 0) {
+                    grewAt = System.nanoTime();
+                } else if (Duration.ofNanos(System.nanoTime() - grewAt).compareTo(timeout) >= 0) {
                     throw slow;
                 }
             }

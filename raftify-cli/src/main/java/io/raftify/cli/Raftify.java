@@ -1,5 +1,6 @@
 package io.raftify.cli;
 
+import io.raftify.storage.table.ProgressLog;
 import java.io.PrintWriter;
 import java.net.URI;
 import java.nio.charset.Charset;
@@ -93,6 +94,10 @@ public final class Raftify {
     }
 
     static CommandLine commandLine() {
+        return commandLine(ProgressLog.INTERVAL);
+    }
+
+    static CommandLine commandLine(Duration progressInterval) {
         CommandLine line = new CommandLine(new Raftify()) {
             /** Picocli prints a stack trace for an unreadable {@code @file}. */
             @Override
@@ -108,6 +113,10 @@ public final class Raftify {
         ArgumentTypes.register(line);
         line.setParameterExceptionHandler((invalid, arguments) -> ErrorReport.usage(invalid));
         line.setExecutionExceptionHandler((thrown, command, parsed) -> ErrorReport.failure(thrown, command));
+        line.setExecutionStrategy(parsed -> ProgressLog.redirect(
+                progress -> line.<Raftify>getCommand().err().println(progress),
+                progressInterval,
+                () -> new CommandLine.RunLast().execute(parsed)));
         return line;
     }
 

@@ -18,8 +18,11 @@ import io.raftify.storage.DurableFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -66,6 +69,33 @@ class StoredTablesTests {
         }
     }
 
+    @Test
+    void verifyAndRestoreShowProgressApartFromTheirResult(@TempDir Path root) throws IOException {
+        Path backup = root.resolve("backup.zip");
+        try (RaftNode node = start(root.resolve("n1"), "file");
+                OutputStream out = Files.newOutputStream(backup)) {
+            append(node, "+");
+            node.snapshot().join();
+            node.backUp(out);
+        }
+
+        assertThat(progressOf("verify", root.resolve("n1").toString())).containsPattern("Verifying .*: 1 MiB so far");
+        assertThat(progressOf("restore", backup.toString(), root.resolve("new").toString()))
+                .containsSubsequence("Checking ", "Unpacking ", "Verifying ");
+    }
+
+    private static String progressOf(String... arguments) {
+        StringWriter out = new StringWriter();
+        StringWriter err = new StringWriter();
+        assertThat(Raftify.commandLine(Duration.ZERO)
+                        .setOut(new PrintWriter(out))
+                        .setErr(new PrintWriter(err))
+                        .execute(arguments))
+                .isZero();
+        assertThat(out.toString()).doesNotContain("so far");
+        return err.toString();
+    }
+
     private static RaftNode start(Path dataDir, String store) {
         RaftNode node = RaftNode.create(
                 RaftNodeSettings.builder()
@@ -80,7 +110,7 @@ class StoredTablesTests {
         return node;
     }
 
-    /** Adds a word to a table, and returns all of them. */
+    /** Adds a word to a table, and returns all of them. A plus sign also stores a mebibyte. */
     private static final class Words implements StateMachine {
 
         private StateTables tables = StateTables.inMemory();
@@ -92,6 +122,9 @@ class StoredTablesTests {
 
         @Override
         public byte[] apply(CommittedCommand command) {
+            if (command.bytes()[0] == '+') {
+                tables.table("large").put(command.bytes(), new byte[1 << 20]);
+            }
             tables.table("words").put(command.bytes(), command.bytes());
             ByteArrayOutputStream all = new ByteArrayOutputStream();
             tables.table("words").scan(null, true, false, 10).forEach(row -> all.writeBytes(row.getValue()));
