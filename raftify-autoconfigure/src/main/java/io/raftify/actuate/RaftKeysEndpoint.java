@@ -9,6 +9,7 @@ import io.raftify.node.RaftNode;
 import java.security.Principal;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
@@ -118,14 +119,26 @@ public final class RaftKeysEndpoint {
 
     private KeyPolicy merged(@Nullable String retention, @Nullable String minimum, @Nullable String budget) {
         node.readIndex(TIMEOUT).join();
+        Duration longest = retention == null
+                ? current().retention()
+                : parse("retention", retention, "2d", DurationStyle::detectAndParse);
+        Duration shortest =
+                minimum == null ? current().minimum() : parse("minimum", minimum, "30m", DurationStyle::detectAndParse);
+        if (minimum == null && shortest.compareTo(longest) > 0) {
+            throw new IllegalArgumentException("The retention of " + retention + " is below the current minimum of "
+                    + shortest.toString().substring(2).toLowerCase(Locale.ROOT) + ". Also set the minimum, to "
+                    + retention + " or less");
+        }
         return new KeyPolicy(
-                retention == null
-                        ? current().retention()
-                        : parse("retention", retention, "2d", DurationStyle::detectAndParse),
-                minimum == null ? current().minimum() : parse("minimum", minimum, "30m", DurationStyle::detectAndParse),
-                budget == null
-                        ? current().budgetBytes()
-                        : parse("budget", budget, "10GB", DataSize::parse).toBytes());
+                longest,
+                shortest,
+                budget == null ? current().budgetBytes() : parse("budget", budget, "10GB", RaftKeysEndpoint::bytes));
+    }
+
+    /** Also accepts {@code 10gb}, {@code 10G} and {@code 10Gi}. */
+    private static long bytes(String size) {
+        return DataSize.parse(size.toUpperCase(Locale.ROOT).replaceFirst("([KMGT])I?B?$", "$1B"))
+                .toBytes();
     }
 
     private KeyPolicy current() {

@@ -2,6 +2,7 @@ package io.raftify.cli;
 
 import static io.raftify.cli.Raftify.text;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -51,7 +52,7 @@ final class Keys extends Subcommand {
         if (keys.has("retention")) {
             table.row("Retention", duration(keys, "retention"));
             table.row("Minimum", duration(keys, "minimum"));
-            table.row("Budget", text(keys, "budgetBytes") + " bytes");
+            table.row("Budget", size(keys.path("budgetBytes").asLong()));
         } else {
             table.row("Retention", "24h, fixed at format level 1");
         }
@@ -60,6 +61,12 @@ final class Keys extends Subcommand {
         table.row("Rejected calls", text(keys, "rejectedCalls"));
         table.row("Dropped results", text(keys, "droppedResults"));
         table.print(cli.out());
+    }
+
+    /** In the largest unit that is exact, so that it can be passed to {@code --budget}. */
+    private static String size(long bytes) {
+        int power = Math.min(3, Long.numberOfTrailingZeros(bytes) / 10);
+        return (bytes >> (10 * power)) + List.of("B", "KB", "MB", "GB").get(power);
     }
 
     private static String duration(JsonNode keys, String field) {

@@ -37,7 +37,8 @@ class KeysTests {
             await().until(() -> !node.keyRetention().oldestAge().isZero());
 
             member.succeeds("keys", "--retention=2d", "--minimum=3h");
-            assertThat(member.succeeds("keys", "--budget=64KB").out()).contains("2 of 128", "48h", "3h");
+            assertThat(member.succeeds("keys", "--budget=64ki").out()).contains("2 of 128", "48h", "3h", "64KB");
+            assertThat(member.run("keys", "--retention=30m").err()).contains("minimum of 3h", "to 30m or less");
             for (String invalid : List.of(
                     "--retention=86400",
                     "--retention=1h",
