@@ -35,11 +35,16 @@ final class KeyedCalls {
      * has no key.
      *
      * @param key the argument as it is written
-     * @throws IllegalArgumentException if it cannot be written
+     * @throws IllegalArgumentException if it is blank or cannot be written
      */
     byte @Nullable [] name(ReplicatedMethod method, Type type, @Nullable Object key) {
         if (key == null) {
             return null;
+        }
+        if (key instanceof String text && text.isBlank()) {
+            // Typically a missing header. All such calls would count as one.
+            throw new IllegalArgumentException(
+                    "The idempotency key of the " + method + " is blank. Pass a unique key, or null for none.");
         }
         HashedOutput out = new HashedOutput();
         byte[] command = Sha256.begin().digest(method.command().getBytes(StandardCharsets.UTF_8));

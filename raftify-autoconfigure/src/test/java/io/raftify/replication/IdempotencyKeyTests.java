@@ -63,6 +63,20 @@ class IdempotencyKeyTests {
     }
 
     @Test
+    void aBlankKeyIsRejected() {
+        context(Basket.class).run(context -> {
+            Basket basket = context.getBean(Basket.class);
+
+            for (String blank : List.of("", " ")) {
+                assertThatExceptionOfType(UnsupportedArgumentException.class)
+                        .isThrownBy(() -> basket.pay(blank))
+                        .withMessageContaining("is blank");
+            }
+            assertThat(basket.pay("first")).isEqualTo(1);
+        });
+    }
+
+    @Test
     void theSameKeyInAnotherCommandIsAnotherKey() {
         context(Shop.class).run(context -> {
             Shop shop = context.getBean(Shop.class);
@@ -147,6 +161,11 @@ class IdempotencyKeyTests {
 
         @ReplicatedCommand("basket.order")
         public int order(@IdempotencyKey UUID key, Set<String> articles, List<Map<String, Integer>> amounts) {
+            return ++orders;
+        }
+
+        @ReplicatedCommand("basket.pay")
+        public int pay(@IdempotencyKey String key) {
             return ++orders;
         }
 

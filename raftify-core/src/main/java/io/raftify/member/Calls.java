@@ -334,7 +334,7 @@ final class Calls {
                                             + " applied, and from then on it is not."));
                 case KEY_REUSED ->
                     fail(new IdempotencyKeyReusedException(
-                            "Not applied: its idempotency key was used before, with other arguments."));
+                            "Not applied: its idempotency key was used before, with other arguments. Use a new key."));
                 case KEYS_FULL ->
                     fail(
                             new OverloadedException(
