@@ -8,7 +8,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -26,10 +28,13 @@ final class IoErrorSweep {
 
     private static final int MAX_OPERATIONS = 5_000;
     private static final int MAX_PROBLEMS = 5;
+    private static final Set<Scenario> USING_BLOCK_FILES =
+            EnumSet.of(Scenario.RESTART, Scenario.SNAPSHOT, Scenario.INSTALLATION, Scenario.RECOVERY);
 
     private final Path root;
     private final String store;
     private final ExecutorService lanes = Executors.newFixedThreadPool(SweptDisk.COUNT);
+    private final AtomicInteger inBlockFiles = new AtomicInteger();
     private boolean passed = true;
 
     private IoErrorSweep(Path root, String store) {
@@ -61,9 +66,16 @@ final class IoErrorSweep {
                 long began = System.nanoTime();
                 int alone = sweep(scenario, false);
                 int persistent = sweep(scenario, true);
+                int inTables = inBlockFiles.getAndSet(0);
                 System.out.printf(
-                        "%s %s: %d operations failed alone, %d persistently (%d s)%n",
-                        store, scenario, alone, persistent, TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - began));
+                        "%s %s: %d operations failed alone, %d persistently; %d in tables/ (%d s)%n",
+                        store,
+                        scenario,
+                        alone,
+                        persistent,
+                        inTables,
+                        TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - began));
+                passed &= inTables > 0 || !SweptMember.usesTables(store) || !USING_BLOCK_FILES.contains(scenario);
                 passed &= alone > 0 && persistent > 0;
                 total += alone + persistent;
             }
@@ -90,6 +102,9 @@ final class IoErrorSweep {
                         break;
                     }
                     injected++;
+                    if (disk.failed().contains("/tables/")) {
+                        inBlockFiles.incrementAndGet();
+                    }
                 }
                 return injected;
             });

@@ -137,7 +137,9 @@ final class SweepTrial implements AutoCloseable {
         }
         if (!persistent) {
             // If a failed snapshot passed for written, this removes the only other copy of its commands.
-            tolerating(member::compact);
+            assertThat(tolerating(member::compact) || member.failed())
+                    .as("snapshots work again, or the member has stopped")
+                    .isTrue();
         }
     }
 

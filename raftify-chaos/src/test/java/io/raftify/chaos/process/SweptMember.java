@@ -49,8 +49,7 @@ final class SweptMember implements AutoCloseable {
 
     SweptMember(String nodeId, String storageType, Path directory, Map<String, InboundHandler> network) {
         this.directory = directory;
-        // Tables work the same with every log store.
-        this.state = new State(storageType.equals(StorageType.FILE));
+        this.state = new State(usesTables(storageType));
         RaftNodeSettings settings = RaftNodeSettings.builder()
                 .nodeId(nodeId)
                 .clusterName("sweep")
@@ -67,6 +66,11 @@ final class SweptMember implements AutoCloseable {
                     return JRaftNodeProvider.parts().engines().create(parts);
                 })
                 .create(settings, state);
+    }
+
+    /** Tables work the same with every log store. */
+    static boolean usesTables(String storageType) {
+        return storageType.equals(StorageType.FILE);
     }
 
     /** Writes a snapshot, and returns a condition that holds once its new rows are merged. */
