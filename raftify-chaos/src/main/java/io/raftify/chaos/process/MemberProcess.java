@@ -69,6 +69,10 @@ final class MemberProcess {
         return name;
     }
 
+    Path data() {
+        return data;
+    }
+
     Path log() {
         return log;
     }

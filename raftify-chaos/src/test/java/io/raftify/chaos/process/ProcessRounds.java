@@ -1,5 +1,6 @@
 package io.raftify.chaos.process;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.raftify.chaos.round.Fault;
@@ -36,6 +37,11 @@ record ProcessRounds(int callsPerSecond, Duration shortestFault, Duration longes
             Round.Plan plan = new Round.Plan(
                     faults.apply(cluster), 8, callsPerSecond, Loopback.DEADLINE, shortestFault, longestFault);
             Rounds.of(rig).play(seed -> new Round(seed, plan, round).play(cluster, leaders));
+            // At format level 1, or without LMDB, the stored map would have been in the heap.
+            assertThat(cluster.members())
+                    .anySatisfy(
+                            member -> assertThat(cluster.process(member).data().resolve("tables"))
+                                    .isDirectoryContaining("glob:**.lmdb"));
         }
     }
 }
