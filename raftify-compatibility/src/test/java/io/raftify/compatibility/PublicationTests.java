@@ -171,7 +171,13 @@ class PublicationTests {
             assertThat(cluster.http(0).json("POST", "/stock/pen?quantity=5").asInt())
                     .isEqualTo(5);
             assertThat(cluster.get(2, "/stock/pen").asInt()).isEqualTo(5);
-            assertThat(cluster.get(0, "/actuator/metrics").toString()).contains("raftify.");
+            assertThat(cluster.get(0, "/actuator/metrics").toString())
+                    .contains("\"raftify.has.leader\"", "\"http.server.requests\"")
+                    .doesNotContain("\"raftify.command\"");
+            assertThat(cluster.get(0, "/actuator/raftconsole?part=data").path("members"))
+                    .hasSize(3);
+            assertThat(cluster.http(0).send("GET", "/actuator/raftconsole").body())
+                    .contains("raftify console");
 
             Path cli = Files.createSymbolicLink(directory.resolve("raftify"), cliHome.resolve("bin/raftify"));
             assertThat(Workspace.run(
