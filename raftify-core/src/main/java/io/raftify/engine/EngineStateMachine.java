@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
+import com.alipay.sofa.jraft.util.Utils;
 import io.raftify.member.MemberThreads;
 import io.raftify.member.Outcome;
 import io.raftify.member.Replica;
@@ -36,6 +37,7 @@ final class EngineStateMachine extends StateMachineAdapter implements AutoClosea
     private final ExecutorService snapshots;
     private final SnapshotHooks hooks;
     private volatile long appliedIndex;
+    private volatile boolean loading;
 
     /** Used by the engine's thread. */
     private long ledTerm;
@@ -162,6 +164,7 @@ final class EngineStateMachine extends StateMachineAdapter implements AutoClosea
     @Override
     public boolean onSnapshotLoad(SnapshotReader reader) {
         long start = System.nanoTime();
+        loading = true;
         try {
             long index = reader.load().getLastIncludedIndex();
             replica.restore(index, Path.of(reader.getPath(), VerifiedSnapshots.STATE));
@@ -174,7 +177,17 @@ final class EngineStateMachine extends StateMachineAdapter implements AutoClosea
         } catch (IOException failed) {
             log.debug("Member {} could not restore a snapshot", self, failed);
             return false;
+        } finally {
+            loading = false;
+            if (hasFollowed) {
+                // The engine closes only the reader of a local snapshot, and deletes no snapshot that has one.
+                Utils.closeQuietly(reader);
+            }
         }
+    }
+
+    boolean isLoading() {
+        return loading;
     }
 
     @Override

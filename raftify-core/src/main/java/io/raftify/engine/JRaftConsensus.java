@@ -343,6 +343,9 @@ final class JRaftConsensus implements Consensus {
                 && hooks.requests().isApplying()) {
             // The snapshot would be loaded after these entries anyway, and they may need checkpoints to fit the heap.
             responder.refuse("this member is still applying earlier entries");
+        } else if (kind == MessageKind.INSTALL_SNAPSHOT.number() && stateMachine.isLoading()) {
+            // The engine would throw at a repeated request, and the leader repeats it with every heartbeat.
+            responder.refuse("this member is loading a snapshot");
         } else {
             inbound.receive(peer, kind, payload, responder);
         }

@@ -35,14 +35,14 @@ final class MemberRpcClient implements RpcClient {
 
     private static final Logger log = LoggerFactory.getLogger(MemberRpcClient.class);
 
-    private static final long MIN_TRANSFER_BYTES_PER_MS = 2_000;
-
     /**
      * Held while the answer to a heartbeat is given to the engine. For a read round the engine sends all peers heartbeats with
      * one closure, puts an answer into it and then runs it: a second answer in between would be counted twice, and the
      * other one, perhaps a no, never.
      */
     private final Object heartbeatAnswers = new Object();
+
+    private final InstallTimeouts installs = new InstallTimeouts();
 
     private volatile @Nullable MemberServices services;
 
@@ -116,19 +116,17 @@ final class MemberRpcClient implements RpcClient {
             // Before anybody can act on it.
             current.lease().handsOver(handOver.getTerm());
         }
-        long transferMs =
-                kind == MessageKind.INSTALL_SNAPSHOT ? current.tables().storedBytes() / MIN_TRANSFER_BYTES_PER_MS : 0;
         MessageKind sentAs = kind;
         UnaryOperator<Object> reading = reading(current, endpoint.getIp(), request);
         InvokeCallback given = isHeartbeat(request) ? oneAtATime(callback) : callback;
         MemberTransport.Callback onAnswer = (answer, failure) -> complete(sentAs, reading, given, answer, failure);
+        Duration timeout = Duration.ofMillis(timeoutMs);
+        if (kind == MessageKind.INSTALL_SNAPSHOT) {
+            timeout = installs.next(endpoint.getIp(), timeout, current.tables().storedBytes());
+            onAnswer = installs.watching(endpoint.getIp(), timeout, onAnswer);
+        }
         current.transport()
-                .call(
-                        endpoint.getIp(),
-                        sentAs.number(),
-                        ((Message) request).toByteString(),
-                        Duration.ofMillis(timeoutMs + transferMs),
-                        onAnswer);
+                .call(endpoint.getIp(), sentAs.number(), ((Message) request).toByteString(), timeout, onAnswer);
     }
 
     private InvokeCallback oneAtATime(InvokeCallback callback) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.raftify.engine.EngineFacts;
 import io.raftify.member.TestCluster.Member;
 import io.raftify.node.ClusterChange;
 import io.raftify.node.ClusterChange.Part;
@@ -14,6 +15,7 @@ import io.raftify.node.ProposalRejectedException;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.Role;
+import io.raftify.storage.DurableFiles;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -29,7 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 class OperatorActionsTests {
 
     private static final Duration BRIEFLY = Duration.ofSeconds(2);
-    private static final int SNAPSHOT_PART = 6;
 
     @TempDir
     Path directory;
@@ -145,7 +146,7 @@ class OperatorActionsTests {
         Member learner = cluster.start("n2");
         stall(learner);
         change(leader, ClusterChange.addLearner("n2", address));
-        until(() -> learner.transport().calls(SNAPSHOT_PART) > 1);
+        until(() -> learner.transport().calls(EngineFacts.GET_FILE) > 1);
         long sent = leader.status().snapshotIndex();
 
         await().atMost(DEADLINE)
@@ -155,6 +156,63 @@ class OperatorActionsTests {
         resume.complete(true);
         cluster.awaitAgreement("first");
         until(() -> leader.status().snapshotIndex() > sent);
+    }
+
+    @Tag("slow")
+    @Test
+    void transferThatOutlastsItsTimeoutStillCompletes() {
+        Member leader = start(1);
+        for (int line = 0; line < 6; line++) {
+            leader.write(line + "z".repeat(1_000_000));
+        }
+        compact(leader);
+        PeerAddress address = cluster.list("n2");
+        Member joiner = cluster.start("n2");
+        // Twelve chunks take 1.2 s, and five minutes become half a second.
+        joiner.transport().delay(leader.name, Duration.ofMillis(100));
+        leader.transport().shortenTimeouts(EngineFacts.INSTALL_SNAPSHOT, 600);
+
+        leader.node
+                .change(ClusterChange.add("n2", address), DEADLINE.multipliedBy(2))
+                .join();
+
+        assertThat(joiner.ledger.lines().size()).isEqualTo(8);
+        assertThat(leader.transport().calls(EngineFacts.INSTALL_SNAPSHOT)).isGreaterThan(1);
+    }
+
+    @Tag("slow")
+    @Test
+    void requestsThatRepeatASnapshotDuringItsLoadAreRejectedQuietly() throws ClassNotFoundException {
+        Member leader = start(1);
+        compact(leader);
+        try (LoggedWarnings log = new LoggedWarnings(Class.forName("io.raftify.engine.InboundCalls"))) {
+            startStalledJoiner("n2");
+            until(() -> cluster.member("n2").node.applyingIndex() > 0);
+            long sent = leader.transport().calls(EngineFacts.INSTALL_SNAPSHOT);
+
+            leader.transport().breakStream("n2");
+
+            until(() -> leader.transport().calls(EngineFacts.INSTALL_SNAPSHOT) > sent + 2);
+            resume.complete(true);
+            until(() -> part("n2") == Part.VOTER);
+            assertThat(log.lines()).isEmpty();
+        }
+    }
+
+    @Tag("slow")
+    @Test
+    void installedSnapshotIsDeletedAfterTheNextOne() {
+        Member leader = start(1);
+        compact(leader);
+        PeerAddress address = cluster.list("n2");
+        Member joiner = cluster.start("n2");
+        change(leader, ClusterChange.add("n2", address));
+        assertThat(joiner.status().snapshotIndex()).isPositive();
+
+        joiner.write("second");
+        joiner.node.snapshot().join();
+
+        until(() -> DurableFiles.list(directory.resolve("n2/snapshots")).size() == 1);
     }
 
     @Test

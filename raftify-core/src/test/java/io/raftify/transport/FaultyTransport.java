@@ -35,6 +35,7 @@ public final class FaultyTransport implements MemberTransport {
     private final Map<String, Wire> wires = new ConcurrentHashMap<>();
     private final Map<Integer, LongAdder> calls = new ConcurrentHashMap<>();
     private final ScheduledThreadPoolExecutor timer;
+    private final Map<Integer, Integer> timeoutDivisors = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
     /** @param seed of what is dropped; print it */
@@ -74,6 +75,11 @@ public final class FaultyTransport implements MemberTransport {
     /** A bit of the peer's next answer to a call of this kind is flipped on the way. */
     public void corruptNextAnswer(String peer, int kind) {
         wire(peer).corrupted.set(kind);
+    }
+
+    /** Calls of this kind time out so many times sooner. */
+    public void shortenTimeouts(int kind, int divisor) {
+        timeoutDivisors.put(kind, divisor);
     }
 
     /** How many calls of this kind were made to any peer, whether or not they arrived. */
@@ -182,7 +188,7 @@ public final class FaultyTransport implements MemberTransport {
         Wire wire = wire(peer);
         Flight flight = new Flight(wire, callback);
         wire.flights.add(flight);
-        flight.timeoutAfter(timeout, peer);
+        flight.timeoutAfter(timeout.dividedBy(timeoutDivisors.getOrDefault(kind, 1)), peer);
         if (wire.lost.test(kind)) {
             return;
         }
