@@ -14,12 +14,16 @@ import io.raftify.node.RaftNode;
 import io.raftify.node.ReadUnavailableException;
 import io.raftify.node.StateAgreement;
 import io.raftify.node.StateMachine;
+import io.raftify.replication.StoredMap;
+import io.raftify.storage.BitFlips;
+import io.raftify.storage.DurableFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -40,6 +44,7 @@ import org.springframework.context.event.EventListener;
 class RepairedMemberTests {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
+    private static final String MARKER = "qZ7-marked-Xw9";
     private static final String AUTOMATIC = "raftify.repair.automatic=true";
 
     @TempDir
@@ -149,6 +154,36 @@ class RepairedMemberTests {
         }
     }
 
+    @Test
+    void repairsAStoredMapWhileTheOthersServe() throws Exception {
+        try (Members members =
+                new Members(3, directory, App.class, AUTOMATIC, "raftify.repair.scan-interval=1s").start()) {
+            members.ids().forEach(id -> awaitUp(members, id));
+            String victim = members.follower();
+            Shelf shelf = members.bean(members.leader(), Shelf.class);
+            shelf.put("kept", MARKER);
+            assertThat(members.bean(victim, Shelf.class).get("kept")).isEqualTo(MARKER);
+            members.bean(victim, RaftNode.class).snapshot().get();
+            Path file = DurableFiles.list(directory.resolve(victim).resolve("tables"))
+                    .get(0);
+
+            await().atMost(TIMEOUT).until(() -> BitFlips.inEach(file, MARKER) > 0);
+
+            await().atMost(TIMEOUT).until(() -> {
+                String value = UUID.randomUUID().toString();
+                shelf.put("latest", value);
+                assertThat(shelf.get("latest")).isEqualTo(value);
+                return Files.exists(directory.resolve(victim).resolve("repair/1/member.id"));
+            });
+            awaitRepaired(members, victim);
+            Shelf repaired = members.bean(victim, Shelf.class);
+            assertThat(repaired.get("kept")).isEqualTo(MARKER);
+            assertThat(repaired.get("latest")).isEqualTo(shelf.get("latest"));
+            repaired.put("after", "the repair");
+            assertThat(repaired.get("after")).isEqualTo("the repair");
+        }
+    }
+
     private static void awaitRepaired(Members members, String id) {
         await().atMost(TIMEOUT)
                 .until(() -> members.bean(id, MeterRegistry.class)
@@ -170,7 +205,7 @@ class RepairedMemberTests {
 
     @Configuration(proxyBeanMethods = false)
     @EnableAutoConfiguration
-    @Import({Audit.class, Notes.class})
+    @Import({Audit.class, Notes.class, Shelf.class})
     static class App {}
 
     static class Audit {
@@ -182,6 +217,22 @@ class RepairedMemberTests {
             if (event.getAuditEvent().getType().equals("RAFT_REPAIR")) {
                 ALL.add(String.valueOf(event.getAuditEvent().getData().get("stage")));
             }
+        }
+    }
+
+    static class Shelf {
+
+        @ReplicatedState
+        private final StoredMap<String, String> items = StoredMap.create();
+
+        @ReplicatedCommand("shelf.put")
+        public void put(String key, String value) {
+            items.put(key, value);
+        }
+
+        @ReplicatedQuery
+        public String get(String key) {
+            return items.getOrDefault(key, "");
         }
     }
 

@@ -210,7 +210,7 @@ final class VerifiedSnapshots extends LocalSnapshotStorage {
                 Reason.CORRUPT,
                 what
                         + " It is not used. Start this member with an empty data directory only while every other member is"
-                        + " up and none of them lags: its data then comes from them.",
+                        + " up and none of them lags: its data then comes from them. With raftify.repair.automatic=true, it does that itself.",
                 damaged);
     }
 

@@ -5,6 +5,7 @@ import io.raftify.member.wire.MemberReport;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.StateAgreement;
 import io.raftify.node.StateMachine;
+import io.raftify.storage.table.SnapshotTables;
 import io.raftify.transport.MemberTransport;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -92,8 +93,11 @@ final class RepairConsent implements MemberTransport.InboundHandler {
             if (request.prepare()) {
                 prepareSnapshot(request.timeout());
             }
-            long bytes = snapshotBytes();
-            require(bytes <= request.freeBytes(), peer + " lacks the disk space for a snapshot of " + bytes + " bytes");
+            long bytes = bytesToInstall();
+            require(
+                    bytes <= request.freeBytes(),
+                    peer + " lacks the disk space to install a snapshot, which takes " + ((bytes >> 20) + 1)
+                            + " MiB above raftify.storage.min-free-space");
         }
         return report.setRole(PeerWatch.wire(member.status().role()))
                 .putAllMembers(parts.members().addresses())
@@ -114,10 +118,16 @@ final class RepairConsent implements MemberTransport.InboundHandler {
         require(parts.consensus().damage() == null, "its own files are damaged");
     }
 
-    private long snapshotBytes() throws IOException {
+    /** The caller holds the rows twice while it loads them: as it received them, and in a block file that is a quarter larger. */
+    private long bytesToInstall() throws IOException {
         Path dataDir = settings.dataDir();
         Path newest = dataDir == null ? null : SnapshotFile.newest(dataDir.resolve("snapshots"));
-        return newest == null ? 0 : newest.resolve("state").toFile().length();
+        if (newest == null) {
+            return 0;
+        }
+        long rows = parts.tables().storedBytes()
+                + newest.resolve(SnapshotTables.NAME).toFile().length();
+        return newest.resolve("state").toFile().length() + 2 * rows + rows / 4;
     }
 
     private static void require(boolean condition, String otherwise) throws RepairBlockedException {

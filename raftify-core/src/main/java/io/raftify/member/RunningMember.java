@@ -425,12 +425,17 @@ final class RunningMember implements Replica, PeerRules {
 
     /** Routes repair requests to the handler that is created from this member's parts. */
     <T extends MemberTransport.InboundHandler> T serveRepairs(Function<RepairParts, T> handler) {
-        T created = handler.apply(new RepairParts(transport, members, diskIdentity, consensus));
+        T created = handler.apply(new RepairParts(transport, members, diskIdentity, consensus, tables()));
         peerCalls.routeRepairsTo(created);
         return created;
     }
 
-    record RepairParts(MemberTransport transport, Members members, DiskIdentity identity, Consensus consensus) {}
+    record RepairParts(
+            MemberTransport transport,
+            Members members,
+            DiskIdentity identity,
+            Consensus consensus,
+            ReplicaTables tables) {}
 
     Calls calls() {
         return calls;

@@ -134,10 +134,14 @@ final class SelfRepair {
         return request.copy()
                 .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                        failure instanceof TimeoutException
-                                ? new OutcomeUnknownException(
-                                        "The repair is still in progress. Request it again to wait for it.")
-                                : failure));
+                        failure instanceof TimeoutException ? new OutcomeUnknownException(unfinished()) : failure));
+    }
+
+    private String unfinished() {
+        RepairEvent last = pending;
+        return last != null && last.stage() == RepairEvent.Stage.BLOCKED
+                ? "The repair is being tried again. The last attempt was blocked: " + last.detail()
+                : "The repair is still in progress. Request it again to wait for it.";
     }
 
     private synchronized void startTicking() {

@@ -12,7 +12,7 @@ final class Failures {
     private static final String START_ANEW =
             "Keep a copy of the directory and check the disk. Start this member with an"
                     + " empty data directory only while every other member is up and none of them lags: its data then comes from"
-                    + " them.";
+                    + " them. With raftify.repair.automatic=true, it does that itself.";
 
     private Failures() {}
 

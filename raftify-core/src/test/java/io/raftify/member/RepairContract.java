@@ -2,10 +2,8 @@ package io.raftify.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftify.storage.BitFlips;
 import io.raftify.storage.DurableFiles;
-import java.io.IOException;
-import java.io.RandomAccessFile;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -46,24 +44,12 @@ public abstract class RepairContract {
             }
 
             for (Path file : DurableFiles.list(root.resolve(follower.name).resolve("log"))) {
-                flipMarkers(file);
+                BitFlips.inEach(file, MARKER);
             }
 
             assertThat(follower.node.repair(TestCluster.DEADLINE).get()).isTrue();
             assertThat(follower.status().storage().type()).isEqualTo(storageType());
             cluster.awaitAgreement(MARKER, "last");
-        }
-    }
-
-    private static void flipMarkers(Path file) throws IOException {
-        try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
-            byte[] head = new byte[(int) Math.min(open.length(), 16 << 20)];
-            open.readFully(head);
-            String content = new String(head, StandardCharsets.ISO_8859_1);
-            for (int at = content.indexOf(MARKER); at >= 0; at = content.indexOf(MARKER, at + 1)) {
-                open.seek(at);
-                open.write(head[at] ^ 1);
-            }
         }
     }
 }

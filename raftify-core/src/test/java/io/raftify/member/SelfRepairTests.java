@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import io.raftify.fuzz.Fuzz;
 import io.raftify.node.NodeStartException;
 import io.raftify.node.OutcomeUnknownException;
 import io.raftify.node.ProposalRejectedException;
@@ -233,7 +234,7 @@ class SelfRepairTests extends RepairContract {
 
     @Test
     void parsesOrRejectsAnyRequest() {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Fuzz.seed();
         System.out.println("seed " + seed);
         Random random = new Random(seed);
         for (int i = 0; i < 5_000; i++) {

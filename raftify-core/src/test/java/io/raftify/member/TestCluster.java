@@ -13,6 +13,7 @@ import io.raftify.node.PeerAddress;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.ReadUnavailableException;
+import io.raftify.node.StateMachine;
 import io.raftify.storage.MemberStore;
 import io.raftify.storage.TermAndVote;
 import io.raftify.transport.FaultyTransport;
@@ -36,6 +37,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -60,6 +62,7 @@ public final class TestCluster implements AutoCloseable {
     private Consensus.Factory engines = JRaftNodeProvider.parts().engines();
     private Consumer<Member> beforeStart = member -> {};
     private Supplier<FailStop> failStops = FailStop::new;
+    private Function<Member, StateMachine> stateMachines = member -> member.ledger;
 
     private TestCluster(Path directory, int size, Consumer<RaftNodeSettings.Builder> customizer) {
         this.directory = directory;
@@ -98,6 +101,12 @@ public final class TestCluster implements AutoCloseable {
     /** The engines of members started from now on. */
     public TestCluster withEngines(Consensus.Factory engines) {
         this.engines = engines;
+        return this;
+    }
+
+    /** Members started from now on run these instead of their ledgers. */
+    public TestCluster withStateMachines(Function<Member, StateMachine> stateMachines) {
+        this.stateMachines = stateMachines;
         return this;
     }
 
@@ -266,7 +275,10 @@ public final class TestCluster implements AutoCloseable {
         private Member(RaftNodeSettings settings) {
             this.name = settings.nodeId();
             this.node = new io.raftify.member.Member(
-                    settings, ledger, new MemberParts(this::open, this::connect, engines), failStops.get());
+                    settings,
+                    stateMachines.apply(this),
+                    new MemberParts(this::open, this::connect, engines),
+                    failStops.get());
         }
 
         private MemberStore open(RaftNodeSettings settings) {
