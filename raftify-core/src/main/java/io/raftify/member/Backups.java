@@ -41,6 +41,11 @@ final class Backups {
     }
 
     void backUp(OutputStream out) throws IOException {
+        String divergence = applier.divergence();
+        if (divergence != null) {
+            // The snapshot may be older than the discovery, but not older than the cause.
+            throw new IOException("This member's state has diverged (" + divergence + "). Back up another member.");
+        }
         String found = consensus.snapshotDamage();
         if (found != null) {
             throw damaged(found);

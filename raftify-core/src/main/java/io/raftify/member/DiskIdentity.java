@@ -220,7 +220,8 @@ final class DiskIdentity {
     boolean beginCluster() {
         introduced.clear();
         heard.clear();
-        return keep(KnownDisks.newBuilder().setCluster(UUID.randomUUID().toString()));
+        return keep(
+                KnownDisks.newBuilder().setCluster(UUID.randomUUID().toString()).setRecoveredFrom(cluster()));
     }
 
     /** The disk by which a member of this cluster is known; empty if there is none. */
@@ -454,7 +455,8 @@ final class DiskIdentity {
             return;
         }
         if (isAnotherCluster(query.getCluster())) {
-            responder.refuse(ofAnotherCluster(peer));
+            boolean replaced = query.getCluster().equals(disks.getRecoveredFrom());
+            responder.refuse(ofAnotherCluster(peer) + (replaced ? PeerRefusal.RECOVERED.phrase() : ""));
             return;
         }
         String met = disks.getPeersMap().get(peer);

@@ -82,7 +82,7 @@ final class ForcedRecovery {
     }
 
     private void requireNoRival(String peer, @Nullable MemberReport report, @Nullable PeerRefusal refusal) {
-        if (refusal == PeerRefusal.OTHER_CLUSTER) {
+        if (refusal != null && refusal.isOtherCluster()) {
             throw new ProposalRejectedException("Recovery rejected: " + refusal.explain(peer)
                     + ". Run 'raftify recover' on one member only, with all others stopped.");
         }
@@ -114,7 +114,10 @@ final class ForcedRecovery {
     private void begin() {
         if (!isRestored() && (leaderKnown.get() != null || peers.reachesMajority())) {
             throw new ProposalRejectedException(
-                    "Not begun: this member still reaches a majority of the cluster. Stop the other members first, or fix them.");
+                    consensus.state().lastIndex() == 0
+                            ? "Recovery rejected: " + self
+                                    + " has no data. Recover the member that has the data or the backup."
+                            : "Not begun: this member still reaches a majority of the cluster. Stop the other members first, or fix them.");
         }
         if (isRestored() && identity.reentering()) {
             throw runningCluster();

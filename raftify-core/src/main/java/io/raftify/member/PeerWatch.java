@@ -105,6 +105,15 @@ final class PeerWatch {
         return transport.connected(peer) ? refusals.get(peer) : null;
     }
 
+    /** Why this cluster is obsolete; null unless a connected member has left it by a recovery. */
+    @Nullable String replacement() {
+        return members.others().stream()
+                .filter(peer -> refusal(peer) == PeerRefusal.RECOVERED)
+                .findFirst()
+                .map(PeerRefusal.RECOVERED::explain)
+                .orElse(null);
+    }
+
     /** See {@link MemberTransport#failsToConnect}. */
     CompletableFuture<Boolean> failsToConnect(String peer) {
         return transport.failsToConnect(peer).completeOnTimeout(false, PERIOD.toMillis(), TimeUnit.MILLISECONDS);

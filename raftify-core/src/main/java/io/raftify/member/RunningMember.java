@@ -556,7 +556,7 @@ final class RunningMember implements Replica, PeerRules {
     @Override
     public @Nullable String refusalOfIncoming(String peer, PeerMessage request) {
         retention.received(peer, request);
-        String refusal = newCluster.refusal();
+        String refusal = refusalAfterRecovery(request);
         refusal = refusal != null ? refusal : members.refusalOfIncoming(peer, request);
         refusal = refusal != null ? refusal : diskIdentity.refusalOfIncoming(peer, request);
         refusal = refusal != null ? refusal : parking.refusalOfIncoming(request);
@@ -566,12 +566,18 @@ final class RunningMember implements Replica, PeerRules {
     @Override
     public @Nullable String refusalOfOutgoing(String peer, PeerMessage request) {
         renewal.sending(request);
-        String refusal = newCluster.refusal();
+        String refusal = refusalAfterRecovery(request);
         refusal = refusal != null ? refusal : incompatible.refusal(peer);
         refusal = refusal != null ? refusal : backlog.refusalOfOutgoing(request);
         refusal = refusal != null ? refusal : diskIdentity.refusalOfOutgoing(peer, request);
         refusal = refusal != null ? refusal : parking.refusalOfOutgoing(request);
         return refusal != null ? refusal : room.refusalOfOutgoing(request);
+    }
+
+    /** Members that return after a recovery must not resume the old cluster. Those that have served go on: it was a mistake. */
+    private @Nullable String refusalAfterRecovery(PeerMessage request) {
+        String restored = newCluster.refusal();
+        return restored == null && !caughtUp && request.seeksVote() ? peers.replacement() : restored;
     }
 
     @Override

@@ -108,8 +108,9 @@ final class StatusView {
             warnings.put("restored", PeerRefusal.RESTORED.explain(settings.nodeId()));
         }
         for (String peer : members.met()) {
-            if (peers.refusal(peer) == PeerRefusal.OTHER_CLUSTER) {
-                warnings.putIfAbsent("otherCluster", PeerRefusal.OTHER_CLUSTER.explain(peer));
+            PeerRefusal refusal = peers.refusal(peer);
+            if (refusal != null && refusal.isOtherCluster()) {
+                warnings.putIfAbsent("otherCluster", refusal.explain(peer));
             }
         }
         String damage = backups.warning();

@@ -1,6 +1,7 @@
 package io.raftify.member;
 
 import io.raftify.node.CommittedCommand;
+import io.raftify.node.StateAgreement;
 import io.raftify.node.StateMachine;
 import io.raftify.node.StateSnapshot;
 import io.raftify.node.StoredSnapshot;
@@ -23,6 +24,16 @@ public final class Ledger implements StateMachine {
     private long lastIndex;
     private String unknown = "";
     private String failing = "";
+    private volatile StateAgreement agreement = StateAgreement.NO_DIFFERENCE;
+
+    void diverges(String detail) {
+        agreement = new StateAgreement(StateAgreement.Kind.DIVERGED, detail);
+    }
+
+    @Override
+    public StateAgreement agreement() {
+        return agreement;
+    }
 
     /** From now on that line cannot be applied here, and says so in its own words. */
     synchronized void failsAt(String line) {

@@ -106,6 +106,39 @@ class OperatorMistakesTests {
 
     @Test
     @Tag("slow")
+    void majorityThatReturnsAfterARecoveryElectsNoLeaderWhileItReachesTheRecoveredMember() {
+        try (TestCluster cluster = TestCluster.of(3, directory).startAll()) {
+            cluster.leader().write("first");
+            cluster.awaitAgreement("first");
+            cluster.names().forEach(cluster::stop);
+            Member recovered = cluster.start("n2");
+            recovered.node.recover().join();
+            Member n1 = cluster.start("n1");
+            await().atMost(DEADLINE).until(() -> n1.node.warnings().containsKey("otherCluster"));
+
+            Member n3 = cluster.start("n3");
+
+            await().atMost(DEADLINE)
+                    .during(TestCluster.ELECTION_TIMEOUT.multipliedBy(6))
+                    .until(() -> n1.status().leaderId() == null && n3.status().leaderId() == null);
+            assertThat(n1.node.warnings().get("otherCluster")).contains("n2 left this cluster");
+            assertThat(recovered.write("new")).isEqualTo(2);
+
+            cluster.stop("n2");
+            assertThat(n1.write("the recovery was a mistake")).isEqualTo(2);
+            cluster.start("n2");
+            await().atMost(DEADLINE)
+                    .until(() -> List.of(n1, n3).stream()
+                            .allMatch(member -> member.status().caughtUp()
+                                    && member.node.warnings().containsKey("otherCluster")));
+            String next = n1.status().leading() ? "n3" : "n1";
+            n1.node.change(ClusterChange.lead(next), DEADLINE).join();
+            assertThat(n3.write("still serving")).isEqualTo(3);
+        }
+    }
+
+    @Test
+    @Tag("slow")
     void recoveringEveryRestoredMemberAtOnceBeginsOneCluster() throws IOException {
         byte[] backup;
         try (TestCluster old = TestCluster.of(3, directory.resolve("old")).startAll()) {
@@ -150,6 +183,19 @@ class OperatorMistakesTests {
                         .doesNotContain("empty data directory");
                 await().atMost(DEADLINE).ignoreExceptions().until(() -> backUp(member).length > 0);
             }
+        }
+    }
+
+    @Test
+    void divergedMemberGivesNoBackup() throws IOException {
+        try (TestCluster cluster = TestCluster.of(1, directory).startAll()) {
+            Member member = cluster.leader();
+            member.write("first");
+            assertThat(backUp(member)).isNotEmpty();
+
+            member.ledger.diverges("the lines differ");
+
+            assertThatThrownBy(() -> backUp(member)).hasMessageContainingAll("the lines differ", "another member");
         }
     }
 
