@@ -7,6 +7,7 @@ import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.raftify.actuate.RaftEndpoint;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
@@ -52,6 +53,7 @@ import tools.jackson.databind.module.SimpleModule;
 class SecurityTests {
 
     private static final String SECURED = "--spring.autoconfigure.exclude=";
+    private static final String EXPOSED = "--management.endpoints.web.exposure.include=*";
     private static final String OPERATOR = "--user=operator:secret";
     private static final ChangeRequest SNAPSHOT =
             ChangeRequest.newBuilder().setAction("snapshot").build();
@@ -113,7 +115,7 @@ class SecurityTests {
 
     @Test
     void documentedConfigurationAdmitsOnlyOperators() {
-        try (WebMember member = start(List.of(Guarded.class, OperatorSecurity.class), SECURED)) {
+        try (WebMember member = start(List.of(Guarded.class, OperatorSecurity.class), SECURED, EXPOSED)) {
             member.addName();
             member.succeeds("snapshot", OPERATOR);
             member.succeeds("backup", directory.resolve("backup.zip"), OPERATOR);
@@ -121,6 +123,8 @@ class SecurityTests {
             expect(Status.OK, member, "operator", stub -> stub.change(SNAPSHOT));
             expect(Status.PERMISSION_DENIED, member, "guest", stub -> stub.change(SNAPSHOT));
             expect(Status.UNAUTHENTICATED, member, "", stub -> stub.change(SNAPSHOT));
+            member.succeeds("timers", OPERATOR);
+            expect(Failure.NO_ANSWER, "lacks permission", member.run("timers", "--user=guest:secret"));
 
             String service = "--service=http://" + member.service();
             expect(
@@ -151,9 +155,22 @@ class SecurityTests {
     @ValueSource(strings = {"servlet", "reactive"})
     void filterChainThatOmitsTheActuatorDoesNotOpenIt(String stack) {
         Class<?> chain = stack.equals("servlet") ? ApiOnly.class : ReactiveApiOnly.class;
-        try (WebMember member = start(List.of(chain), SECURED, "--spring.main.web-application-type=" + stack)) {
+        try (WebMember member = start(
+                List.of(chain),
+                SECURED,
+                EXPOSED,
+                "--management.endpoint.raftkeys.access=unrestricted",
+                "--spring.main.web-application-type=" + stack)) {
             member.addName();
-            expect(Failure.NO_ANSWER, "allow-anonymous", member.run("snapshot"));
+            for (String command :
+                    List.of("snapshot", "upgrade", "repair", "recover --keep=n1", "remove n1", "keys --budget=1GB")) {
+                expect(Failure.NO_ANSWER, "allow-anonymous", member.run((Object[]) command.split(" ", -1)));
+            }
+            for (RaftEndpoint.Action action : RaftEndpoint.Action.values()) {
+                ChangeRequest request =
+                        ChangeRequest.newBuilder().setAction(action.name()).build();
+                expect(Status.UNAUTHENTICATED, member, "", stub -> stub.change(request));
+            }
             expect(Failure.NO_ANSWER, "allow-anonymous", member.run("backup", directory.resolve("backup.zip")));
         }
     }
