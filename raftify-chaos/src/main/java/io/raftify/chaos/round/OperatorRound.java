@@ -21,7 +21,9 @@ public final class OperatorRound {
     private static final int ELECTION_TIMEOUTS = 3;
     private static final int CALLS_PER_SECOND = 120;
     private static final int ACTIONS_PER_PHASE = 2;
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    /** Includes the start of a process, which can take minutes on a busy machine. */
+    private static final Duration PATIENCE = Duration.ofMinutes(5);
+
     private static final String UNKNOWN = "typo";
 
     /** Keeps the calls of a repeated seed apart from those of its first run on the same cluster. */
