@@ -202,6 +202,9 @@ public final class RaftEndpoint {
 
     private String whyUnchanged(Action action, @Nullable String nodeId) {
         return switch (action) {
+            case ADD ->
+                nodeId
+                        + " is already a member. Adding it again does not change its address: edit raftify.cluster.peers, or use a new node id.";
             case REMOVE -> nodeId + " is not a member of the cluster. Check the name, unless it was removed earlier.";
             case TRANSFER -> nodeId == null ? "this member is not the leader." : nodeId + " is already the leader.";
             case REPAIR -> "this member's data is intact.";
@@ -257,7 +260,7 @@ public final class RaftEndpoint {
     private void requireSelf(String nodeId) {
         String self = node.status().nodeId();
         if (!nodeId.equals(self)) {
-            throw invalid("this member is " + self + ", not " + nodeId);
+            throw invalid("this member is " + self + ", not " + nodeId + ". Send the request to " + nodeId + ".");
         }
     }
 

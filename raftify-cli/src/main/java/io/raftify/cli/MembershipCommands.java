@@ -205,11 +205,24 @@ final class MembershipCommands {
     private static void change(Raftify cli, String action, Map<String, ?> arguments) {
         Retry.untilDone(cli, action, arguments, (status, retried) -> {
             // After a retry, the earlier request may have made the change.
-            if (!retried && !status.path("changed").asBoolean(true)) {
-                cli.out().println(nothingChanged(status));
+            boolean changed = retried || status.path("changed").asBoolean(true);
+            String nodeId = String.valueOf(arguments.get("nodeId"));
+            cli.out().println(changed ? nodeId + " " + outcome(action) : nothingChanged(status));
+            // A removed member no longer hears of changes, its own removal included.
+            if (!(action.equals("remove") && nodeId.equals(text(status, "nodeId")))) {
+                showMembers(cli, status);
             }
-            showMembers(cli, status);
         });
+    }
+
+    private static String outcome(String action) {
+        return switch (action) {
+            case "add" -> "was added.";
+            case "promote" -> "is now a voter.";
+            case "demote" -> "is now a learner.";
+            case "remove" -> "was removed. Stop it and delete its data directory.";
+            default -> "is now the leader.";
+        };
     }
 
     private static void showMembers(Raftify cli, JsonNode status) {

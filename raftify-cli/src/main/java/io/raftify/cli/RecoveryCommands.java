@@ -40,14 +40,17 @@ final class RecoveryCommands {
                                 + " the only member, and discard what only the others have.");
                 showLogs(cli, status);
             }
-            cli.member()
-                    .post(
-                            "recover",
-                            Map.of("nodeId", keep != null ? keep : typed(cli, "Type " + nodeId + " to go on: ")));
+            if (keep == null && !typed(cli, "Type " + nodeId + " to go on: ").equals(nodeId)) {
+                throw new Failure(
+                        Failure.REFUSED, "Not confirmed, so nothing changed. In a script, pass --keep " + nodeId + ".");
+            }
+            cli.member().post("recover", Map.of("nodeId", keep != null ? keep : nodeId));
             if (keep != null) {
                 showLogs(cli, status);
             }
-            cli.out().println("Former members are rejected until they start with empty data directories.");
+            cli.out()
+                    .println(
+                            "Empty the data directories of the former members before they start: a majority of them could resume the old cluster.");
             cli.out().println(nodeId + " leads a new cluster. Add members to it: raftify add");
             cli.out().flush();
         }

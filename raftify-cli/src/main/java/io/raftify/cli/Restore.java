@@ -1,6 +1,7 @@
 package io.raftify.cli;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -19,6 +20,16 @@ final class Restore extends Subcommand {
 
     @Override
     void run(Raftify cli) {
+        if (!Files.isRegularFile(file)) {
+            throw new Failure(
+                    Failure.REFUSED,
+                    "Not restored: " + file + " is not a file. Give the backup first, then the directory.");
+        }
+        if (Files.exists(directory.toAbsolutePath().normalize().resolveSibling("member.id"))) {
+            throw new Failure(
+                    Failure.REFUSED,
+                    "Not restored: " + directory + " is inside a member's data directory. Choose another.");
+        }
         try {
             long index = new BackupArchive(file).restore(directory);
             cli.out()

@@ -18,6 +18,7 @@ final class Retry {
         long deadline = System.nanoTime() + cli.timeout().toNanos();
         String told = "";
         while (true) {
+            long nextRequest = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS);
             try {
                 Map<String, Object> request = new TreeMap<>(arguments);
                 request.put("timeoutMillis", Math.max(PAUSE_MILLIS, millisUntil(deadline)));
@@ -35,7 +36,8 @@ final class Retry {
                     cli.err().println(reason);
                     cli.err().flush();
                 }
-                pause();
+                // A conflicting request ends only one that is in progress, and the next one here would undo it.
+                pause(millisUntil(nextRequest));
             }
         }
     }
@@ -45,8 +47,12 @@ final class Retry {
     }
 
     static void pause() {
+        pause(PAUSE_MILLIS);
+    }
+
+    private static void pause(long millis) {
         try {
-            TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+            TimeUnit.MILLISECONDS.sleep(millis);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new Failure(Failure.NOT_YET, "Interrupted");

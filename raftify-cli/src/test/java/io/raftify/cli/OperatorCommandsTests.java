@@ -3,6 +3,7 @@ package io.raftify.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.sun.net.httpserver.HttpServer;
 import io.grpc.InsecureChannelCredentials;
 import io.raftify.actuate.RaftHealthIndicator;
 import io.raftify.cli.DataDirectories.Run;
@@ -12,10 +13,15 @@ import io.raftify.member.FreePorts;
 import io.raftify.node.ClusterChange;
 import io.raftify.node.PeerAddress;
 import io.raftify.node.RaftNode;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,8 +43,18 @@ class OperatorCommandsTests {
                         new RaftClient(List.of(member.service()), InsecureChannelCredentials.create(), TIMEOUT)) {
             member.addName();
             assertThat(member.succeeds("remove", "n9").out()).contains("Nothing changed: n9 is not a member");
+            assertThat(member.succeeds("add", "n1", "127.0.0.1:" + FreePorts.one())
+                            .out())
+                    .contains("does not change its address");
             assertThat(member.run("demote", "n9").err()).contains("n9 is not a member");
             assertThat(member.succeeds("upgrade").out()).contains("Nothing changed");
+
+            assertThat(DataDirectories.run("restore", RestoreTests.RELEASED, directory.resolve("inside"))
+                            .err())
+                    .contains("inside a member's data directory");
+            assertThat(DataDirectories.run("restore", directory, RestoreTests.RELEASED)
+                            .err())
+                    .contains("backup first");
 
             Run recover = member.run("recover", "--keep=n1");
             assertThat(recover.exitCode()).isEqualTo(Failure.REFUSED);
@@ -70,6 +86,35 @@ class OperatorCommandsTests {
             assertThat(add.exitCode()).isEqualTo(Failure.NOT_YET);
             assertThat(earlier).isNotDone();
         }
+    }
+
+    /** A removal can end only a request that is in progress. During a pause, the next request would undo it. */
+    @Test
+    @Tag("slow")
+    void unfinishedChangeIsRequestedAgainWithoutAPause() throws IOException {
+        List<Long> times = new CopyOnWriteArrayList<>();
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/", exchange -> {
+            boolean first = times.isEmpty();
+            if (first) {
+                Retry.pause();
+            }
+            times.add(System.nanoTime());
+            exchange.sendResponseHeaders(first ? 503 : 200, 0);
+            exchange.getResponseBody().write("{}".getBytes(StandardCharsets.UTF_8));
+            exchange.close();
+        });
+        server.start();
+        try {
+            DataDirectories.succeeds(
+                    "promote",
+                    "n2",
+                    "--at=http://localhost:" + server.getAddress().getPort());
+        } finally {
+            server.stop(0);
+        }
+
+        assertThat(Duration.ofNanos(times.get(1) - times.get(0))).isLessThan(Duration.ofSeconds(1));
     }
 
     @Test

@@ -114,7 +114,9 @@ final class ChangeSteps {
         if (leader != null && !result.all().contains(leader) && !now.all().contains(leader)) {
             return notAMember(leader, now);
         }
-        return leader == null || result.voters().contains(leader) ? null : leader + " is no voter of the cluster";
+        return leader == null || result.voters().contains(leader)
+                ? null
+                : leader + " is no voter of the cluster: promote it first";
     }
 
     private static String notAMember(String nodeId, Membership now) {
@@ -177,7 +179,7 @@ final class ChangeSteps {
         MemberReport report = peers.report(nodeId);
         if (report == null || !peers.isHeard(nodeId)) {
             PeerRefusal refusal = peers.refusal(nodeId);
-            return refusal != null ? refusal.explain(nodeId) : nodeId + " was not heard of lately";
+            return refusal != null ? refusal.explain(nodeId) : nodeId + " does not answer: check that it is running";
         }
         if (!report.getParked().isEmpty()) {
             return "the build of the application on " + nodeId + " is not good enough: " + report.getParked();
@@ -226,7 +228,7 @@ final class ChangeSteps {
             return answer(Progress.REFUSED, nodeId + " is the only voter");
         }
         if (votes && !now.with(nodeId, part).isMajority(peers::isHeard)) {
-            return answer(Progress.REFUSED, "too few of the others can be reached to go on without " + nodeId);
+            return answer(Progress.REFUSED, lackOfQuorum(now, nodeId));
         }
         if (votes && isNeededForQuorum(now, nodeId)) {
             return answer(Progress.NOT_YET, "too few of the others are caught up to go on without " + nodeId);
@@ -237,6 +239,13 @@ final class ChangeSteps {
                     self + (tryTransfer(null) ? " hands over first" : " leads, and nobody can take over"));
         }
         return change(nodeId, part);
+    }
+
+    private String lackOfQuorum(Membership now, String nodeId) {
+        List<String> silent =
+                now.voters().stream().filter(voter -> !peers.isHeard(voter)).toList();
+        return "too few of the others can be reached to go on without " + nodeId + ": first start or remove "
+                + String.join(", ", silent);
     }
 
     /** Whether commands would wait for a lagging or failed voter without this one. */

@@ -316,7 +316,8 @@ class MembershipTest {
 
             assertThatThrownBy(() -> remove(cluster.leader(), needed))
                     .hasCauseInstanceOf(ProposalRejectedException.class)
-                    .hasMessageContaining("too few of the others can be reached to go on without " + needed);
+                    .hasMessageContaining("too few of the others can be reached to go on without " + needed
+                            + ": first start or remove n");
 
             cluster.leader().write("b");
         }

@@ -74,10 +74,10 @@ final class DialFailure extends Exception {
         // A TLS server hangs up on plain text without a word, and its alert may be lost when it hangs up on a
         // certificate.
         return !failure.refusal() && CLOSED.matcher(failure.text()).find()
-                ? unreachable(
-                        "it closed the connection before it greeted (" + failure.text() + "); if that goes on, its"
-                                + " log says why: its certificates and this member's do not go together, or only one of both"
-                                + " has an SSL bundle (raftify.transport.ssl.bundle)")
+                ? unreachable("it closed the connection before it greeted (" + failure.text() + "); if that goes on,"
+                        + " check that this is its Raft port and not its HTTP port. Otherwise its"
+                        + " log says why: its certificates and this member's do not go together, or only one of both"
+                        + " has an SSL bundle (raftify.transport.ssl.bundle)")
                 : failure;
     }
 
