@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftify.node.ClusterChange;
+import io.raftify.node.KeyPolicy;
 import io.raftify.node.PeerAddress;
 import io.raftify.node.RaftNode;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.io.OutputStream;
 import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -20,25 +22,51 @@ import tools.jackson.databind.json.JsonMapper;
  */
 final class DataRecorder {
 
+    /** The directory of a baseline's recording at format level 2. */
+    static final String TABLES = "tables";
+
+    /** Keys at that level expire by cluster time, which follows the date of the test run. */
+    static final KeyPolicy LASTING_KEYS = new KeyPolicy(Duration.ofDays(3650), Duration.ofHours(1), 1L << 30);
+
     private DataRecorder() {}
 
+    /** Records format level 1. */
     static void record(String store, Path work, Path baseline) throws IOException {
-        String type = "--raftify.storage.type=" + store;
+        record(work, baseline, false, "--raftify.storage.type=" + store, "--raftify.format.max-level=1");
+    }
+
+    /** Records format level 2, with rows in the block file, in the snapshot and in the log after it. */
+    static void recordTables(Path work, Path baseline) throws IOException {
+        record(work, baseline, true, Journal.OPTION, "--raftify.format.max-level=2");
+    }
+
+    private static void record(Path work, Path baseline, boolean withTables, String... options) throws IOException {
         try (LocalCluster cluster = new LocalCluster(work)) {
-            cluster.start("n1", List.of("n1"), type);
+            cluster.start("n1", List.of("n1"), options);
             Ledger ledger = cluster.ledger("n1");
             RaftNode node = cluster.node("n1");
-            cluster.start("n2", List.of("n1", "n2"), type);
+            Journal journal = withTables ? cluster.context("n1").getBean(Journal.class) : null;
+            if (journal != null) {
+                journal.write(-100, 100);
+                node.setKeyPolicy(LASTING_KEYS, LocalCluster.TIMEOUT).join();
+                snapshot(node);
+                journal.write(100, 110);
+            }
+            cluster.start("n2", List.of("n1", "n2"), options);
             node.change(ClusterChange.add("n2", PeerAddress.parse(cluster.address("n2"))), LocalCluster.TIMEOUT)
                     .join();
             post(ledger, "snapshot");
             snapshot(cluster.node("n1"));
             snapshot(cluster.node("n2"));
 
-            cluster.start("n3", LocalCluster.MEMBERS, type);
+            cluster.start("n3", LocalCluster.MEMBERS, options);
             node.change(ClusterChange.addLearner("n3", PeerAddress.parse(cluster.address("n3"))), LocalCluster.TIMEOUT)
                     .join();
             post(ledger, "tail");
+            if (journal != null) {
+                journal.write(110, 120);
+                Files.write(baseline.resolve("journal.txt"), journal.content());
+            }
             Ledger.Statement statement = ledger.statement();
             for (String id : LocalCluster.MEMBERS) {
                 assertThat(cluster.ledger(id).statement()).isEqualTo(statement);

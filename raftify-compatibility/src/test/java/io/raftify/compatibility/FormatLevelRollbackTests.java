@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,15 @@ class FormatLevelRollbackTests {
             member.awaitReady();
             member.call("POST", "/ledger/key-1");
             assertThat(level(member)).isEqualTo(1);
+            member.call("POST", "/actuator/raft/snapshot");
+            assertThat(work.resolve("n1/tables")).doesNotExist();
+
+            restart(member, released);
+            member.awaitReady();
+            member.call("POST", "/ledger/key-0");
+
+            restart(member, current);
+            member.awaitReady();
             member.call("POST", "/actuator/raft/upgrade");
             member.call("POST", "/ledger/key-2");
 
@@ -66,7 +76,13 @@ class FormatLevelRollbackTests {
 
     private static void assertIntact(MemberProcess member) {
         member.awaitReady();
-        assertThat(member.call("GET", "/ledger").path("receipts").size()).isEqualTo(2);
+        // Each of these keys was first used with another release or format level.
+        assertThat(Stream.of("key-1", "key-0", "key-2")
+                        .map(key -> member.call("POST", "/ledger/" + key)
+                                .path("number")
+                                .asInt()))
+                .containsExactly(1, 2, 3);
+        assertThat(member.call("GET", "/ledger").path("receipts").size()).isEqualTo(3);
         assertThat(level(member)).isEqualTo(2);
     }
 

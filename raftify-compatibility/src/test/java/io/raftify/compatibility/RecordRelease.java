@@ -40,5 +40,7 @@ class RecordRelease {
         for (String store : List.of("file", "rocksdb")) {
             DataRecorder.record(store, Path.of(store), Files.createDirectories(baseline.resolve(store)));
         }
+        DataRecorder.recordTables(
+                Path.of(DataRecorder.TABLES), Files.createDirectories(baseline.resolve(DataRecorder.TABLES)));
     }
 }

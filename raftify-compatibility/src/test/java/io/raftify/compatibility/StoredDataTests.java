@@ -70,8 +70,8 @@ class StoredDataTests {
         return JsonMapper.shared().readValue(release.file(store + "/statement.json"), Ledger.Statement.class);
     }
 
-    /** Keys expire by the clocks of two proposers. The recorded ones never do, as long as n1 is the only member that proposes. */
-    private static void assertOnlyNewKeysAreApplied(Ledger ledger, Ledger.Statement recorded) {
+    /** At format level 1, keys expire by the clocks of two proposers. The recorded ones never do, as long as only n1 proposes. */
+    static void assertOnlyNewKeysAreApplied(Ledger ledger, Ledger.Statement recorded) {
         assertThat(recorded.receipts()).isNotEmpty();
         for (Ledger.Receipt receipt : recorded.receipts()) {
             assertThat(ledger.post(receipt.key(), receipt.amount(), null)).isEqualTo(receipt);
