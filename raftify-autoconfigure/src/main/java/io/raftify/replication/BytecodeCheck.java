@@ -4,6 +4,9 @@ import io.raftify.replication.bytecode.Inspection;
 import io.raftify.replication.bytecode.Inspection.Refusal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,6 +24,7 @@ final class BytecodeCheck {
     private static final int MOST_LINES = 100;
 
     private final DeterminismCheck severity;
+    private final Map<String, String> usedTasks = new TreeMap<>();
 
     BytecodeCheck(DeterminismCheck severity) {
         this.severity = severity;
@@ -42,6 +46,7 @@ final class BytecodeCheck {
         if (!inspection.refusals().isEmpty()) {
             throw refused(bean, inspection.refusals());
         }
+        usedTasks.putAll(inspection.tasks());
         List<String> findings = new ArrayList<>(inspection.findings());
         if (findings.size() > MOST_LINES) {
             findings.subList(MOST_LINES, findings.size()).clear();
@@ -58,6 +63,19 @@ final class BytecodeCheck {
                     "Change what is named, or mark a method that a person has found to be the same on every member"
                             + " @Deterministic(\"why\").");
         }
+    }
+
+    /** Only warns, because a test slice may leave a handler out. */
+    void checkTasks(Set<String> handled) {
+        usedTasks.forEach((task, place) -> {
+            if (!handled.contains(task)) {
+                log.warn(
+                        "The task '{}' ({}) has no @ReplicatedTimer or @LeaderEffect, so scheduling or cancelling it will throw. Correct the name, or add the handler's bean. Known tasks: {}",
+                        task,
+                        place,
+                        handled);
+            }
+        });
     }
 
     private static ReplicatedBeanException refused(CheckedBean bean, List<Refusal> refusals) {

@@ -32,7 +32,7 @@ final class CallRules {
         if (!inner.equals(outer.beanClass()) && (isLibrary(inner) || isLibrary(outer.beanClass()))) {
             throw new IllegalStateException(
                     "The " + outer + " called " + inner.getSimpleName()
-                            + ", but commands cannot call into or out of a @LibraryBean: members with another version of the library would diverge. Make the call before or after the command.");
+                            + ", but commands cannot call into or out of a @LibraryBean, such as the ones behind RaftLocks and its adapters: members with another version of the library would diverge. Make the call before or after the command. Commands run one at a time, so they need no lock.");
         }
     }
 }

@@ -101,6 +101,7 @@ public final class ReplicatedBeans implements SmartInitializingSingleton {
             }
         }
         tasks.finish(found.beans.values(), codecs.primary()).ifPresent(found::add);
+        bytecode.checkTasks(tasks.names());
         retired = RetiredBeans.of(beanFactory, found.beans.values());
         proxied.refuseAllBut(found.byTarget.keySet());
         OtherContexts.refuseAbove(beanFactory);

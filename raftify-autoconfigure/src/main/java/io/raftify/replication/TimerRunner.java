@@ -236,8 +236,8 @@ final class TimerRunner implements AutoCloseable {
             counts.failures(task).increment();
             FailureLog.warn(
                     log,
-                    "The timer '" + task + "' that entry " + slot.row.index()
-                            + " scheduled has failed. A handler that throws does not run again; to retry, catch the exception and schedule another timer.",
+                    "The timer '" + task + "' with the key '" + slot.row.key().replaceAll("\\p{Cc}", "?")
+                            + "' has failed. A handler that throws does not run again; to retry, catch the exception and schedule another timer.",
                     failure);
         } else if (beans.tasks().timer(task) != null && !slot.row.equals(table.get(slot.row.name()))) {
             counts.completed(task).increment();

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftify.annotation.Attempt;
 import io.raftify.annotation.CommandContext;
 import io.raftify.annotation.LeaderEffect;
+import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedTimer;
 import io.raftify.node.CommittedCommand;
 import io.raftify.node.NodeStoppedException;
@@ -30,9 +31,12 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.mockito.ArgumentMatchers;
 import org.mockito.Mockito;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.scheduling.annotation.Async;
 
@@ -253,6 +257,24 @@ class TimersTests {
             Script.run(context, command -> command.schedule("send", "a", Duration.ZERO));
             eventually(() -> assertThat(keys(context)).isEmpty());
             Mockito.verify(effects).send(ArgumentMatchers.eq("a"), ArgumentMatchers.any());
+        });
+    }
+
+    static class Misspelled extends Alarms {
+        @ReplicatedCommand("alarms.set")
+        public void set(CommandContext context) {
+            context.schedule("ring", "a", HOUR);
+            context.cancel("rnig", "a");
+        }
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void logNamesMisspelledTasksAndTheKeyOfAFailedTimer(CapturedOutput output) {
+        context(Misspelled.class).run(context -> {
+            assertThat(output).contains("The task 'rnig' (TimersTests.java:").doesNotContain("The task 'ring'");
+            Script.run(context, command -> command.schedule("ring", "throws", Duration.ZERO));
+            eventually(() -> assertThat(output).contains("The timer 'ring' with the key 'throws' has failed"));
         });
     }
 

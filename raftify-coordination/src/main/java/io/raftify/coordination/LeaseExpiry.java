@@ -4,6 +4,7 @@ import io.raftify.coordination.LockTable.Change;
 import io.raftify.coordination.LockTable.Ticket;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.RaftNode;
+import io.raftify.node.ReadUnavailableException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -33,7 +34,15 @@ final class LeaseExpiry implements Runnable {
     public void run() {
         NodeStatus status = node.status();
         if (status.appliedIndex() != scannedIndex) {
-            scan();
+            try {
+                scan();
+            } catch (ReadUnavailableException unavailable) {
+                if (status.leading()) {
+                    throw unavailable;
+                }
+                // A member that is replaying or parked reports that itself. Counting later only lengthens a lease.
+                return;
+            }
             scannedIndex = status.appliedIndex();
         }
         if (status.leading()) {

@@ -39,8 +39,8 @@ class Seats {
         if (!context.time().isBefore(holds.getOrDefault(seat, Instant.MIN))) {
             throw new IllegalStateException("The hold has expired.");
         }
-        context.cancel("seats.expire", seat);
         context.schedule("mail.receipt", seat, Duration.ZERO);
+        context.cancel("seats.expire", seat);
         holds.remove(seat);
     }
 

@@ -2,6 +2,7 @@ package io.raftify.replication.bytecode;
 
 import java.lang.reflect.Method;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,11 +10,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param refusals what would surely run on one member alone
  * @param findings what could make members differ, each with its place and what to write instead
+ * @param tasks the constant names that are passed to {@code schedule} or {@code cancel}, each with one such place
  * @param unread why nothing is known about the bean; null if it could be looked at
  */
 public record Inspection(
         List<Refusal> refusals,
         List<String> findings,
+        Map<String, String> tasks,
         @Nullable String unread) {
 
     /**
@@ -39,7 +42,7 @@ public record Inspection(
         try {
             return of(new Program(new BeanClasses(beanClass, ownForm)));
         } catch (RuntimeException | LinkageError unreadable) {
-            return new Inspection(List.of(), List.of(), String.valueOf(unreadable.getMessage()));
+            return new Inspection(List.of(), List.of(), Map.of(), String.valueOf(unreadable.getMessage()));
         }
     }
 
@@ -51,6 +54,6 @@ public record Inspection(
             code.sites().forEach(local::look);
             code.sites().forEach(determinism::look);
         }
-        return report.inspection();
+        return report.inspection(TaskNames.in(program));
     }
 }

@@ -44,7 +44,7 @@ final class Report {
         refusals.add(new Refusal(program.classes().method(code), site.place(), problem, remedy));
     }
 
-    Inspection inspection() {
-        return new Inspection(List.copyOf(refusals), List.copyOf(findings.values()), null);
+    Inspection inspection(Map<String, String> tasks) {
+        return new Inspection(List.copyOf(refusals), List.copyOf(findings.values()), tasks, null);
     }
 }
