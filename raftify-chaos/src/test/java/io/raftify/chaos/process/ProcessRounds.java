@@ -1,13 +1,15 @@
 package io.raftify.chaos.process;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import io.raftify.chaos.round.Await;
 import io.raftify.chaos.round.Fault;
 import io.raftify.chaos.round.Leaders;
 import io.raftify.chaos.round.Round;
 import io.raftify.chaos.round.Rounds;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -34,14 +36,22 @@ record ProcessRounds(int callsPerSecond, Duration shortestFault, Duration longes
     void play(String rig, Hosts hosts, Function<ProcessCluster, List<Fault>> faults) throws IOException {
         Leaders leaders = new Leaders();
         try (ProcessCluster cluster = new ProcessCluster(hosts, leaders)) {
+            beginWithTableFiles(cluster);
             Round.Plan plan = new Round.Plan(
                     faults.apply(cluster), 8, callsPerSecond, Loopback.DEADLINE, shortestFault, longestFault);
             Rounds.of(rig).play(seed -> new Round(seed, plan, round).play(cluster, leaders));
-            // At format level 1, or without LMDB, the stored map would have been in the heap.
-            assertThat(cluster.members())
-                    .anySatisfy(
-                            member -> assertThat(cluster.process(member).data().resolve("tables"))
-                                    .isDirectoryContaining("glob:**.lmdb"));
+        }
+    }
+
+    /** A short run may take no snapshot, and would then keep its stored map in the heap throughout. */
+    private static void beginWithTableFiles(ProcessCluster cluster) {
+        cluster.reset(-1);
+        for (String member : cluster.members()) {
+            Path tables = cluster.process(member).data().resolve("tables");
+            Await.until(
+                    "a table file on " + member,
+                    Duration.ofMinutes(2),
+                    () -> cluster.snapshot(member) && Files.exists(tables) ? null : "see " + cluster.logs());
         }
     }
 }
