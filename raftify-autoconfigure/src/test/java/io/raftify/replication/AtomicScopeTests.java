@@ -403,7 +403,7 @@ class AtomicScopeTests {
         @ReplicatedCommand(value = "captured", atomic = true)
         public void viaCaptured() {
             Step deferred = () -> other.plainBy(2);
-            Optional.of(deferred).ifPresent(Step::goTwice);
+            Optional.ofNullable(deferred).ifPresent(Step::goTwice);
             abort();
         }
 
