@@ -34,6 +34,7 @@ import org.springframework.util.FileSystemUtils;
 
 /** One member that is restarted with edited code. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("extended")
 class EditedBeanTests {
 
     @TempDir

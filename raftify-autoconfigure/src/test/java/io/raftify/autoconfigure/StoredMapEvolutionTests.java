@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.util.FileSystemUtils;
 
 /** Real members that are restarted with other versions of a map. */
+@Tag("extended")
 class StoredMapEvolutionTests {
 
     @TempDir

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @NullMarked
+@Tag("extended")
 class KeysTests {
 
     private static final String EXPOSED = "--management.endpoints.web.exposure.include=raft,raftkeys";

@@ -50,6 +50,7 @@ import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.module.SimpleModule;
 
 /** The command line and the gRPC service in applications with Spring Security. */
+@Tag("extended")
 class SecurityTests {
 
     private static final String SECURED = "--spring.autoconfigure.exclude=";

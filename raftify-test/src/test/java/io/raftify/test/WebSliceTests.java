@@ -3,6 +3,7 @@ package io.raftify.test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.node.RaftNode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.webmvc.test.autoconfigure.WebMvcTest;
@@ -25,6 +26,7 @@ import org.springframework.web.bind.annotation.RestController;
 @AutoConfigureTestMember
 @Import({Stock.class, WebSliceTests.StockController.class})
 @DirtiesContext
+@Tag("extended")
 class WebSliceTests {
 
     @Autowired
