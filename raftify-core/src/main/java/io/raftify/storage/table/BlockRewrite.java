@@ -11,6 +11,9 @@ final class BlockRewrite {
     /** Larger transactions delay the log's fsync on the same disk. */
     private static final int TRANSACTION_BYTES = 4 << 20;
 
+    /** Replaced blocks are scattered over the file, so each is a disk write of its own. */
+    private static final int REPLACED_BYTES_UNLESS_URGENT = 512 << 10;
+
     /** Leaves room for rows to grow without a split. */
     private static final double FILL = 0.92;
 
@@ -19,11 +22,13 @@ final class BlockRewrite {
     private final RowBuffer buffer = new RowBuffer();
     private final List<Block> removed = new ArrayList<>();
     private final List<Block> added = new ArrayList<>();
+    private final int maxRemovedBytes;
     private long removedBytes;
     private long addedBytes;
 
-    BlockRewrite(BlockScan.Blocks blocks, Block.Encoder encoder, Rows changes) throws IOException {
+    BlockRewrite(BlockScan.Blocks blocks, Block.Encoder encoder, Rows changes, boolean urgent) throws IOException {
         this.blocks = blocks;
+        this.maxRemovedBytes = urgent ? TRANSACTION_BYTES : REPLACED_BYTES_UNLESS_URGENT;
         this.encoder = encoder;
         for (Row next = changes.peek(); next != null && !isFull(); next = changes.peek()) {
             rewrite(blocks.covering(next.key()), changes);
@@ -39,7 +44,7 @@ final class BlockRewrite {
     }
 
     private boolean isFull() {
-        return Math.max(removedBytes, addedBytes) >= TRANSACTION_BYTES;
+        return removedBytes >= maxRemovedBytes || addedBytes >= TRANSACTION_BYTES;
     }
 
     /** A block that is nearly empty absorbs its successors. */

@@ -86,7 +86,7 @@ public final class Checkpoint {
     }
 
     /** Only after the snapshot is committed. May be repeated after a failure. */
-    void merge(RoomCheck room) throws IOException {
+    void merge(RoomCheck room, BooleanSupplier urgent) throws IOException {
         Generation generation = set.generation();
         long merged = generation.header().merged();
         if (merged < number) {
@@ -100,10 +100,15 @@ public final class Checkpoint {
                                     .mapToLong(layer -> layer.rows().size())
                                     .sum());
             Rows changes = rows(left);
-            generation.merge(changes, number, nextTable, () -> {
-                mergedBytes = (long) (changes.count() * bytesPerRow);
-                room.check();
-            });
+            generation.merge(
+                    changes,
+                    number,
+                    nextTable,
+                    () -> {
+                        mergedBytes = (long) (changes.count() * bytesPerRow);
+                        room.check();
+                    },
+                    urgent);
         }
         layers = List.of();
         set.release(number);

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
 
 /** The block file of one {@link TableSet}. Each installed snapshot starts a new one, with a random ID. Thread-safe. */
@@ -15,6 +18,8 @@ final class Generation implements AutoCloseable {
 
     /** For changes that belong to no checkpoint, because no snapshot refers to their table. */
     static final long NO_CHECKPOINT = 0;
+
+    private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final long id;
     private final Path path;
@@ -81,25 +86,39 @@ final class Generation implements AutoCloseable {
     /** A transaction that survives a power cut. The last one of an earlier process may have failed to sync. */
     long syncedSequence() throws IOException {
         if (!written) {
-            mergeBatch(Rows.none(), NO_CHECKPOINT, 0);
+            mergeBatch(Rows.none(), NO_CHECKPOINT, 0, true);
         }
         return header.sequence();
     }
 
     /** Applies ascending changes in several transactions. Repeating it, in part or in full, has no further effect. */
     void merge(Rows changes, long checkpoint, long nextTable, RoomCheck room) throws IOException {
+        merge(changes, checkpoint, nextTable, room, () -> true);
+    }
+
+    /** Unless it is urgent, the merge uses small transactions and leaves the disk to the log half of the time. */
+    void merge(Rows changes, long checkpoint, long nextTable, RoomCheck room, BooleanSupplier urgent)
+            throws IOException {
+        long lastNanos = 0;
         do {
+            // Asked first: the room check reports progress, which releases waiting commands for a moment.
+            boolean hurry = urgent.getAsBoolean();
             room.check();
-            mergeBatch(changes, checkpoint, nextTable);
+            if (!hurry) {
+                LockSupport.parkNanos(Math.min(lastNanos, MAX_PAUSE_NANOS));
+            }
+            long start = System.nanoTime();
+            mergeBatch(changes, checkpoint, nextTable, hurry);
+            lastNanos = System.nanoTime() - start;
         } while (changes.peek() != null);
     }
 
-    private void mergeBatch(Rows changes, long checkpoint, long nextTable) throws IOException {
+    private void mergeBatch(Rows changes, long checkpoint, long nextTable, boolean urgent) throws IOException {
         writing.lock();
         try {
             FileHeader before = header;
             Block.Encoder encoder = new Block.Encoder(id, before.sequence() + 1, file.blockBytes());
-            BlockRewrite rewrite = new BlockRewrite(this::covering, encoder, changes);
+            BlockRewrite rewrite = new BlockRewrite(this::covering, encoder, changes, urgent);
             for (PinnedView view : views) {
                 view.preserve(before, rewrite.removed());
             }

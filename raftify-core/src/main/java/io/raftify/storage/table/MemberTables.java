@@ -69,7 +69,7 @@ public final class MemberTables implements AutoCloseable {
         this.directory = new TableDirectory(directory, provider, owner);
         this.owner = owner;
         this.checkpointBytes = checkpointBytes;
-        this.merger = new Merger(owner, owner);
+        this.merger = new Merger(owner, owner, this::isFull);
         this.current = new TableSet(this.directory, owner, checkpointBytes);
         leftovers.addAll(this.directory.files());
     }
@@ -113,7 +113,7 @@ public final class MemberTables implements AutoCloseable {
     public void flush() throws IOException {
         Checkpoint checkpoint = freeze();
         if (checkpoint != null) {
-            checkpoint.merge(owner);
+            checkpoint.merge(owner, () -> true);
         }
     }
 

@@ -5,6 +5,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,13 +18,16 @@ final class Merger {
 
     private final ThreadFactory threads;
     private final RoomCheck room;
+    private final BooleanSupplier urgent;
     private final AtomicReference<@Nullable Checkpoint> unmerged = new AtomicReference<>();
     private @Nullable Thread thread;
     private volatile @Nullable String blocked;
 
-    Merger(ThreadFactory threads, RoomCheck room) {
+    /** @param urgent whether commands wait for the merge */
+    Merger(ThreadFactory threads, RoomCheck room, BooleanSupplier urgent) {
         this.threads = threads;
         this.room = room;
+        this.urgent = urgent;
     }
 
     synchronized void submit(Checkpoint committed) {
@@ -91,7 +95,7 @@ final class Merger {
             }
         };
         long start = System.nanoTime();
-        checkpoint.merge(step);
+        checkpoint.merge(step, urgent);
         log.debug(
                 "Merged a checkpoint into {} in {} ms",
                 checkpoint.set().directory().path(),

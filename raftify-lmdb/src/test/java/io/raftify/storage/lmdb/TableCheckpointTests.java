@@ -70,6 +70,24 @@ class TableCheckpointTests {
     }
 
     @Test
+    void mergeUsesSmallTransactionsUnlessCommandsWaitForIt() throws IOException {
+        member.fill(10_000, 1);
+        member.checkpoint();
+
+        assertThat(transactionsToRewrite(10_000, 2)).isOne();
+        member.tables.checkpointBytes(64 << 20);
+        assertThat(transactionsToRewrite(10_000, 3)).isBetween(3, 6);
+    }
+
+    private int transactionsToRewrite(int rows, int version) throws IOException {
+        member.fill(rows, version);
+        int before = member.mergeSteps.get();
+        member.checkpoint();
+        member.assertFilled(rows, version);
+        return before - member.mergeSteps.get();
+    }
+
+    @Test
     void rowsFromFormatLevelOneDoNotStopChangesWhileTheyAreMerged() throws IOException {
         member.durable = false;
         member.fill(5_000, 1);
