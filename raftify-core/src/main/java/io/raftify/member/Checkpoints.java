@@ -26,6 +26,7 @@ final class Checkpoints implements ReplicaTables, MemberTables.Owner {
     private static final int HEAP_SHARE = 16;
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long HAND_OVER_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** Below the slots of the engine's apply queue, which would block the engine if it filled. */
     private static final long MAX_BACKLOG_WHILE_FULL = 12_000;
@@ -46,6 +47,7 @@ final class Checkpoints implements ReplicaTables, MemberTables.Owner {
     private volatile boolean warnedOfHeap;
     private volatile long progressAt;
     private volatile long failedAt;
+    private volatile long handOverAt = System.nanoTime() - HAND_OVER_NANOS;
     private volatile @Nullable String snapshotFailure;
 
     Checkpoints(
@@ -166,6 +168,16 @@ final class Checkpoints implements ReplicaTables, MemberTables.Owner {
         return obstacle != null && isFull()
                 ? "member " + self + " cannot write its changed rows to disk (" + obstacle + ")"
                 : null;
+    }
+
+    /** Whether another member should lead. True only at intervals, because the others may have the same problem. For one thread. */
+    boolean isHandOverDue() {
+        long now = System.nanoTime();
+        if (refusal() == null || now - handOverAt < HAND_OVER_NANOS) {
+            return false;
+        }
+        handOverAt = now;
+        return true;
     }
 
     @Override

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -88,6 +89,12 @@ final class LogRetention {
             }
         });
         schedule.postpone(!waiting.isEmpty());
+        long slowest = waiting.stream()
+                .map(peers::report)
+                .filter(Objects::nonNull)
+                .mapToLong(MemberReport::getLastIndex)
+                .min()
+                .orElse(0);
         synchronized (this) {
             consensus.retainLog(tables.storedBytes() == 0 ? Long.MAX_VALUE : oldestNeeded(own, waiting));
         }
@@ -95,7 +102,7 @@ final class LogRetention {
             postponedAfter = 0;
         } else if (postponedAfter == 0) {
             postponedAfter = snapshotIndex;
-        } else if (snapshotIndex > postponedAfter && own.firstIndex() > postponedAfter + 1) {
+        } else if (snapshotIndex > postponedAfter && own.firstIndex() > Math.max(postponedAfter, slowest) + 1) {
             postponedAfter = snapshotIndex;
             log.warn(
                     "The log was compacted before {} caught up, so another snapshot must be sent. The retained log reached its limit,"

@@ -326,6 +326,8 @@ final class RunningMember implements Replica, PeerRules {
             room.look();
             if (room.isBetterElsewhere()) {
                 transfer.leadNoMore("short of room on its disk");
+            } else if (applier.checkpoints().isHandOverDue()) {
+                transfer.leadNoMore("unable to write checkpoints");
             }
             Consensus.State state = consensus.state();
             backlog.check(state);

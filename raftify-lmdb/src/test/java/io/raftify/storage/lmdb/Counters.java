@@ -27,6 +27,7 @@ final class Counters implements StateMachine {
     private long totalAtSnapshot;
     private long longestInterval;
     private int restores;
+    private volatile boolean snapshotsFail;
     private volatile CompletableFuture<@Nullable Void> released = CompletableFuture.completedFuture(null);
 
     Counters(int counters) {
@@ -45,6 +46,10 @@ final class Counters implements StateMachine {
 
     void release() {
         released.complete(null);
+    }
+
+    void failSnapshots() {
+        snapshotsFail = true;
     }
 
     @Override
@@ -75,6 +80,9 @@ final class Counters implements StateMachine {
 
     @Override
     public synchronized StateSnapshot snapshot() {
+        if (snapshotsFail) {
+            throw new IllegalStateException("no snapshot");
+        }
         long fixed = total;
         totalAtSnapshot = total;
         return out -> new DataOutputStream(out).writeLong(fixed);

@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import com.google.protobuf.ByteString;
@@ -35,6 +39,7 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -51,6 +56,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** Tables under the real engine. A checkpoint is due after about 1,400 changed rows. */
 @NullMarked
@@ -66,7 +72,24 @@ class TableClusterTests {
     private final CompletableFuture<Runnable> heldRequest = new CompletableFuture<>();
     private final AtomicInteger installRequests = new AtomicInteger();
     private volatile String unreachable = "";
+    private volatile AppendLimit appendLimit = AppendLimit.NONE;
+    private int padding;
     private long acknowledged;
+
+    /** Keeps a peer from receiving entries far beyond an index. */
+    private record AppendLimit(String peer, long index) {
+
+        static final AppendLimit NONE = new AppendLimit("", 0);
+
+        boolean blocks(Object to, ByteString payload) {
+            try {
+                AppendEntriesRequest request = AppendEntriesRequest.parseFrom(payload);
+                return peer.equals(to) && request.getEntriesCount() > 0 && request.getPrevLogIndex() > index;
+            } catch (InvalidProtocolBufferException otherRequest) {
+                return false;
+            }
+        }
+    }
 
     @TempDir
     Path root;
@@ -159,6 +182,59 @@ class TableClusterTests {
             until(() -> DurableFiles.list(root.resolve(name + "/tables")).size() == 1);
             assertThat(new MemberFiles(root.resolve(name)).damage()).isEmpty();
         }
+    }
+
+    @Tag("slow")
+    @Test
+    void compactionBehindAPeerThatCatchesUpIsNotReportedAsALostTransfer() throws Exception {
+        Logger retention = (Logger) LoggerFactory.getLogger("io.raftify.member.LogRetention");
+        ListAppender<ILoggingEvent> warnings = new ListAppender<>();
+        warnings.start();
+        retention.addAppender(warnings);
+        try {
+            startCluster(3);
+            increment(40, 500);
+            String follower = follower();
+            wipe(follower);
+            until(() -> leader().snapshot().get() < leader().status().firstIndex());
+            holdTransfers.set(true);
+            start(follower);
+            Runnable release = heldRequest.get(1, TimeUnit.MINUTES);
+            long sent = leader().status().snapshotIndex();
+            padding = 100 << 10;
+            increment(60, 500);
+            appendLimit = new AppendLimit(follower, sent + 30);
+            release.run();
+
+            until(() -> leader().status().firstIndex() > sent + 1);
+            increment(30, 500);
+            appendLimit = AppendLimit.NONE;
+
+            assertAgreement();
+            assertThat(states.get(follower).restores()).isOne();
+            assertThat(warnings.list).isEmpty();
+        } finally {
+            retention.detachAppender(warnings);
+        }
+    }
+
+    @Tag("extended")
+    @Test
+    void leaderThatCannotWriteCheckpointsHandsOver() throws Exception {
+        startCluster(3);
+        RaftNode failing = leader();
+        states.get(failing.status().nodeId()).failSnapshots();
+
+        await().atMost(DEADLINE)
+                .pollInterval(Duration.ofMillis(5))
+                .ignoreExceptionsMatching(failure -> failure.getCause() instanceof ProposalRejectedException)
+                .until(() -> {
+                    increment(1, 500);
+                    return !failing.status().leading();
+                });
+
+        increment(20, 500);
+        assertThat(states.get(leader().status().nodeId()).sumOfRows()).isEqualTo(acknowledged);
     }
 
     /** The engine takes no snapshot while it receives one. */
@@ -268,7 +344,9 @@ class TableClusterTests {
         MemberTransport real = new GrpcMemberTransport(settings);
         return (MemberTransport) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {MemberTransport.class}, (proxy, method, arguments) -> {
-                    if (method.getName().equals("call") && arguments[0].equals(unreachable)) {
+                    if (method.getName().equals("call")
+                            && (arguments[0].equals(unreachable)
+                                    || appendLimit.blocks(arguments[0], (ByteString) arguments[2]))) {
                         ((MemberTransport.Callback) arguments[4])
                                 .complete(null, new CallFailure(CallFailure.Kind.NOT_SENT, "unreachable"));
                         return null;
@@ -334,7 +412,8 @@ class TableClusterTests {
     private void increment(int commands, int rows) throws Exception {
         RaftNode leader = leader();
         for (int i = 0; i < commands; i++) {
-            leader.propose(TableFixture.key(rows), DEADLINE).get();
+            leader.propose(Arrays.copyOf(TableFixture.key(rows), Integer.BYTES + padding), DEADLINE)
+                    .get();
             acknowledged += rows;
         }
     }
