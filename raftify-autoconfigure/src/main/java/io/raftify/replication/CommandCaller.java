@@ -18,7 +18,6 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -109,19 +108,21 @@ final class CommandCaller {
         } catch (RuntimeException notBegun) {
             return CompletableFuture.failedFuture(call.failed(notBegun));
         }
-        CompletableFuture<@Nullable CommandOutcome> told = Waiting.then(proposed, (answer, failure) -> {
+        CompletableFuture<@Nullable Object> promise = new CompletableFuture<>();
+        Waiting.whenDone(proposed, promise, (answer, failure) -> {
             if (answer == null) {
                 throw call.failed(
                         failure instanceof RuntimeException known ? known : new IllegalStateException(failure));
             }
-            return call.parse(answer);
-        });
-        return Waiting.then(told.thenCompose(call::appliedHere), (outcome, failure) -> {
-            if (outcome == null) {
-                throw Objects.requireNonNull(failure, "one of the two is there");
+            CommandOutcome outcome = call.parse(answer);
+            if (outcome.hasException()) {
+                Waiting.whenDone(
+                        call.appliedHere(outcome), promise, (same, none) -> promise.complete(call.read(outcome)));
+            } else {
+                promise.complete(call.read(outcome));
             }
-            return call.read(outcome);
         });
+        return promise;
     }
 
     /** Randomness for one command, which nobody can guess from that of others. */

@@ -80,17 +80,26 @@ final class Waiting {
      */
     static <T, R> CompletableFuture<@Nullable R> then(CompletableFuture<T> future, Step<T, R> step) {
         CompletableFuture<@Nullable R> promise = new CompletableFuture<>();
+        whenDone(future, promise, (answer, failure) -> promise.complete(step.take(answer, failure)));
+        return promise;
+    }
+
+    /** Like {@link #then}, but the action completes the promise itself, unless it throws. */
+    static <T> void whenDone(CompletableFuture<T> future, CompletableFuture<?> promise, Action<T> action) {
         future.whenCompleteAsync(
                 (answer, failure) -> {
                     try {
-                        promise.complete(step.take(
-                                answer, failure instanceof CompletionException wrapped ? wrapped.getCause() : failure));
+                        action.take(
+                                answer, failure instanceof CompletionException wrapped ? wrapped.getCause() : failure);
                     } catch (Throwable thrown) {
                         promise.completeExceptionally(thrown);
                     }
                 },
                 BESIDE);
-        return promise;
+    }
+
+    interface Action<T> {
+        void take(@Nullable T answer, @Nullable Throwable failure) throws Throwable;
     }
 
     /** Carries the caller's own stack into the trace. */

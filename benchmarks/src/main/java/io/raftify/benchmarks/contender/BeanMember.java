@@ -47,16 +47,17 @@ final class BeanMember implements Member {
 
     private final Monitoring monitoring;
     private final Seat seat;
-    private final ThreadFactory callers;
+    private final @Nullable ThreadFactory callers;
     private volatile @Nullable ConfigurableApplicationContext context;
     private volatile @Nullable RegisterBean bean;
     private volatile @Nullable RaftNode node;
 
-    BeanMember(Seat seat, ThreadFactory callers) {
+    /** Without a thread factory, one thread calls a command that returns a future. */
+    BeanMember(Seat seat, @Nullable ThreadFactory callers) {
         this(seat, callers, Monitoring.NONE);
     }
 
-    BeanMember(Seat seat, ThreadFactory callers, Monitoring monitoring) {
+    BeanMember(Seat seat, @Nullable ThreadFactory callers, Monitoring monitoring) {
         this.monitoring = monitoring;
         this.seat = seat;
         this.callers = callers;
@@ -91,13 +92,15 @@ final class BeanMember implements Member {
     }
 
     @Override
-    public ThreadFactory callers() {
+    public @Nullable ThreadFactory callers() {
         return callers;
     }
 
     @Override
     public CompletableFuture<?> write(byte[] value) {
-        return CompletableFuture.completedFuture(started().set(value));
+        return callers == null
+                ? started().setAsync(value)
+                : CompletableFuture.completedFuture(started().set(value));
     }
 
     @Override

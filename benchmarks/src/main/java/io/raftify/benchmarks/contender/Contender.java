@@ -17,6 +17,11 @@ public enum Contender {
             "@ReplicatedCommand on a Spring bean, a thread per call",
             "synced",
             "the caller is in the member's JVM; a call keeps its thread"),
+    BEAN_ASYNC(
+            "raftify, annotated bean, futures",
+            "a @ReplicatedCommand that returns a CompletableFuture, called as RaftNode is",
+            "synced",
+            "the caller is in the member's JVM; reads block that one thread"),
     BEAN_METERS(
             "raftify, annotated bean, meters",
             "as the annotated bean, with a Prometheus registry and observations",
@@ -141,6 +146,7 @@ public enum Contender {
         return switch (this) {
             case FLOOR -> new Floor(seat);
             case BEAN, BEAN_BASELINE -> new BeanMember(seat, Thread::new);
+            case BEAN_ASYNC -> new BeanMember(seat, null);
             case BEAN_METERS -> new BeanMember(seat, Thread::new, BeanMember.Monitoring.METERS);
             case BEAN_TRACER -> new BeanMember(seat, Thread::new, BeanMember.Monitoring.IDLE_TRACER);
             case BEAN_VIRTUAL ->

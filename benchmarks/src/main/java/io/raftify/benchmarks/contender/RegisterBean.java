@@ -4,6 +4,7 @@ import io.raftify.annotation.ReadConsistency;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
+import java.util.concurrent.CompletableFuture;
 
 /** The same state as {@link Register}, as a user writes it. */
 class RegisterBean {
@@ -19,6 +20,13 @@ class RegisterBean {
         last = value;
         count++;
         return count;
+    }
+
+    @ReplicatedCommand("register.set-async")
+    public CompletableFuture<Long> setAsync(byte[] value) {
+        last = value;
+        count++;
+        return CompletableFuture.completedFuture(count);
     }
 
     @ReplicatedQuery

@@ -42,6 +42,8 @@ final class Goals {
                 manyWrites(Contender.BEAN, Contender.BEAN_BASELINE, "≥ 0.95"),
                 manyWrites(Contender.BEAN, Contender.ZOOKEEPER, "≥ 5"),
                 manyWrites(Contender.BEAN, Contender.NODE, "≥ 0.6"),
+                manyWrites(Contender.BEAN_ASYNC, Contender.NODE, "≥ 0.6"),
+                manyWrites(Contender.BEAN, Contender.NODE_THREADS, "≥ 0.6"),
                 manyWrites(Contender.NODE_THREADS, Contender.NODE, "≥ 0.6"),
                 manyWrites(Contender.BEAN_METERS, Contender.BEAN, "≥ 0.95"),
                 manyWrites(Contender.BEAN_TRACER, Contender.BEAN, "≥ 0.95"),
