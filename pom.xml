@@ -63,6 +63,8 @@
     <excluded.tests>slow,extended</excluded.tests>
     <!-- the strict lint compiles sources a second time, so it runs with the profiles "ci" and "full" -->
     <lint.phase>none</lint.phase>
+    <!-- so does the format check, which takes half a minute in a clean clone -->
+    <format.phase>none</format.phase>
     <!-- what one module may depend on though all others must not -->
     <allowed.here>none</allowed.here>
     <!-- so that -Dtest names a test of any module, without further flags -->
@@ -338,7 +340,7 @@
         <executions>
           <execution>
             <id>format</id>
-            <phase>process-sources</phase>
+            <phase>${format.phase}</phase>
             <goals>
               <goal>check</goal>
             </goals>
@@ -430,6 +432,7 @@
       <properties>
         <excluded.tests>slow</excluded.tests>
         <lint.phase>verify</lint.phase>
+        <format.phase>process-sources</format.phase>
       </properties>
     </profile>
     <profile>
@@ -442,6 +445,7 @@
       <properties>
         <excluded.tests/>
         <lint.phase>verify</lint.phase>
+        <format.phase>process-sources</format.phase>
         <argLine/>
       </properties>
     </profile>

@@ -40,6 +40,7 @@ import org.springframework.context.annotation.Bean;
 /** Meters, observations and logs of one real member. */
 @NullMarked
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("extended")
 class MonitoringTests {
 
     private static final List<Observation.Context> observed = new CopyOnWriteArrayList<>();

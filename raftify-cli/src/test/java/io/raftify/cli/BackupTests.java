@@ -28,6 +28,7 @@ import org.springframework.context.annotation.Configuration;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Downloading a backup. */
+@Tag("extended")
 class BackupTests {
 
     @TempDir

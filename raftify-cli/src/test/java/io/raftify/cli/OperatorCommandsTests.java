@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What the operator is told. */
 @NullMarked
+@Tag("extended")
 class OperatorCommandsTests {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);

@@ -43,6 +43,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restoring a backup, with the command line and by hand. */
+@Tag("extended")
 class RestoreTests {
 
     static final Path RELEASED = Path.of("../raftify-compatibility/releases/8d85181/file/backup.zip");

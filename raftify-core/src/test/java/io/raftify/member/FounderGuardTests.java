@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster grows from n1, which lists only itself and then loses its disk. */
 @NullMarked
+@Tag("extended")
 class FounderGuardTests {
     private static final Duration DEADLINE = Duration.ofSeconds(60);
 

@@ -13,9 +13,11 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collections;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @NullMarked
+@Tag("extended")
 class KeyRetentionTests {
 
     private final Ledger ledger = new Ledger();

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Leadership and votes go only to members that can use them, and the operator's last decision stands. */
+@Tag("extended")
 class OperatorActionsTests {
 
     private static final Duration BRIEFLY = Duration.ofSeconds(2);

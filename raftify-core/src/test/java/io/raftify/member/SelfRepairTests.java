@@ -33,6 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @NullMarked
+@Tag("extended")
 class SelfRepairTests extends RepairContract {
 
     private static final RepairSettings AUTOMATIC = new RepairSettings(true, 3, Duration.ofMillis(100));

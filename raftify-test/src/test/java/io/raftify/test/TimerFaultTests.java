@@ -36,6 +36,7 @@ import org.springframework.context.event.EventListener;
         timeout = "120s",
         properties = {"raftify.proposal.timeout=120s", "raftify.read.timeout=120s", "raftify.snapshot.entries=100"})
 @Import({TimerFaultTests.Alarms.class, TimerFaultTests.Outside.class})
+@Tag("extended")
 class TimerFaultTests {
 
     private static final Duration TEN_MINUTES = Duration.ofMinutes(10);

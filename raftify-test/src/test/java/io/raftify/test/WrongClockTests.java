@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @RaftClusterTest(
         classes = {StockApplication.class, ExpiringLocks.class},
         timeout = "60s")
+@Tag("extended")
 class WrongClockTests {
     private static final Duration DEADLINE = Duration.ofSeconds(60);
 
