@@ -204,10 +204,13 @@ final class MembershipCommands {
 
     private static void change(Raftify cli, String action, Map<String, ?> arguments) {
         Retry.untilDone(cli, action, arguments, (status, retried) -> {
-            // After a retry, the earlier request may have made the change.
-            boolean changed = retried || status.path("changed").asBoolean(true);
+            boolean changed = status.path("changed").asBoolean(true);
             String nodeId = String.valueOf(arguments.get("nodeId"));
-            cli.out().println(changed ? nodeId + " " + outcome(action) : nothingChanged(status));
+            cli.out()
+                    .println(
+                            changed
+                                    ? nodeId + " " + outcome(action)
+                                    : retried ? nodeId + " " + outcomeOfRetry(action) : nothingChanged(status));
             // A removed member no longer hears of changes, its own removal included.
             if (!(action.equals("remove") && nodeId.equals(text(status, "nodeId")))) {
                 showMembers(cli, status);
@@ -222,6 +225,16 @@ final class MembershipCommands {
             case "demote" -> "is now a learner.";
             case "remove" -> "was removed. Stop it and delete its data directory.";
             default -> "is now the leader.";
+        };
+    }
+
+    /** The last request changed nothing, but an earlier one may have. */
+    private static String outcomeOfRetry(String action) {
+        return switch (action) {
+            case "add" -> "is a member. If it was one before this command, check its address below.";
+            case "remove" ->
+                "is not a member. If it was one, stop it and delete its data directory; otherwise check the name.";
+            default -> outcome(action);
         };
     }
 

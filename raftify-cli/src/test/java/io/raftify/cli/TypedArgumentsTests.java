@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -79,6 +80,24 @@ class TypedArgumentsTests {
                         .<Raftify>getCommand()
                         .at())
                 .hasPort(server.getAddress().getPort());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"remove n9, check the name", "add n9 localhost:7409, check its address"})
+    void retryThatChangesNothingDoesNotClaimAChange(String line, String advice) {
+        AtomicInteger requests = new AtomicInteger();
+        server.createContext("/actuator/raft", exchange -> {
+            try (exchange) {
+                boolean first = requests.getAndIncrement() == 0;
+                exchange.sendResponseHeaders(first ? 503 : 200, 0);
+                String answer = first ? "{\"detail\":\"no leader\"}" : "{\"nodeId\":\"n1\",\"changed\":false}";
+                exchange.getResponseBody().write(answer.getBytes(StandardCharsets.UTF_8));
+            }
+        });
+
+        DataDirectories.Run run = DataDirectories.succeeds((Object[]) (line + " --at " + address).split(" ", -1));
+
+        assertThat(run.out()).contains(advice).doesNotContain("n9 was");
     }
 
     @ParameterizedTest
