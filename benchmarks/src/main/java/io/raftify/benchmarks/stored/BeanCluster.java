@@ -1,7 +1,10 @@
 package io.raftify.benchmarks.stored;
 
 import io.raftify.benchmarks.contender.Measurement;
+import java.io.File;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -140,6 +143,21 @@ final class BeanCluster implements Target, AutoCloseable {
     @Override
     public String name() {
         return name;
+    }
+
+    /**
+     * Loads the table files into the page cache, since some machines evict idle pages. Then runs the workload, so that the measurement
+     * pays for checkpoints of this workload and not of the previous one.
+     */
+    @Override
+    public void prepare(Workload workload, Duration time) throws Exception {
+        for (int i = 0; i < members.size(); i++) {
+            File[] tables = directory(i).resolve("tables").toFile().listFiles();
+            for (File table : tables == null ? new File[0] : tables) {
+                Files.copy(table.toPath(), OutputStream.nullOutputStream());
+            }
+        }
+        startCallers(workload).call(host -> host.stopCallersAfter(time));
     }
 
     @Override

@@ -106,10 +106,9 @@ final class Comparisons {
             Collections.reverse(sides);
             for (Side side : sides) {
                 settle();
-                Measurement result = side.target()
-                        .measure(
-                                side.workload(),
-                                side.workload().callers() == 1 ? settings.time().dividedBy(3) : settings.time());
+                Duration time = side.workload().callers() == 1 ? settings.time().dividedBy(5) : settings.time();
+                side.target().prepare(side.workload(), time);
+                Measurement result = side.target().measure(side.workload(), time);
                 resultsOf(side).add(result);
                 print("round " + round, side, result);
             }
@@ -119,7 +118,7 @@ final class Comparisons {
     /** On few cores, the JIT compiler needs minutes under full load. A cluster's concurrent workloads share that time. */
     private Duration warmUp(Side side) {
         if (side.target() instanceof EtcdCluster || side.workload().callers() == 1) {
-            return settings.time();
+            return settings.time().dividedBy(3);
         }
         return settings.warmUp()
                 .dividedBy(results.keySet().stream()
@@ -128,9 +127,9 @@ final class Comparisons {
                         .count());
     }
 
-    /** Waits up to five seconds for background work, such as a checkpoint, that would slow down the next contender. */
+    /** Waits up to 20 seconds for background work, such as a checkpoint, that would slow down the next contender. */
     private void settle() throws InterruptedException {
-        for (int attempt = 0; attempt < 20; attempt++) {
+        for (int attempt = 0; attempt < 80; attempt++) {
             long before = cpuMillis();
             Thread.sleep(250);
             if (cpuMillis() - before < 60) {

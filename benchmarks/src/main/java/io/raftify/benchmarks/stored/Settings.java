@@ -36,7 +36,7 @@ record Settings(
               --keyed-calls N    between a call and its retry (5000000)
               --callers N        concurrent callers (64)
               --rounds N         measurements of each workload, after the warm-up (5)
-              --seconds N        length of a measurement (6)
+              --seconds N        length of a measurement, and of the unmeasured run before it (15)
               --warm-up N        seconds of unmeasured load on each raftify cluster (150)
               --growth           instead of the rows: fills one member and reports what grows
               --jfr              writes a flight recording for each member and workload
@@ -60,7 +60,7 @@ record Settings(
                 "--rounds",
                 "5",
                 "--seconds",
-                "6",
+                "15",
                 "--warm-up",
                 "150",
                 "--work",

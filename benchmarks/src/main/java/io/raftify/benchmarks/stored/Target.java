@@ -9,6 +9,9 @@ interface Target {
 
     String name();
 
+    /** Reaches the steady state of a workload before it is measured for the given time. */
+    default void prepare(Workload workload, Duration time) throws Exception {}
+
     Measurement measure(Workload workload, Duration time) throws Exception;
 
     /** Processor time that the cluster's processes have used. */
