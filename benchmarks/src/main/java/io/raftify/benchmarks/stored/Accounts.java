@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 
 /** The same commands on either kind of map. */
 abstract class Accounts {
@@ -21,6 +22,11 @@ abstract class Accounts {
 
         static Account of(long id) {
             return new Account(id, PADDING + id);
+        }
+
+        /** A stored map skips a write of the value that it already has. */
+        static Account changed(long id) {
+            return new Account(ThreadLocalRandom.current().nextInt(), PADDING + id);
         }
     }
 

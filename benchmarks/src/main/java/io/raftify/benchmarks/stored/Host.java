@@ -128,7 +128,7 @@ public final class Host {
         callers = Callers.start(workload.callers(), () -> {
             long id = workload.nextKey(entries);
             switch (workload.write()) {
-                case PUT -> accounts.put(id, Accounts.Account.of(id));
+                case PUT -> accounts.put(id, Accounts.Account.changed(id));
                 case READ_MODIFY_WRITE -> accounts.deposit(id);
                 case ATOMIC -> accounts.depositAtomically(id);
             }
