@@ -1,0 +1,86 @@
+package io.raftify.replication.stored;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.springframework.core.ResolvableType.forClass;
+
+import io.raftify.node.StateTables;
+import io.raftify.replication.encoding.CborFormat;
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Two builds of a key record. A key that the second one normalizes differently must be converted, or lookups would miss it. */
+@Tag("extended")
+class EditedConstructorTests {
+
+    private static final CborFormat CBOR = new CborFormat().forState();
+
+    @TempDir
+    Path directory;
+
+    /** The second build calls {@code toUpperCase} where {@code #} stands, the first one {@code trim}. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        v = v.#();                  |
+        v = norm(v);                | static String norm(String v) { return v.#(); }
+        v = Rules.norm(v);          | static class Base { static String norm(String v) { return v.#(); } } static class Rules extends Base {}
+        v = Rules.NORM.apply(v);    | interface Rules { UnaryOperator<String> NORM = text -> text.#(); }
+        v = NORM.apply(v);          | static final UnaryOperator<String> NORM = String::#;
+        v = v.replace("de", CODE);  | static final String CODE = "de".#();
+        v = Rule.ONLY.apply(v);     | enum Rule { ONLY { String apply(String v) { return v.#(); } }; abstract String apply(String v); }
+        v = rule().apply(v);        | static UnaryOperator<String> rule() { return new UnaryOperator<>() { public String apply(String v) { return v.#(); } }; }
+        """)
+    void keysAreConvertedWhenCodeThatTheConstructorReachesChanges(String constructor, String members) throws Exception {
+        String body = "public Iban { " + constructor + " } " + (members == null ? "" : members);
+        try (URLClassLoader first = build(body.replace("#", "trim"));
+                URLClassLoader second = build(body.replace("#", "toUpperCase"))) {
+            RowFormat before = format(first);
+            StateTables tables = StateTables.inMemory();
+            MapTable table = MapTable.empty(tables, "bean.map");
+            Object key = first.loadClass("Iban").getConstructor(String.class).newInstance("de1");
+            table.load(Map.of(key, 100L).entrySet().iterator(), 1, before);
+            TableReference reference = new TableReference(
+                    table.name(),
+                    before.fingerprint(),
+                    table.totals(),
+                    before.keys().names());
+
+            assertThat(reference.openAs(format(first), tables)).isNotNull();
+            assertThat(reference.openAs(format(second), tables)).isNull();
+            assertThat(format(second).entriesOf(reference, tables).next()).hasToString("Iban[v=DE1]=100");
+        }
+    }
+
+    @Test
+    void otherEditsNeedNoScan() throws Exception {
+        String body = "public Iban { v = norm(v); } static String norm(String v) { return v.trim(); }";
+        try (URLClassLoader first = build(body);
+                URLClassLoader second = build("String country() { return v.substring(0, 2); }\n\n" + body)) {
+            assertThat(format(second).fingerprint()).isEqualTo(format(first).fingerprint());
+        }
+    }
+
+    private static RowFormat format(ClassLoader build) throws ClassNotFoundException {
+        return new RowFormat(forClass(build.loadClass("Iban")), forClass(Long.class), CBOR);
+    }
+
+    private URLClassLoader build(String body) throws IOException {
+        Path classes = Files.createTempDirectory(directory, "build");
+        Path source = Files.writeString(
+                classes.resolve("Iban.java"),
+                "import java.util.function.UnaryOperator; public record Iban(String v) { " + body + " }");
+        assertThat(ToolProvider.getSystemJavaCompiler()
+                        .run(null, null, null, "-proc:none", "-cp", classes.toString(), source.toString()))
+                .isZero();
+        return new URLClassLoader(new URL[] {classes.toUri().toURL()});
+    }
+}
