@@ -3,9 +3,11 @@ package io.raftify.replication.encoding;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.exc.InputCoercionException;
 import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.databind.exc.InvalidDefinitionException;
 import tools.jackson.databind.exc.MismatchedInputException;
+import tools.jackson.databind.exc.ValueInstantiationException;
 
 /**
  * What is wrong with a value, without the value. Jackson and the application's own classes quote what they cannot read or write,
@@ -39,6 +41,17 @@ public final class Redacted {
             return place(known) + " cannot be read as "
                     + unknown.getTargetType().getTypeName()
                     + ", which has no such constant; if it was renamed, mark it @Formerly(\"OLD_NAME\")";
+        }
+        if (known.getCause() instanceof UnfitValueException unfit) {
+            return place(known) + " does not fit: " + unfit.getMessage();
+        }
+        if (known instanceof InputCoercionException tooLarge) {
+            return place(known) + " holds a number that does not fit " + tooLarge.getTargetType();
+        }
+        if (known instanceof ValueInstantiationException rejected && rejected.getCause() != null) {
+            return place(known) + " is rejected by the constructor of "
+                    + rejected.getType().getRawClass().getName() + ": "
+                    + rejected.getCause().getClass().getName();
         }
         String type = known instanceof MismatchedInputException mismatch && mismatch.getTargetType() != null
                 ? " cannot be read as " + mismatch.getTargetType().getTypeName()

@@ -62,7 +62,8 @@ final class MapTable {
             });
         }
         if (distinct != count) {
-            throw new UnfitValueException(count + " different keys would become " + distinct);
+            throw new UnfitValueException(count + " different keys would become " + distinct
+                    + "; if a component of the key was renamed, mark it @Formerly(\"oldName\")");
         }
     }
 

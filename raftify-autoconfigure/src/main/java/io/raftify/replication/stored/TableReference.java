@@ -67,7 +67,7 @@ public final class TableReference {
     public Iterator<Map.Entry<Object, Object>> entries(
             StateTables tables, CborFormat cbor, ResolvableType keyType, ResolvableType valueType) {
         ObjectReader keyReader = cbor.reader(keyType);
-        ObjectReader valueReader = cbor.reader(valueType);
+        ObjectReader valueReader = cbor.forConversion().reader(valueType);
         return new FullScan<>(
                 tables,
                 table,
