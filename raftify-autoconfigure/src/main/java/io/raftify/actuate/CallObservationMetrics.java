@@ -13,6 +13,7 @@ public final class CallObservationMetrics implements MeterObservationHandler<Obs
 
     static final String COMMAND = "raftify.command";
     static final String QUERY = "raftify.query";
+    static final int ORDER = LOWEST_PRECEDENCE - 1;
 
     @Override
     public boolean supportsContext(Observation.Context context) {
@@ -21,6 +22,6 @@ public final class CallObservationMetrics implements MeterObservationHandler<Obs
 
     @Override
     public int getOrder() {
-        return LOWEST_PRECEDENCE - 1;
+        return ORDER;
     }
 }
