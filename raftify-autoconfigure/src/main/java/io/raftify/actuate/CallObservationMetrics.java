@@ -13,7 +13,6 @@ public final class CallObservationMetrics implements MeterObservationHandler<Obs
 
     static final String COMMAND = "raftify.command";
     static final String QUERY = "raftify.query";
-    static final int ORDER = LOWEST_PRECEDENCE - 1;
 
     @Override
     public boolean supportsContext(Observation.Context context) {
@@ -22,6 +21,6 @@ public final class CallObservationMetrics implements MeterObservationHandler<Obs
 
     @Override
     public int getOrder() {
-        return ORDER;
+        return LOWEST_PRECEDENCE - 1;
     }
 }

@@ -9,7 +9,6 @@ import io.raftify.actuate.DivergenceMetrics;
 import io.raftify.actuate.PeerMetrics;
 import io.raftify.actuate.RaftMetrics;
 import io.raftify.actuate.TimingMetrics;
-import io.raftify.actuate.TracedCallObservationMetrics;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.BeanStatistics;
 import io.raftify.replication.CallObserver;
@@ -25,12 +24,10 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.event.ContextRefreshedEvent;
 
@@ -92,19 +89,8 @@ public final class RaftifyMetricsAutoConfiguration {
     }
 
     @Bean
-    @ConditionalOnMissingClass("io.micrometer.tracing.Tracer")
     static CallObservationMetrics raftCallObservationMetrics() {
         return new CallObservationMetrics();
-    }
-
-    @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(name = "io.micrometer.tracing.Tracer")
-    static class TracingConfiguration {
-
-        @Bean
-        static TracedCallObservationMetrics raftTracedCallObservationMetrics() {
-            return new TracedCallObservationMetrics();
-        }
     }
 
     /** The commands are known only after all singletons were created. */
