@@ -204,13 +204,14 @@ final class MembershipCommands {
 
     private static void change(Raftify cli, String action, Map<String, ?> arguments) {
         Retry.untilDone(cli, action, arguments, (status, retried) -> {
-            boolean changed = status.path("changed").asBoolean(true);
             String nodeId = String.valueOf(arguments.get("nodeId"));
-            cli.out()
-                    .println(
-                            changed
-                                    ? nodeId + " " + outcome(action)
-                                    : retried ? nodeId + " " + outcomeOfRetry(action) : nothingChanged(status));
+            if (status.path("changed").asBoolean(true)) {
+                cli.out().println(nodeId + " " + outcome(action));
+            } else if (retried) {
+                cli.out().println(nodeId + " " + outcomeOfRetry(action));
+            } else {
+                cli.out().println(nothingChanged(status));
+            }
             // A removed member no longer hears of changes, its own removal included.
             if (!(action.equals("remove") && nodeId.equals(text(status, "nodeId")))) {
                 showMembers(cli, status);

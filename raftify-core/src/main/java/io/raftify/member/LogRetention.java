@@ -3,11 +3,10 @@ package io.raftify.member;
 import io.raftify.member.wire.MemberReport;
 import io.raftify.node.ClusterChange.Part;
 import io.raftify.storage.MemberStore;
-import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -72,7 +71,7 @@ final class LogRetention {
 
     /** To be called several times a second, by one thread. */
     void check(boolean leading, Consensus.State own, long snapshotIndex) {
-        List<String> waiting = new ArrayList<>();
+        Map<String, Long> waiting = new TreeMap<>(); // To the last index that each has.
         new TreeMap<>(lastFetch).forEach((peer, fetchedAt) -> {
             MemberReport report = peers.report(peer);
             if (!leading
@@ -85,34 +84,29 @@ final class LogRetention {
                 lags.remove(peer);
             } else if (report.getLastIndex() < snapshotIndex
                     && (peers.isHeard(peer) || System.nanoTime() - fetchedAt < ACTIVE_NANOS)) {
-                waiting.add(peer);
+                waiting.put(peer, report.getLastIndex());
             }
         });
         schedule.postpone(!waiting.isEmpty());
-        long slowest = waiting.stream()
-                .map(peers::report)
-                .filter(Objects::nonNull)
-                .mapToLong(MemberReport::getLastIndex)
-                .min()
-                .orElse(0);
         synchronized (this) {
-            consensus.retainLog(tables.storedBytes() == 0 ? Long.MAX_VALUE : oldestNeeded(own, waiting));
+            consensus.retainLog(tables.storedBytes() == 0 ? Long.MAX_VALUE : oldestNeeded(own, waiting.keySet()));
         }
         if (waiting.isEmpty()) {
             postponedAfter = 0;
         } else if (postponedAfter == 0) {
             postponedAfter = snapshotIndex;
-        } else if (snapshotIndex > postponedAfter && own.firstIndex() > Math.max(postponedAfter, slowest) + 1) {
+        } else if (snapshotIndex > postponedAfter
+                && own.firstIndex() > Math.max(postponedAfter, Collections.min(waiting.values())) + 1) {
             postponedAfter = snapshotIndex;
             log.warn(
                     "The log was compacted before {} caught up, so another snapshot must be sent. The retained log reached its limit,"
                             + " disk space ran low, or snapshots were requested. If this repeats, lower the write rate or use a faster link",
-                    waiting);
+                    waiting.keySet());
         }
     }
 
     /** The log is retained while it is cheaper to send than the tables, and longer for a peer that is already receiving them. */
-    private long oldestNeeded(Consensus.State own, List<String> receiving) {
+    private long oldestNeeded(Consensus.State own, Set<String> receiving) {
         long logBytes = store.status().sizeBytes();
         long oldest = Long.MAX_VALUE;
         if (logBytes > room.left()) {
