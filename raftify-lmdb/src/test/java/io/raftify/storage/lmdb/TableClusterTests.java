@@ -162,13 +162,7 @@ class TableClusterTests {
     @Tag("slow")
     @Test
     void emptyMemberNeedsOneTransferWhileCheckpointsContinue() throws Exception {
-        startCluster(3);
-        increment(40, 500);
-        String follower = follower();
-        wipe(follower);
-        until(() -> leader().snapshot().get() < leader().status().firstIndex());
-        holdTransfers.set(true);
-        start(follower);
+        String follower = startClusterWithAHeldTransfer();
         Runnable release = heldRequest.get(1, TimeUnit.MINUTES);
         long sent = leader().status().snapshotIndex();
         increment(30, 500);
@@ -192,18 +186,16 @@ class TableClusterTests {
         warnings.start();
         retention.addAppender(warnings);
         try {
-            startCluster(3);
-            increment(40, 500);
-            String follower = follower();
-            wipe(follower);
-            until(() -> leader().snapshot().get() < leader().status().firstIndex());
-            holdTransfers.set(true);
-            start(follower);
+            String follower = startClusterWithAHeldTransfer();
             Runnable release = heldRequest.get(1, TimeUnit.MINUTES);
             long sent = leader().status().snapshotIndex();
             padding = 100 << 10;
             increment(60, 500);
             appendLimit = new AppendLimit(follower, sent + 30);
+            // A peer within two seconds of the leader counts as caught up, and the log is not retained for it.
+            await().during(Duration.ofSeconds(3))
+                    .atMost(DEADLINE)
+                    .until(() -> states.get(follower).restores() == 0);
             release.run();
 
             until(() -> leader().status().firstIndex() > sent + 1);
@@ -314,6 +306,18 @@ class TableClusterTests {
             increment(1, 0);
             return leader().formatLevel() > 1;
         });
+    }
+
+    /** Returns a follower that has lost its disk. Its request for the leader's rows will arrive in {@link #heldRequest}. */
+    private String startClusterWithAHeldTransfer() throws Exception {
+        startCluster(3);
+        increment(40, 500);
+        String follower = follower();
+        wipe(follower);
+        until(() -> leader().snapshot().get() < leader().status().firstIndex());
+        holdTransfers.set(true);
+        start(follower);
+        return follower;
     }
 
     private RaftNode start(String name) {
