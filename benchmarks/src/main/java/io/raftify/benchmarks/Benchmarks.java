@@ -57,22 +57,21 @@ public final class Benchmarks {
         delete(work);
         Files.createDirectories(work);
         long begin = System.nanoTime();
-        Series series = new Series();
+        Series series = new Series(options.rounds());
         List<Fact> facts = new ArrayList<>();
         if (options.load()) {
             for (Layout layout : Layout.values()) {
                 List<Cell> cells = Matrix.cells(layout, options);
-                if (cells.isEmpty()) {
-                    continue;
-                }
-                try (Rounds rounds = new Rounds(layout, options, work, out)) {
-                    // After every round: what ends an hour's run before its end must not take the hour along.
-                    rounds.run(cells, series, () -> new Report(machine(options), series, facts).write(results));
-                    if (layout == Layout.PROCESSES) {
-                        Occasions.add(facts, out, "rest", () -> Idle.rest(rounds.clusters(), options.rounds()));
+                for (int fork = 0; fork < options.forks() && !cells.isEmpty(); fork++) {
+                    try (Rounds rounds = new Rounds(layout, options, fork, work, out)) {
+                        // After every round: what ends an hour's run before its end must not take the hour along.
+                        rounds.run(cells, series, () -> new Report(machine(options), series, facts).write(results));
+                        if (layout == Layout.PROCESSES && options.rest() && fork == 0) {
+                            Occasions.add(facts, out, "rest", () -> Idle.rest(rounds.clusters(), options.rounds()));
+                        }
                     }
+                    delete(work);
                 }
-                delete(work);
             }
         }
         if (options.springLayer()) {
@@ -102,6 +101,7 @@ public final class Benchmarks {
         machine.put(
                 "rounds",
                 options.rounds() + " of " + options.time().toMillis() + " ms in each cell"
+                        + (options.forks() > 1 ? ", in each of " + options.forks() + " forks" : "")
                         + (options.quick() ? " (a quick run: it shows that everything runs, not how fast)" : ""));
         return machine;
     }

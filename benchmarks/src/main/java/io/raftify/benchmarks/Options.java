@@ -13,10 +13,13 @@ import java.util.Locale;
 /** What the command line says. */
 record Options(
         int rounds,
+        int discardedRounds,
+        int forks,
         Duration warmUp,
         Duration time,
         boolean quick,
         boolean load,
+        boolean rest,
         boolean springLayer,
         boolean occasions,
         List<Contender> contenders,
@@ -26,16 +29,20 @@ record Options(
     static final String USAGE = """
             benchmarks/run [options]
               --rounds N      rounds, each of which measures everybody once in every cell (7)
+              --discard N     rounds before those, as further warm-up (0)
+              --forks N       repeats the rounds with new processes, since each JVM compiles differently (1)
               --seconds S     how long a cell is measured in a round (2)
               --quick         a few cells, one round, half a second each: does everything run?
               --only A,B      only these contenders: %s
               --cells O:P:N   only these cells, with commas: operation, payload, number in flight; write:128:256
-              --skip X,Y      leaves out parts of the run: load, spring, occasions
+              --skip X,Y      leaves out parts of the run: load, rest, spring, occasions
             """.formatted(String.join(
             ", ", Arrays.stream(Contender.values()).map(Contender::id).toList()));
 
     static Options parse(String[] arguments) {
         int rounds = 0;
+        int discardedRounds = 0;
+        int forks = 1;
         double seconds = 0;
         boolean quick = false;
         List<String> skipped = List.of();
@@ -56,6 +63,8 @@ record Options(
             String value = left.remove(0);
             switch (option) {
                 case "--rounds" -> rounds = Integer.parseInt(value);
+                case "--discard" -> discardedRounds = Integer.parseInt(value);
+                case "--forks" -> forks = Integer.parseInt(value);
                 case "--seconds" -> seconds = Double.parseDouble(value);
                 case "--only" ->
                     contenders = Arrays.stream(value.split(",", -1))
@@ -69,6 +78,9 @@ record Options(
                 default -> throw new IllegalArgumentException("unknown: " + option + "\n" + USAGE);
             }
         }
+        if (forks < 1 || discardedRounds < 0) {
+            throw new IllegalArgumentException("--forks must be at least 1, and --discard at least 0\n" + USAGE);
+        }
         if (rounds == 0) {
             rounds = quick ? 1 : 7;
         }
@@ -77,10 +89,13 @@ record Options(
         }
         return new Options(
                 rounds,
+                discardedRounds,
+                forks,
                 Duration.ofMillis(quick ? 300 : 500),
                 Duration.ofMillis((long) (seconds * 1_000)),
                 quick,
                 !skipped.contains("load"),
+                !skipped.contains("rest"),
                 !skipped.contains("spring"),
                 !skipped.contains("occasions"),
                 contenders,

@@ -13,6 +13,7 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 
@@ -34,13 +35,13 @@ final class Rounds implements AutoCloseable {
     private final PrintStream progress;
     private final List<Cluster> clusters = new ArrayList<>();
 
-    Rounds(Layout layout, Options options, Path work, PrintStream progress) throws IOException {
+    Rounds(Layout layout, Options options, int fork, Path work, PrintStream progress) throws IOException {
         this.layout = layout;
         this.options = options;
         this.progress = progress;
         ClassPaths classPaths = new ClassPaths(options.module());
         try {
-            for (Contender contender : options.contenders()) {
+            for (Contender contender : inOrder(options.contenders(), fork)) {
                 progress.printf(Locale.ROOT, "starting %s, %s%n", contender.text(), layout.text());
                 clusters.add(new Cluster(classPaths, contender, layout, work));
             }
@@ -65,9 +66,14 @@ final class Rounds implements AutoCloseable {
         for (Cluster cluster : clusters) {
             warmUp(cluster, cells);
         }
+        for (int round = 0; round < options.discardedRounds(); round++) {
+            for (Cell cell : cells) {
+                clusters.forEach(cluster -> measure(cluster, cell, options.warmUp(), options.time()));
+            }
+        }
         for (int round = 0; round < options.rounds(); round++) {
             for (Cell cell : cells) {
-                for (Cluster cluster : clusters) {
+                for (Cluster cluster : inOrder(clusters, round)) {
                     Measurement measurement = measure(cluster, cell, options.warmUp(), options.time());
                     series.add(layout, cell, cluster.contender(), measurement);
                     tell(round, cell, cluster.contender(), measurement);
@@ -75,6 +81,15 @@ final class Rounds implements AutoCloseable {
             }
             afterRound.keep();
         }
+    }
+
+    /** Reverses every other turn, so that no contender always inherits the background work of the same one. */
+    private static <T> List<T> inOrder(List<T> all, int turn) {
+        List<T> ordered = new ArrayList<>(all);
+        if (turn % 2 == 1) {
+            Collections.reverse(ordered);
+        }
+        return ordered;
     }
 
     /**

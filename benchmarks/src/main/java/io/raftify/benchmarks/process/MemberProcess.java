@@ -33,6 +33,8 @@ public final class MemberProcess implements AutoCloseable {
         this.name = contender.text() + " " + members;
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-cp", classPaths.of(contender)));
+        // Standard output carries the answers, and the JVM's own warnings would corrupt them.
+        command.addAll(List.of("-Xlog:disable", "-Xlog:all=warning:stderr", "-XX:+DisplayVMOutputToStderr"));
         command.addAll(jvmOptions);
         command.addAll(List.of(
                 MemberMain.class.getName(), contender.id(), directory.toString(), joined(ports), joined(members)));
@@ -79,7 +81,7 @@ public final class MemberProcess implements AutoCloseable {
             }
             return answer;
         } catch (IOException | ClassNotFoundException gone) {
-            throw new IllegalStateException(name + " does not answer any more", gone);
+            throw new IllegalStateException(name + " does not answer any more: " + gone, gone);
         }
     }
 

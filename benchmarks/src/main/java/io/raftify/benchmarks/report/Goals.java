@@ -6,6 +6,7 @@ import io.raftify.benchmarks.contender.Measurement;
 import io.raftify.benchmarks.contender.Operation;
 import io.raftify.benchmarks.process.Layout;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
 /** What we hold ourselves to under load: ratios within a round, never absolute figures. */
@@ -103,8 +104,11 @@ final class Goals {
             ToDoubleFunction<Measurement> of,
             Series.Row other,
             ToDoubleFunction<Measurement> by) {
-        return new Goal(
-                what, bar, series.ratio(ours, of, other, by).map(Spread::ratio).orElse("not measured"));
+        String figure = series.ratio(ours, of, other, by).map(Spread::ratio).orElse("not measured");
+        List<String> forks = series.ratioByFork(ours, of, other, by).stream()
+                .map(fork -> String.format(Locale.ROOT, "%.2f", fork.median()))
+                .toList();
+        return new Goal(what, bar, forks.size() > 1 ? figure + "; by fork " + String.join(", ", forks) : figure);
     }
 
     private static Series.Row row(Cell cell, Contender contender) {

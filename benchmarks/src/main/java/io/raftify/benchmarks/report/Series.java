@@ -18,6 +18,11 @@ public final class Series {
     public record Row(Layout layout, Cell cell, Contender contender) {}
 
     private final Map<Row, List<Measurement>> rows = new LinkedHashMap<>();
+    private final int roundsPerFork;
+
+    public Series(int roundsPerFork) {
+        this.roundsPerFork = roundsPerFork;
+    }
 
     public void add(Layout layout, Cell cell, Contender contender, Measurement measurement) {
         rows.computeIfAbsent(new Row(layout, cell, contender), row -> new ArrayList<>())
@@ -44,8 +49,28 @@ public final class Series {
     /** One row's figure divided by another's, round by round. */
     Optional<Spread> ratio(
             Row numerator, ToDoubleFunction<Measurement> of, Row denominator, ToDoubleFunction<Measurement> by) {
+        return ratio(measurements(numerator), of, measurements(denominator), by);
+    }
+
+    /** As {@link #ratio}, for each fork that was measured. */
+    List<Spread> ratioByFork(
+            Row numerator, ToDoubleFunction<Measurement> of, Row denominator, ToDoubleFunction<Measurement> by) {
         List<Measurement> above = measurements(numerator);
         List<Measurement> below = measurements(denominator);
+        int rounds = Math.min(above.size(), below.size());
+        List<Spread> forks = new ArrayList<>();
+        for (int from = 0; from < rounds; from += roundsPerFork) {
+            int to = Math.min(from + roundsPerFork, rounds);
+            ratio(above.subList(from, to), of, below.subList(from, to), by).ifPresent(forks::add);
+        }
+        return forks;
+    }
+
+    private static Optional<Spread> ratio(
+            List<Measurement> above,
+            ToDoubleFunction<Measurement> of,
+            List<Measurement> below,
+            ToDoubleFunction<Measurement> by) {
         List<Double> ratios = new ArrayList<>();
         for (int round = 0; round < Math.min(above.size(), below.size()); round++) {
             if (above.get(round).offered() && below.get(round).offered()) {
