@@ -162,6 +162,15 @@ groups:
           summary: "{{ $labels.instance }} has needed a repair since it started."
           runbook_url: docs/troubleshooting.md#self-repair
 
+      - alert: RaftifyOperatorNeeded
+        expr: raftify_warnings > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} needs an operator. Its console and health details say why."
+          runbook_url: docs/troubleshooting.md#a-member-shows-a-warning
+
       - alert: RaftifyClockWrong
         expr: abs(raftify_clock_skew_seconds) > 1 or raftify_clock_lead_seconds > 1
         for: 5m

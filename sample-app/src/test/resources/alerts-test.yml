@@ -306,6 +306,21 @@ tests:
           - labels: '{alertname="RaftifyRepairNeeded",job="shop"}'
             value: 1
 
+  - name: RaftifyOperatorNeeded
+    interval: 1m
+    input_series:
+      - series: 'raftify_warnings{job="shop",instance="a"}'
+        values: 0x29 1x30
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 55m
+        exp_samples:
+          - labels: '{alertname="RaftifyOperatorNeeded",job="shop"}'
+            value: 1
+
   - name: RaftifyClockWrong
     interval: 1m
     input_series:

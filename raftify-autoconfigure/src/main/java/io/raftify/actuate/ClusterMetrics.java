@@ -43,7 +43,7 @@ public final class ClusterMetrics implements MeterBinder {
 
     @Override
     public void bindTo(MeterRegistry registry) {
-        gauge("raftify.has.leader", status -> status.leaderId() != null && Quorum.of(status) != null ? 1 : 0)
+        gauge("raftify.has.leader", status -> status.leaderId() != null && Quorum.takesPart(status) ? 1 : 0)
                 .description("1 while this member knows a leader")
                 .register(registry);
         gauge(
@@ -65,6 +65,9 @@ public final class ClusterMetrics implements MeterBinder {
         Gauge.builder("raftify.commands.pending", node, RaftNode::pendingProposals)
                 .description("Commands in flight on this member, including forwarded ones")
                 .register(registry);
+        Gauge.builder("raftify.warnings", node, each -> each.warnings().size())
+                .description("Conditions that need an operator, which the health details name")
+                .register(registry);
         FunctionCounter.builder("raftify.leader.changes", leaderChanges, AtomicLong::doubleValue)
                 .description("Leaders that this member has seen elected after its first")
                 .register(registry);
@@ -74,8 +77,8 @@ public final class ClusterMetrics implements MeterBinder {
         return Gauge.builder(name, node, each -> value.applyAsDouble(each.status()));
     }
 
-    private static double ofQuorum(NodeStatus status, ToDoubleFunction<Quorum> value) {
-        Quorum quorum = Quorum.of(status);
+    private double ofQuorum(NodeStatus status, ToDoubleFunction<Quorum> value) {
+        Quorum quorum = Quorum.of(status, node.impairedMembers());
         return quorum == null ? Double.NaN : value.applyAsDouble(quorum);
     }
 }

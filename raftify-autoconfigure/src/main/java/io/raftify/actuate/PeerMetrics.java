@@ -45,7 +45,7 @@ public final class PeerMetrics {
     /** Registers the meters of new peers and removes those of former ones. */
     public synchronized void update() {
         NodeStatus status = node.status();
-        if (Quorum.of(status) == null) {
+        if (!Quorum.takesPart(status)) {
             return;
         }
         List<String> peers = status.peers().stream().map(PeerStatus::nodeId).toList();
@@ -93,7 +93,7 @@ public final class PeerMetrics {
     private static ToDoubleFunction<RaftNode> of(String id, ToDoubleFunction<PeerStatus> value) {
         return member -> {
             NodeStatus status = member.status();
-            return Quorum.of(status) == null
+            return !Quorum.takesPart(status)
                     ? Double.NaN
                     : status.peers().stream()
                             .filter(peer -> peer.nodeId().equals(id))

@@ -1,29 +1,49 @@
 package io.raftify.actuate;
 
+import io.raftify.node.Impairment;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.PeerStatus;
 import io.raftify.node.Role;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The voters as one member sees them. Internal to raftify. */
-public record Quorum(int voters, int available) {
+/**
+ * The voters as one member sees them. Internal to raftify.
+ *
+ * @param available the voters that are reachable and vote
+ * @param healthy those of them that also have disk space
+ */
+public record Quorum(int voters, int available, int healthy) {
 
     /** Peers report once a second. A frozen or partitioned one keeps its connection for much longer. */
     private static final Duration MAX_SILENCE = Duration.ofSeconds(5);
 
     /** Returns null if the member takes no part in the cluster, and so cannot tell. */
-    public static @Nullable Quorum of(NodeStatus status) {
-        if (isOut(status.role())) {
+    public static @Nullable Quorum of(NodeStatus status, Map<String, Impairment> impaired) {
+        if (!takesPart(status)) {
             return null;
         }
-        int self = status.role() == Role.LEARNER ? 0 : 1;
-        List<PeerStatus> others =
-                status.peers().stream().filter(PeerStatus::voter).toList();
-        return new Quorum(
-                self + others.size(),
-                self + (int) others.stream().filter(Quorum::isAvailable).count());
+        Map<String, Boolean> reachable = new HashMap<>();
+        if (status.role() != Role.LEARNER) {
+            reachable.put(status.nodeId(), true);
+        }
+        status.peers().stream()
+                .filter(PeerStatus::voter)
+                .forEach(peer -> reachable.put(peer.nodeId(), isAvailable(peer)));
+        List<String> available = reachable.entrySet().stream()
+                .filter(voter -> voter.getValue() && impaired.get(voter.getKey()) != Impairment.REJOINING)
+                .map(Map.Entry::getKey)
+                .toList();
+        long healthy =
+                available.stream().filter(id -> !impaired.containsKey(id)).count();
+        return new Quorum(reachable.size(), available.size(), (int) healthy);
+    }
+
+    static boolean takesPart(NodeStatus status) {
+        return !isOut(status.role());
     }
 
     /** Whether the peer is connected, answers and takes part. */
@@ -40,8 +60,8 @@ public record Quorum(int voters, int available) {
         return voters / 2 + 1;
     }
 
-    /** How many more voters may fail; negative without a quorum. */
+    /** How many more voters may fail; negative without a quorum. Full disks do not end a quorum: it still elects and reads. */
     public int failuresTolerated() {
-        return available - needed();
+        return available < needed() ? available - needed() : Math.max(0, healthy - needed());
     }
 }

@@ -3,6 +3,7 @@ package io.raftify.console;
 import io.raftify.actuate.Quorum;
 import io.raftify.console.ActivityHistory.Sample;
 import io.raftify.node.FormatStatus;
+import io.raftify.node.Impairment;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.PeerStatus;
 import io.raftify.node.RaftNode;
@@ -102,13 +103,7 @@ final class Diagnosis {
         }
         String full = status.storage().full();
         if (full != null) {
-            add(
-                    Severity.CRITICAL,
-                    self,
-                    self + " is low on disk space",
-                    full,
-                    "Free some space. No restart is needed.",
-                    "A disk is full or failing");
+            lowOnDiskSpace(Severity.CRITICAL, self, full);
         }
         if (status.snapshotFailure() != null) {
             // The reason can quote an exception of the application, and with it a value.
@@ -139,13 +134,13 @@ final class Diagnosis {
                         "",
                         "A member does not catch up after recovery");
             } else {
-                add(Severity.WARNING, self, self + " needs an operator", warning, "", "A member is not ready");
+                add(Severity.WARNING, self, self + " needs an operator", warning, "", "A member shows a warning");
             }
         });
     }
 
-    void checkCluster() {
-        Quorum quorum = Quorum.of(status);
+    void checkCluster(Map<String, Impairment> impaired) {
+        Quorum quorum = Quorum.of(status, impaired);
         if (quorum == null) {
             return;
         }
@@ -175,13 +170,14 @@ final class Diagnosis {
                     reach + "Calls wait for an election",
                     "An election takes a few seconds. If this lasts, read the members' logs.",
                     "No leader is elected");
-        } else if (quorum.failuresTolerated() <= 0 && quorum.available() < quorum.voters()) {
+        } else if (quorum.failuresTolerated() <= 0 && quorum.healthy() < quorum.voters()) {
             add(
                     Severity.WARNING,
                     null,
                     "The quorum is at risk",
-                    reach + "The cluster may not survive another failure",
-                    "Do not restart or deploy another member until all are back.",
+                    quorum.healthy() + " of " + quorum.voters() + " voters are reachable and healthy, and "
+                            + quorum.needed() + " are needed. The cluster may not survive another failure",
+                    "Do not restart or deploy another member until all are healthy.",
                     "A member is unreachable");
         } else if (quorum.failuresTolerated() == 0) {
             add(
@@ -193,6 +189,31 @@ final class Diagnosis {
                     "A member is unreachable");
         }
         status.peers().forEach(this::checkPeer);
+        impaired.forEach(this::checkImpairment);
+    }
+
+    private void checkImpairment(String id, Impairment impairment) {
+        if (impairment == Impairment.REJOINING) {
+            add(
+                    Severity.WARNING,
+                    id,
+                    id + " has lost its disk and does not vote yet",
+                    "It counts for the quorum once it has heard from all other members and has caught up",
+                    "Start all other members and keep them running.",
+                    "A disk is lost");
+        } else if (!id.equals(self)) { // checkMember reports this member's disk.
+            lowOnDiskSpace(Severity.WARNING, id, "It does not lead, and soon stops storing commands");
+        }
+    }
+
+    private void lowOnDiskSpace(Severity severity, String id, String detail) {
+        add(
+                severity,
+                id,
+                id + " is low on disk space",
+                detail,
+                "Free some space. No restart is needed.",
+                "A disk is full or failing");
     }
 
     private void checkPeer(PeerStatus peer) {

@@ -2,6 +2,7 @@ package io.raftify.console;
 
 import io.raftify.actuate.Quorum;
 import io.raftify.actuate.Readiness;
+import io.raftify.node.Impairment;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.PeerStatus;
 import io.raftify.node.RaftNode;
@@ -128,18 +129,19 @@ public final class RaftConsoleEndpoint {
 
     private Data data() {
         NodeStatus status = node.status();
+        Map<String, Impairment> impaired = node.impairedMembers();
         List<ActivityHistory.Sample> samples = history.samples();
         String refusal = stateMachine == null ? null : stateMachine.refusal();
         Diagnosis diagnosis = new Diagnosis(status, samples);
         diagnosis.checkMember(refusal);
         diagnosis.checkWarnings(node.warnings());
-        diagnosis.checkCluster();
+        diagnosis.checkCluster(impaired);
         diagnosis.checkCalls(stateMachine == null ? null : stateMachine.inProgress());
         diagnosis.checkUpkeep(node, heapWarning.get());
         if (stateMachine != null) {
             diagnosis.checkAgreement(stateMachine.agreement());
         }
-        Quorum quorum = Quorum.of(status);
+        Quorum quorum = Quorum.of(status, impaired);
         return new Data(
                 status.clusterName(),
                 status.nodeId(),

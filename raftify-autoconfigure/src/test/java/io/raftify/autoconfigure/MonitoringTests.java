@@ -15,6 +15,7 @@ import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.node.ClusterChange;
 import io.raftify.node.RaftNode;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,6 +37,7 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
+import org.springframework.util.FileSystemUtils;
 
 /** Meters, observations and logs of one real member. */
 @NullMarked
@@ -237,6 +239,43 @@ class MonitoringTests {
             awaitGauges(
                     meters,
                     Map.of("has.leader", 0, "ready", 0, "voters", 2, "failures.tolerated", -1, "peer.connected", 0));
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void impairedMembersDoNotCountAsTolerance(@TempDir Path directory) throws IOException {
+        try (Members three = new Members(3, directory, App.class, "raftify.determinism.check=off").start()) {
+            three.bean("n1", Notes.class).add("key", "text");
+            MeterRegistry meters = three.bean("n1", MeterRegistry.class);
+            awaitGauges(meters, Map.of("failures.tolerated", 1, "warnings", 0));
+
+            three.stop("n2");
+            three.with("n2", List.of("raftify.storage.min-free-space=1000TB"));
+            MeterRegistry full = three.start("n2").getBean(MeterRegistry.class);
+            awaitFailuresTolerated(0, 2, meters, full);
+
+            three.stop("n2");
+            three.with("n2", List.of());
+            three.start("n2");
+            awaitFailuresTolerated(1, 2, meters);
+
+            // Without its disk, n2 does not vote until it has heard from n3.
+            three.stop("n2");
+            three.stop("n3");
+            FileSystemUtils.deleteRecursively(directory.resolve("n2"));
+            MeterRegistry rejoining = three.start("n2").getBean(MeterRegistry.class);
+            awaitFailuresTolerated(-1, 1, meters, rejoining);
+
+            three.start("n3");
+            awaitFailuresTolerated(1, 2, meters, rejoining);
+        }
+    }
+
+    private static void awaitFailuresTolerated(int failures, int connected, MeterRegistry... members) {
+        for (MeterRegistry meters : members) {
+            awaitGauges(meters, Map.of("peer.connected", connected));
+            awaitGauges(meters, Map.of("failures.tolerated", failures, "peer.connected", connected));
         }
     }
 

@@ -2,6 +2,7 @@ package io.raftify.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftify.node.Impairment;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.PeerStatus;
 import io.raftify.node.Role;
@@ -37,6 +38,21 @@ class DiagnosisTests {
                 .containsExactly("The quorum is at risk", "n3 is unreachable");
         assertThat(titles(Role.FOLLOWER, null, peer("n2", Role.FAILED, 0, 100), FROZEN))
                 .containsExactly("No quorum", "n2 has stopped after a failure", "n3 is unreachable");
+    }
+
+    @Test
+    void peerWithAFullDiskReplacesNoOtherButKeepsTheQuorum() throws IOException {
+        Map<String, Impairment> full = Map.of("n2", Impairment.LOW_DISK_SPACE);
+
+        assertThat(titles(full, Role.LEADER, "n1", HEALTHY, peer("n3", Role.FOLLOWER, 0, 100)))
+                .containsExactly("The quorum is at risk", "n2 is low on disk space");
+        assertThat(titles(full, Role.FOLLOWER, null, HEALTHY, FROZEN)).startsWith("No leader");
+    }
+
+    @Test
+    void rejoiningMemberDoesNotCount() throws IOException {
+        assertThat(titles(Map.of("n2", Impairment.REJOINING), Role.FOLLOWER, null, HEALTHY, FROZEN))
+                .containsExactly("No quorum", "n3 is unreachable", "n2 has lost its disk and does not vote yet");
     }
 
     @Test
@@ -125,13 +141,19 @@ class DiagnosisTests {
     }
 
     private static List<String> titles(Role role, @Nullable String leader, PeerStatus... peers) throws IOException {
+        return titles(Map.of(), role, leader, peers);
+    }
+
+    private static List<String> titles(
+            Map<String, Impairment> impaired, Role role, @Nullable String leader, PeerStatus... peers)
+            throws IOException {
         NodeStatus status = status(role, leader, null, peers);
         LatencyHistogram.Summary idle = new LatencyHistogram().drain(1);
         Diagnosis diagnosis = new Diagnosis(
                 status,
                 Collections.nCopies(5, new ActivityHistory.Sample(0, 50, true, 0, idle, idle, idle, idle, idle)));
         diagnosis.checkMember(null);
-        diagnosis.checkCluster();
+        diagnosis.checkCluster(impaired);
         diagnosis.checkCalls(null);
         assertThat(diagnosis.findings())
                 .map(finding -> "## " + finding.runbook())

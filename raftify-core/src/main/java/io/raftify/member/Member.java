@@ -4,6 +4,7 @@ import io.raftify.node.CallKey;
 import io.raftify.node.ClusterChange;
 import io.raftify.node.CommittedCommand;
 import io.raftify.node.FormatStatus;
+import io.raftify.node.Impairment;
 import io.raftify.node.KeyBudget;
 import io.raftify.node.KeyPolicy;
 import io.raftify.node.KeyRetention;
@@ -236,6 +237,12 @@ final class Member implements RaftNode {
     public Map<String, String> warnings() {
         RunningMember member = runs.running();
         return member == null ? Map.of() : member.warnings();
+    }
+
+    @Override
+    public Map<String, Impairment> impairedMembers() {
+        RunningMember member = runs.running();
+        return member == null ? Map.of() : member.impairedMembers();
     }
 
     @Override

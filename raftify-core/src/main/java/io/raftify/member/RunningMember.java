@@ -4,6 +4,7 @@ import io.raftify.member.wire.MemberQuery;
 import io.raftify.member.wire.MemberReport;
 import io.raftify.node.CommittedCommand;
 import io.raftify.node.FormatStatus;
+import io.raftify.node.Impairment;
 import io.raftify.node.KeyBudget;
 import io.raftify.node.KeyRetention;
 import io.raftify.node.NodeStartException;
@@ -399,6 +400,10 @@ final class RunningMember implements Replica, PeerRules {
 
     Map<String, String> warnings() {
         return view.warnings(newCluster, backups);
+    }
+
+    Map<String, Impairment> impairedMembers() {
+        return view.impairedMembers();
     }
 
     NodeStatus status() {

@@ -1,7 +1,9 @@
 package io.raftify.member;
 
 import io.raftify.member.wire.MemberReport;
+import io.raftify.node.Impairment;
 import io.raftify.node.NodeStatus;
+import io.raftify.node.PeerStatus;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.Role;
 import io.raftify.storage.MemberStore;
@@ -118,6 +120,27 @@ final class StatusView {
             warnings.put("snapshotDamage", damage);
         }
         return warnings;
+    }
+
+    /** See {@link io.raftify.node.RaftNode#impairedMembers}. */
+    Map<String, Impairment> impairedMembers() {
+        Map<String, Impairment> impaired = new TreeMap<>();
+        addImpairment(impaired, settings.nodeId(), diskIdentity.reentering(), room.refusal() != null);
+        for (PeerStatus peer : status().peers()) {
+            MemberReport report = peers.report(peer.nodeId());
+            if (report != null && peer.connected()) {
+                addImpairment(impaired, peer.nodeId(), report.getReentering(), report.getDiskFull());
+            }
+        }
+        return impaired;
+    }
+
+    private static void addImpairment(Map<String, Impairment> impaired, String id, boolean rejoining, boolean full) {
+        if (rejoining) {
+            impaired.put(id, Impairment.REJOINING);
+        } else if (full) {
+            impaired.put(id, Impairment.LOW_DISK_SPACE);
+        }
     }
 
     /** What this member tells the others of itself. */

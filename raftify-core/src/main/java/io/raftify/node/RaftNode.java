@@ -271,6 +271,14 @@ public interface RaftNode extends AutoCloseable {
         return Map.of();
     }
 
+    /**
+     * The members, including this one, that are running but impaired, by node id. Peers report once a second. No I/O; callable in
+     * every state.
+     */
+    default Map<String, Impairment> impairedMembers() {
+        return Map.of();
+    }
+
     /** Registers a listener; its methods run on a thread of the member and must not block. */
     void addListener(RaftNodeListener listener);
 

@@ -1,0 +1,11 @@
+package io.raftify.node;
+
+/** Why a running member cannot replace one that fails. */
+public enum Impairment {
+
+    /** It has lost its disk, and does not vote until it has caught up. */
+    REJOINING,
+
+    /** It does not lead, and soon stops storing commands. */
+    LOW_DISK_SPACE
+}
