@@ -1,6 +1,7 @@
 package io.raftify.autoconfigure;
 
 import io.micrometer.observation.ObservationRegistry;
+import io.micrometer.tracing.handler.DefaultTracingObservationHandler;
 import io.raftify.actuate.CallObservation;
 import io.raftify.console.ActivityHistory;
 import io.raftify.console.RaftConsoleEndpoint;
@@ -26,10 +27,16 @@ import org.springframework.context.annotation.Lazy;
 /** Auto-configuration for observations, the slow-call log and the console. */
 @AutoConfiguration(
         after = RaftifyAutoConfiguration.class,
-        afterName = "org.springframework.boot.micrometer.observation.autoconfigure.ObservationAutoConfiguration")
+        afterName = {
+            "org.springframework.boot.micrometer.observation.autoconfigure.ObservationAutoConfiguration",
+            RaftifyMonitoringAutoConfiguration.TRACING
+        })
 @ConditionalOnBean({RaftNode.class, ReplicatedBeans.class})
 @EnableConfigurationProperties(MonitoringProperties.class)
 public final class RaftifyMonitoringAutoConfiguration {
+
+    static final String TRACING =
+            "org.springframework.boot.micrometer.tracing.autoconfigure.MicrometerTracingAutoConfiguration";
 
     @Bean
     CallObserver raftSlowCallLog(RaftNode node, ReplicatedBeans beans, MonitoringProperties properties) {
@@ -50,6 +57,19 @@ public final class RaftifyMonitoringAutoConfiguration {
             CallObservation observation = new CallObservation(registry, call.isCommand(), call.name());
             return ended -> observation.stop(OutcomeTag.of(ended.outcome()), ended.failure());
         };
+    }
+
+    /** Only Spring Boot's tracing configuration makes sure that one tracing handler handles each observation. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(DefaultTracingObservationHandler.class)
+    @ConditionalOnBean(type = TRACING)
+    static class TracingConfiguration {
+
+        @Bean
+        @ConditionalOnSingleCandidate(DefaultTracingObservationHandler.class)
+        CallTracingHandler raftCallTracingHandler(DefaultTracingObservationHandler delegate) {
+            return new CallTracingHandler(delegate);
+        }
     }
 
     @Configuration(proxyBeanMethods = false)
