@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 /** The {@link Observation} of one command or query. Internal to raftify. */
 public final class CallObservation {
 
-    private static final class CallContext extends Observation.Context {}
+    /** Marks the observations for {@link CallObservationMetrics} and {@link CallTracingHandler}. */
+    static final class CallContext extends Observation.Context {}
 
     private final Observation observation;
 
@@ -20,10 +21,6 @@ public final class CallObservation {
                 .contextualName(name)
                 .lowCardinalityKeyValue(command ? "command" : "query", name)
                 .start();
-    }
-
-    public static boolean isCall(Observation.Context context) {
-        return context instanceof CallContext;
     }
 
     public void stop(String outcome, @Nullable Throwable failure) {

@@ -16,7 +16,7 @@ public final class CallObservationMetrics implements MeterObservationHandler<Obs
 
     @Override
     public boolean supportsContext(Observation.Context context) {
-        return CallObservation.isCall(context);
+        return context instanceof CallObservation.CallContext;
     }
 
     @Override

@@ -1,8 +1,8 @@
 package io.raftify.autoconfigure;
 
 import io.micrometer.observation.ObservationRegistry;
-import io.micrometer.tracing.handler.DefaultTracingObservationHandler;
 import io.raftify.actuate.CallObservation;
+import io.raftify.actuate.CallTracingConfiguration;
 import io.raftify.console.ActivityHistory;
 import io.raftify.console.RaftConsoleEndpoint;
 import io.raftify.node.RaftNode;
@@ -22,6 +22,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandi
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 
 /** Auto-configuration for observations, the slow-call log and the console. */
@@ -29,14 +30,12 @@ import org.springframework.context.annotation.Lazy;
         after = RaftifyAutoConfiguration.class,
         afterName = {
             "org.springframework.boot.micrometer.observation.autoconfigure.ObservationAutoConfiguration",
-            RaftifyMonitoringAutoConfiguration.TRACING
+            CallTracingConfiguration.BOOT_TRACING
         })
 @ConditionalOnBean({RaftNode.class, ReplicatedBeans.class})
 @EnableConfigurationProperties(MonitoringProperties.class)
+@Import(CallTracingConfiguration.class)
 public final class RaftifyMonitoringAutoConfiguration {
-
-    static final String TRACING =
-            "org.springframework.boot.micrometer.tracing.autoconfigure.MicrometerTracingAutoConfiguration";
 
     @Bean
     CallObserver raftSlowCallLog(RaftNode node, ReplicatedBeans beans, MonitoringProperties properties) {
@@ -57,19 +56,6 @@ public final class RaftifyMonitoringAutoConfiguration {
             CallObservation observation = new CallObservation(registry, call.isCommand(), call.name());
             return ended -> observation.stop(OutcomeTag.of(ended.outcome()), ended.failure());
         };
-    }
-
-    /** Only Spring Boot's tracing configuration makes sure that one tracing handler handles each observation. */
-    @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(DefaultTracingObservationHandler.class)
-    @ConditionalOnBean(type = TRACING)
-    static class TracingConfiguration {
-
-        @Bean
-        @ConditionalOnSingleCandidate(DefaultTracingObservationHandler.class)
-        CallTracingHandler raftCallTracingHandler(DefaultTracingObservationHandler delegate) {
-            return new CallTracingHandler(delegate);
-        }
     }
 
     @Configuration(proxyBeanMethods = false)

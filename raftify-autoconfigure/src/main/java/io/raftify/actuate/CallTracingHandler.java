@@ -1,11 +1,10 @@
-package io.raftify.autoconfigure;
+package io.raftify.actuate;
 
 import io.micrometer.observation.Observation;
 import io.micrometer.tracing.Span;
 import io.micrometer.tracing.Tracer;
 import io.micrometer.tracing.handler.DefaultTracingObservationHandler;
 import io.micrometer.tracing.handler.TracingObservationHandler;
-import io.raftify.actuate.CallObservation;
 import org.springframework.core.Ordered;
 
 /**
@@ -26,7 +25,8 @@ final class CallTracingHandler implements TracingObservationHandler<Observation.
     /** An application's subclass may need every span. */
     @Override
     public boolean supportsContext(Observation.Context context) {
-        return CallObservation.isCall(context) && delegate.getClass() == DefaultTracingObservationHandler.class;
+        return context instanceof CallObservation.CallContext
+                && delegate.getClass() == DefaultTracingObservationHandler.class;
     }
 
     @Override
