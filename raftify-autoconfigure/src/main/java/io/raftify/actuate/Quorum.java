@@ -60,8 +60,8 @@ public record Quorum(int voters, int available, int healthy) {
         return voters / 2 + 1;
     }
 
-    /** How many more voters may fail; negative without a quorum. Full disks do not end a quorum: it still elects and reads. */
+    /** How many more voters may fail; negative without a quorum that can store commands. */
     public int failuresTolerated() {
-        return available < needed() ? available - needed() : Math.max(0, healthy - needed());
+        return healthy - needed();
     }
 }

@@ -92,7 +92,9 @@ final class Diagnosis {
                     "A member is not ready");
         } else if (status.parked() != null) {
             parked(Severity.CRITICAL, self, status.parked());
-        } else if (status.leaderId() != null && !status.caughtUp()) {
+        } else if (status.leaderId() != null
+                && !status.caughtUp()
+                && status.storage().full() == null) {
             add(
                     Severity.WARNING,
                     self,
@@ -146,7 +148,7 @@ final class Diagnosis {
         }
         String reach = self + " reaches " + quorum.available() + " of " + quorum.voters() + " voters, and "
                 + quorum.needed() + " are needed. ";
-        if (status.leaderId() == null && status.term() == 0) {
+        if (status.leaderId() == null && status.term() == 0 && impaired.get(self) != Impairment.REJOINING) {
             add(
                     Severity.CRITICAL,
                     null,
@@ -154,7 +156,7 @@ final class Diagnosis {
                     "A member with an empty disk takes no part until it has heard from all others",
                     "Start all members with the same peer list.",
                     "A new cluster does not become ready");
-        } else if (status.leaderId() == null && quorum.failuresTolerated() < 0) {
+        } else if (status.leaderId() == null && quorum.available() < quorum.needed()) {
             add(
                     Severity.CRITICAL,
                     null,
@@ -170,6 +172,15 @@ final class Diagnosis {
                     reach + "Calls wait for an election",
                     "An election takes a few seconds. If this lasts, read the members' logs.",
                     "No leader is elected");
+        } else if (quorum.failuresTolerated() < 0 && quorum.available() >= quorum.needed()) {
+            add(
+                    Severity.CRITICAL,
+                    null,
+                    "Too few voters have disk space",
+                    quorum.healthy() + " of " + quorum.voters() + " voters are reachable and have space, and "
+                            + quorum.needed() + " are needed. Commands fail, or soon will",
+                    "Free some space, and start any member that is down.",
+                    "A disk is full or failing");
         } else if (quorum.failuresTolerated() <= 0 && quorum.healthy() < quorum.voters()) {
             add(
                     Severity.WARNING,
@@ -188,7 +199,7 @@ final class Diagnosis {
                     "For production, grow it to three voters with `raftify add`.",
                     "A member is unreachable");
         }
-        status.peers().forEach(this::checkPeer);
+        status.peers().forEach(peer -> checkPeer(peer, impaired.containsKey(peer.nodeId())));
         impaired.forEach(this::checkImpairment);
     }
 
@@ -202,7 +213,8 @@ final class Diagnosis {
                     "Start all other members and keep them running.",
                     "A disk is lost");
         } else if (!id.equals(self)) { // checkMember reports this member's disk.
-            lowOnDiskSpace(Severity.WARNING, id, "It does not lead, and soon stops storing commands");
+            lowOnDiskSpace(
+                    Severity.WARNING, id, "It does not lead, and below half of its reserve it stores no commands");
         }
     }
 
@@ -212,11 +224,11 @@ final class Diagnosis {
                 id,
                 id + " is low on disk space",
                 detail,
-                "Free some space. No restart is needed.",
+                "Free some space, which needs no restart, or lower `raftify.storage.min-free-space`.",
                 "A disk is full or failing");
     }
 
-    private void checkPeer(PeerStatus peer) {
+    private void checkPeer(PeerStatus peer, boolean impaired) {
         String id = peer.nodeId();
         Long applied = peer.appliedIndex();
         if (peer.role() == Role.FAILED) {
@@ -239,7 +251,8 @@ final class Diagnosis {
                     "A member is unreachable");
         } else if (peer.parked() != null) {
             parked(Severity.WARNING, id, peer.parked());
-        } else if (applied != null
+        } else if (!impaired
+                && applied != null
                 && recent.size() == RECENT_SAMPLES
                 && applied < recent.get(0).commitIndex()) {
             add(

@@ -254,6 +254,9 @@ class MonitoringTests {
             three.with("n2", List.of("raftify.storage.min-free-space=1000TB"));
             MeterRegistry full = three.start("n2").getBean(MeterRegistry.class);
             awaitFailuresTolerated(0, 2, meters, full);
+            three.stop("n3");
+            awaitFailuresTolerated(-1, 1, meters, full);
+            three.start("n3");
 
             three.stop("n2");
             three.with("n2", List.of());

@@ -41,11 +41,13 @@ class DiagnosisTests {
     }
 
     @Test
-    void peerWithAFullDiskReplacesNoOtherButKeepsTheQuorum() throws IOException {
+    void peerWithAFullDiskReplacesNoOther() throws IOException {
         Map<String, Impairment> full = Map.of("n2", Impairment.LOW_DISK_SPACE);
 
         assertThat(titles(full, Role.LEADER, "n1", HEALTHY, peer("n3", Role.FOLLOWER, 0, 100)))
                 .containsExactly("The quorum is at risk", "n2 is low on disk space");
+        assertThat(titles(full, Role.LEADER, "n1", peer("n2", Role.FOLLOWER, 0, 10), FROZEN))
+                .containsExactly("Too few voters have disk space", "n3 is unreachable", "n2 is low on disk space");
         assertThat(titles(full, Role.FOLLOWER, null, HEALTHY, FROZEN)).startsWith("No leader");
     }
 
