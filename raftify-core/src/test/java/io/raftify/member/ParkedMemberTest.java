@@ -36,11 +36,11 @@ class ParkedMemberTest {
             TestCluster.Member old = cluster.follower();
             old.ledger.doesNotKnow(NEW);
             for (int i = 0; i < 12; i++) {
-                leader.write("before-" + i);
+                writeAndReplicate(leader, old, "before-" + i);
             }
-            leader.write(NEW);
+            writeAndReplicate(leader, old, NEW);
             for (int i = 0; i < 25; i++) {
-                leader.write("after-" + i);
+                writeAndReplicate(leader, old, "after-" + i);
             }
 
             await().atMost(TestCluster.DEADLINE)
@@ -197,6 +197,15 @@ class ParkedMemberTest {
             cluster.start(wiped);
             cluster.awaitAgreement(NEW, "line-19", "with a parked member");
         }
+    }
+
+    /** A follower that falls behind the compacted log would get a snapshot instead of the entries. */
+    private static void writeAndReplicate(TestCluster.Member leader, TestCluster.Member follower, String line) {
+        leader.write(line);
+        long index = leader.status().lastIndex();
+        await().atMost(TestCluster.DEADLINE)
+                .pollInterval(Duration.ofMillis(2))
+                .until(() -> follower.status().lastIndex() >= index);
     }
 
     private static void awaitParkedBySnapshot(TestCluster cluster, String name) {
