@@ -5,9 +5,9 @@ import io.raftify.node.NodeStatus;
 import io.raftify.node.PeerStatus;
 import io.raftify.node.Role;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,20 +26,17 @@ public record Quorum(int voters, int available, int healthy) {
         if (!takesPart(status)) {
             return null;
         }
-        Map<String, Boolean> reachable = new HashMap<>();
-        if (status.role() != Role.LEARNER) {
-            reachable.put(status.nodeId(), true);
-        }
-        status.peers().stream()
-                .filter(PeerStatus::voter)
-                .forEach(peer -> reachable.put(peer.nodeId(), isAvailable(peer)));
-        List<String> available = reachable.entrySet().stream()
-                .filter(voter -> voter.getValue() && impaired.get(voter.getKey()) != Impairment.REJOINING)
-                .map(Map.Entry::getKey)
+        List<PeerStatus> peers =
+                status.peers().stream().filter(PeerStatus::voter).toList();
+        List<String> self = status.role() == Role.LEARNER ? List.of() : List.of(status.nodeId());
+        List<String> available = Stream.concat(
+                        self.stream(),
+                        peers.stream().filter(Quorum::isAvailable).map(PeerStatus::nodeId))
+                .filter(id -> impaired.get(id) != Impairment.REJOINING)
                 .toList();
         long healthy =
                 available.stream().filter(id -> !impaired.containsKey(id)).count();
-        return new Quorum(reachable.size(), available.size(), (int) healthy);
+        return new Quorum(self.size() + peers.size(), available.size(), (int) healthy);
     }
 
     static boolean takesPart(NodeStatus status) {

@@ -62,7 +62,8 @@ public record Readiness(boolean ready, String reason) {
         return empty && !unheard.isEmpty() && status.storage().directory() != null
                 ? ". This member's disk is empty, so it takes no part before it has heard from "
                         + String.join(", ", unheard)
-                        + ": the first start of a cluster needs all its members. To join a running cluster instead, run 'raftify add'"
+                        + ". Start them: all are needed at a cluster's first start, and by a member that lost its disk."
+                        + " Only to add a new member to a running cluster, run 'raftify add'"
                 : "";
     }
 

@@ -146,8 +146,8 @@ final class Diagnosis {
         if (quorum == null) {
             return;
         }
-        String reach = self + " reaches " + quorum.available() + " of " + quorum.voters() + " voters, and "
-                + quorum.needed() + " are needed. ";
+        String reach = self + " reaches " + quorum.available() + " of " + quorum.voters() + " voters"
+                + notVoting(impaired) + ", and " + quorum.needed() + " are needed. ";
         if (status.leaderId() == null && status.term() == 0 && impaired.get(self) != Impairment.REJOINING) {
             add(
                     Severity.CRITICAL,
@@ -201,6 +201,13 @@ final class Diagnosis {
         }
         status.peers().forEach(peer -> checkPeer(peer, impaired.containsKey(peer.nodeId())));
         impaired.forEach(this::checkImpairment);
+    }
+
+    private static String notVoting(Map<String, Impairment> impaired) {
+        List<String> rejoining = impaired.keySet().stream()
+                .filter(id -> impaired.get(id) == Impairment.REJOINING)
+                .toList();
+        return rejoining.isEmpty() ? "" : " (not counting " + String.join(", ", rejoining) + ", which cannot vote yet)";
     }
 
     private void checkImpairment(String id, Impairment impairment) {

@@ -9,6 +9,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
+import io.raftify.actuate.Readiness;
 import io.raftify.annotation.IdempotencyKey;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
@@ -16,6 +17,10 @@ import io.raftify.annotation.ReplicatedState;
 import io.raftify.node.ClusterChange;
 import io.raftify.node.RaftNode;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -244,7 +249,7 @@ class MonitoringTests {
 
     @Test
     @Tag("slow")
-    void impairedMembersDoNotCountAsTolerance(@TempDir Path directory) throws IOException {
+    void impairedMembersDoNotCountAsTolerance(@TempDir Path directory, CapturedOutput output) throws IOException {
         try (Members three = new Members(3, directory, App.class, "raftify.determinism.check=off").start()) {
             three.bean("n1", Notes.class).add("key", "text");
             MeterRegistry meters = three.bean("n1", MeterRegistry.class);
@@ -254,6 +259,7 @@ class MonitoringTests {
             three.with("n2", List.of("raftify.storage.min-free-space=1000TB"));
             MeterRegistry full = three.start("n2").getBean(MeterRegistry.class);
             awaitFailuresTolerated(0, 2, meters, full);
+            assertThat(output).containsPattern("n2 takes no more commands.*raftify.storage.min-free-space");
             three.stop("n3");
             awaitFailuresTolerated(-1, 1, meters, full);
             three.start("n3");
@@ -269,9 +275,32 @@ class MonitoringTests {
             FileSystemUtils.deleteRecursively(directory.resolve("n2"));
             MeterRegistry rejoining = three.start("n2").getBean(MeterRegistry.class);
             awaitFailuresTolerated(-1, 1, meters, rejoining);
+            assertThat(Readiness.of(three.status("n2")).reason()).contains("heard from n3", "lost its disk");
 
             three.start("n3");
             awaitFailuresTolerated(1, 2, meters, rejoining);
+        }
+    }
+
+    @Test
+    void restoredMemberHasAWarningUntilItIsRecovered(@TempDir Path directory) throws IOException {
+        notes.add("restored", "text");
+        RaftNode source = members.bean("n1", RaftNode.class);
+        source.snapshot().join();
+        Path backup = directory.resolve("backup.zip");
+        try (OutputStream out = Files.newOutputStream(backup)) {
+            source.backUp(out);
+        }
+        try (FileSystem zip = FileSystems.newFileSystem(backup)) {
+            FileSystemUtils.copyRecursively(zip.getPath("/"), directory.resolve("n1"));
+        }
+
+        try (Members restored = new Members(1, directory, App.class, "raftify.determinism.check=off").start()) {
+            MeterRegistry meters = restored.bean("n1", MeterRegistry.class);
+            awaitGauges(meters, Map.of("warnings", 1));
+
+            restored.bean("n1", RaftNode.class).recover().join();
+            awaitGauges(meters, Map.of("warnings", 0, "ready", 1));
         }
     }
 

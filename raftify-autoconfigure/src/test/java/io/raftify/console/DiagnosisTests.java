@@ -58,6 +58,16 @@ class DiagnosisTests {
     }
 
     @Test
+    void missingQuorumNamesTheReachableMemberThatDoesNotVote() {
+        Diagnosis diagnosis = new Diagnosis(status(Role.FOLLOWER, null, null, HEALTHY, FROZEN), List.of());
+
+        diagnosis.checkCluster(Map.of("n2", Impairment.REJOINING));
+
+        assertThat(diagnosis.findings().get(0).detail())
+                .startsWith("n1 reaches 1 of 3 voters (not counting n2, which cannot vote yet), and 2 are needed.");
+    }
+
+    @Test
     void learnersDoNotCount() throws IOException {
         assertThat(titles(Role.FOLLOWER, null, HEALTHY, FROZEN)).startsWith("No leader");
         assertThat(titles(Role.LEARNER, null, HEALTHY, FROZEN)).startsWith("No quorum");

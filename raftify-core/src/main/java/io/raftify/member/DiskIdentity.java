@@ -314,7 +314,8 @@ final class DiskIdentity {
         } else if (looksWhileWaiting++ % LOOKS_PER_REMINDER == 2) {
             log.warn(
                     "Member {} has an empty disk, and takes no part before it has heard from every member; not heard yet:"
-                            + " {}. Start them: a cluster's first start needs all its members. To join a running cluster instead, run"
+                            + " {}. Start them: all are needed at a cluster's first start, and by a member that lost its disk."
+                            + " Only to add a new member to a running cluster, run"
                             + " 'raftify add {} HOST:PORT' or set raftify.cluster.join=true",
                     self,
                     String.join(", ", awaited),

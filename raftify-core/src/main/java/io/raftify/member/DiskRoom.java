@@ -114,7 +114,8 @@ final class DiskRoom implements SnapshotSchedule.Room {
             warned = true;
             warnedAt = now;
             log.warn(
-                    "Member {} takes no more commands: {}. Free or add space; it goes on by itself then.",
+                    "Member {} takes no more commands: {}. Free or add space, which needs no restart, or lower"
+                            + " raftify.storage.min-free-space.",
                     self,
                     reason);
         }

@@ -126,7 +126,7 @@ final class StatusView {
     Map<String, Impairment> impairedMembers() {
         Map<String, Impairment> impaired = new TreeMap<>();
         addImpairment(impaired, settings.nodeId(), diskIdentity.reentering(), room.refusal() != null);
-        for (PeerStatus peer : status().peers()) {
+        for (PeerStatus peer : peers.peers(applied.known())) {
             MemberReport report = peers.report(peer.nodeId());
             if (report != null && peer.connected()) {
                 addImpairment(impaired, peer.nodeId(), report.getReentering(), report.getDiskFull());
