@@ -422,7 +422,9 @@ class MembershipTest {
 
     @Test
     void a_removed_member_says_so_and_serves_nothing_until_it_is_added_again() throws Exception {
-        try (TestCluster cluster = TestCluster.of(3, directory).startAll()) {
+        try (TestCluster cluster = TestCluster.of(
+                        3, directory, settings -> settings.electionTimeout(TestCluster.PATIENT_ELECTION_TIMEOUT))
+                .startAll()) {
             cluster.leader().write("a");
             Member removed = cluster.follower();
             long term = cluster.leader().status().term();

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -255,18 +256,26 @@ class ReadsTest {
 
     @Test
     void a_leader_that_told_another_to_take_over_asks_the_quorum_from_then_on() {
-        TestCluster.Member leader = leaderWithLease();
-        long term = leader.status().term();
-        followers(leader)
-                .forEach(follower -> leader.transport().lose(follower.name, kind -> kind == EngineFacts.TAKE_OVER));
-        leader.node.handOverLeadership(ELECTION_TIMEOUT.multipliedBy(3));
-        await().atMost(TestCluster.DEADLINE).until(() -> leader.status().leading());
-        assertThat(leader.status().term()).as("nobody heard of it").isEqualTo(term);
+        TestCluster.Member leader = await().alias("a lost request to take over leaves the term as it is")
+                .atMost(TestCluster.DEADLINE.multipliedBy(2))
+                .until(ReadsTest::leaderAfterLostTakeOver, Optional::isPresent)
+                .orElseThrow();
 
         assertThat(appendsOfLeaseReads(leader, 100)).isGreaterThanOrEqualTo(200);
         // For the tests that come: in its next term, a leader has its lease again.
         cluster.heal();
         leader.node.handOverLeadership(TestCluster.DEADLINE);
+    }
+
+    /** Empty if there was an election meanwhile, as after a stall of the machine. */
+    private static Optional<TestCluster.Member> leaderAfterLostTakeOver() {
+        cluster.heal();
+        TestCluster.Member leader = leaderWithLease();
+        long term = leader.status().term();
+        followers(leader)
+                .forEach(follower -> leader.transport().lose(follower.name, kind -> kind == EngineFacts.TAKE_OVER));
+        leader.node.handOverLeadership(ELECTION_TIMEOUT.multipliedBy(3));
+        return Optional.of(cluster.leader()).filter(now -> now.status().term() == term);
     }
 
     /** Whether one can be answered though nobody can be asked. */

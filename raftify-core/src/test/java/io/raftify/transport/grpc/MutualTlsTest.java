@@ -1,6 +1,7 @@
 package io.raftify.transport.grpc;
 
 import static io.raftify.transport.TestMembers.ECHO;
+import static io.raftify.transport.TestMembers.SOON;
 import static io.raftify.transport.TestMembers.awaitAllConnected;
 import static io.raftify.transport.TestMembers.awaitConnected;
 import static io.raftify.transport.TestMembers.call;
@@ -78,6 +79,7 @@ class MutualTlsTest extends MembersTest {
         TestAuthority.Renewable security = new TestAuthority.Renewable(certificateOfN2);
         GrpcMemberTransport n2 = member(secured("n2", security), ECHO);
         security.renew(authority.nobody());
+        awaitEndOfEarlierDial(n2);
         member(secured("n1", certificateOfN1), recording);
 
         awaitWarning("n1 refused a connection from 127.0.0.1", "it presented no certificate");
@@ -123,6 +125,7 @@ class MutualTlsTest extends MembersTest {
         TestAuthority.Renewable security = new TestAuthority.Renewable(certificateOfN2);
         GrpcMemberTransport n2 = member(secured("n2", security), ECHO);
         security.renew(certificateOfN3);
+        awaitEndOfEarlierDial(n2);
         GrpcMemberTransport n1 = member(secured("n1", certificateOfN1), recording);
 
         awaitWarning("n1 refused 127.0.0.1", "it says that it is n2", "its certificate is for n3, not for n2");
@@ -156,6 +159,7 @@ class MutualTlsTest extends MembersTest {
         TestAuthority.Renewable security = new TestAuthority.Renewable(certificateOfN2);
         GrpcMemberTransport n2 = member(secured("n2", security), ECHO);
         security.renew(certificateOfN3);
+        awaitEndOfEarlierDial(n2);
         GrpcMemberTransport n1 = member(secured("n1", certificateOfN1), ECHO);
         awaitError(n1, "n2", "not for n2");
         awaitError(n2, "n1", "not for n2");
@@ -208,6 +212,7 @@ class MutualTlsTest extends MembersTest {
         TestAuthority.Renewable security = new TestAuthority.Renewable(certificateOfN2);
         GrpcMemberTransport n2 = member(secured("n2", security), ECHO);
         security.renew(certificateOfN3);
+        awaitEndOfEarlierDial(n2);
         member(secured("n1", certificateOfN1), ECHO);
         awaitError(n2, "n1", "not for n2");
         // each call asks for a new attempt
@@ -222,5 +227,10 @@ class MutualTlsTest extends MembersTest {
                 .hasSize(1);
         assertThat(log.warnings().stream().filter(line -> line.startsWith("n2 cannot use n1")))
                 .hasSize(1);
+    }
+
+    /** A dial that began before a renewal has the valid certificate, and would succeed if n1 started in time. */
+    private static void awaitEndOfEarlierDial(GrpcMemberTransport n2) {
+        assertThat(n2.failsToConnect("n1")).succeedsWithin(SOON).isEqualTo(true);
     }
 }
