@@ -79,6 +79,8 @@ public final class ClusterMetrics implements MeterBinder {
 
     private double ofQuorum(NodeStatus status, ToDoubleFunction<Quorum> value) {
         Quorum quorum = Quorum.of(status, node.impairedMembers());
-        return quorum == null ? Double.NaN : value.applyAsDouble(quorum);
+        return quorum == null || node.warnings().containsKey(Quorum.NOT_A_MEMBER)
+                ? Double.NaN
+                : value.applyAsDouble(quorum);
     }
 }

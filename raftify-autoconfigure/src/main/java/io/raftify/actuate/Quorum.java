@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record Quorum(int voters, int available, int healthy) {
 
+    /** The warning of a member that waits to be added. Its peer list says nothing about the cluster's voters. */
+    public static final String NOT_A_MEMBER = "notAMember";
+
     /** Peers report once a second. A frozen or partitioned one keeps its connection for much longer. */
     private static final Duration MAX_SILENCE = Duration.ofSeconds(5);
 

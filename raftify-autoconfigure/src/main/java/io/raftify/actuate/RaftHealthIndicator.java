@@ -74,7 +74,8 @@ public final class RaftHealthIndicator extends AbstractHealthIndicator implement
                         "reason",
                         readiness.ready() || status.failure() != null || refused != null
                                 ? readiness.reason()
-                                : warnings.getOrDefault("restored", readiness.reason()));
+                                : warnings.getOrDefault(
+                                        "restored", warnings.getOrDefault(Quorum.NOT_A_MEMBER, readiness.reason())));
         String full = status.storage().full();
         if (full != null) {
             // Reads go on, and another member may lead: no reason to take this one out of service.

@@ -34,6 +34,12 @@ public record Readiness(boolean ready, String reason) {
         if (status.leaderId() == null) {
             return new Readiness(false, withoutLeader(status));
         }
+        if (!status.caughtUp() && status.storage().full() != null) {
+            return new Readiness(
+                    false,
+                    "behind leader " + status.leaderId() + " and low on disk space: "
+                            + status.storage().full() + ". Free some space, or lower raftify.storage.min-free-space");
+        }
         if (!status.caughtUp()) {
             return new Readiness(
                     false,

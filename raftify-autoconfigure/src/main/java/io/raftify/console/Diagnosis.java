@@ -189,7 +189,7 @@ final class Diagnosis {
                     quorum.healthy() + " of " + quorum.voters() + " voters are reachable and healthy, and "
                             + quorum.needed() + " are needed. The cluster may not survive another failure",
                     "Do not restart or deploy another member until all are healthy.",
-                    "A member is unreachable");
+                    quorum.available() == quorum.voters() ? "A disk is full or failing" : "A member is unreachable");
         } else if (quorum.failuresTolerated() == 0) {
             add(
                     Severity.NOTE,

@@ -134,14 +134,18 @@ public final class RaftConsoleEndpoint {
         String refusal = stateMachine == null ? null : stateMachine.refusal();
         Diagnosis diagnosis = new Diagnosis(status, samples);
         diagnosis.checkMember(refusal);
-        diagnosis.checkWarnings(node.warnings());
-        diagnosis.checkCluster(impaired);
+        Map<String, String> warnings = node.warnings();
+        diagnosis.checkWarnings(warnings);
+        boolean member = !warnings.containsKey(Quorum.NOT_A_MEMBER);
+        if (member) {
+            diagnosis.checkCluster(impaired);
+        }
         diagnosis.checkCalls(stateMachine == null ? null : stateMachine.inProgress());
         diagnosis.checkUpkeep(node, heapWarning.get());
         if (stateMachine != null) {
             diagnosis.checkAgreement(stateMachine.agreement());
         }
-        Quorum quorum = Quorum.of(status, impaired);
+        Quorum quorum = member ? Quorum.of(status, impaired) : null;
         return new Data(
                 status.clusterName(),
                 status.nodeId(),

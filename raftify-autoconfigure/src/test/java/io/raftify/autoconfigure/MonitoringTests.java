@@ -9,12 +9,14 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
+import io.raftify.actuate.RaftHealthIndicator;
 import io.raftify.actuate.Readiness;
 import io.raftify.annotation.IdempotencyKey;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.node.ClusterChange;
+import io.raftify.node.PeerAddress;
 import io.raftify.node.RaftNode;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -260,6 +262,11 @@ class MonitoringTests {
             MeterRegistry full = three.start("n2").getBean(MeterRegistry.class);
             awaitFailuresTolerated(0, 2, meters, full);
             assertThat(output).containsPattern("n2 takes no more commands.*raftify.storage.min-free-space");
+            three.bean("n1", Notes.class).addLater("not stored by n2").join();
+            await().atMost(Duration.ofSeconds(60))
+                    .untilAsserted(
+                            () -> assertThat(Readiness.of(three.status("n2")).reason())
+                                    .contains("low on disk space", "raftify.storage.min-free-space"));
             three.stop("n3");
             awaitFailuresTolerated(-1, 1, meters, full);
             three.start("n3");
@@ -276,9 +283,48 @@ class MonitoringTests {
             MeterRegistry rejoining = three.start("n2").getBean(MeterRegistry.class);
             awaitFailuresTolerated(-1, 1, meters, rejoining);
             assertThat(Readiness.of(three.status("n2")).reason()).contains("heard from n3", "lost its disk");
+            for (String id : three.ids()) {
+                assertThat(three.bean(id, RaftNode.class).readIndex(Duration.ofSeconds(30)))
+                        .failsWithin(Duration.ofSeconds(60))
+                        .withThrowableThat()
+                        .withMessageContaining("reaches no majority");
+            }
 
             three.start("n3");
             awaitFailuresTolerated(1, 2, meters, rejoining);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void emptyMemberOutsideTheClusterAsksToBeAdded(@TempDir Path directory) throws IOException {
+        try (Members three = new Members(3, directory, App.class, "raftify.determinism.check=off").start()) {
+            RaftNode n1 = three.bean("n1", RaftNode.class);
+            three.bean("n1", Notes.class).add("key", "text");
+            String address = n1.status().peers().stream()
+                    .filter(peer -> peer.nodeId().equals("n3"))
+                    .findFirst()
+                    .orElseThrow()
+                    .address();
+            n1.change(ClusterChange.remove("n3"), Duration.ofSeconds(60)).join();
+            three.stop("n3");
+            FileSystemUtils.deleteRecursively(directory.resolve("n3"));
+
+            MeterRegistry meters = three.start("n3").getBean(MeterRegistry.class);
+
+            awaitGauges(meters, Map.of("warnings", 1));
+            RaftNode outside = three.bean("n3", RaftNode.class);
+            assertThat(new RaftHealthIndicator(outside, () -> null, () -> null)
+                            .health()
+                            .getDetails()
+                            .get("reason"))
+                    .asString()
+                    .contains("not a member", "raftify add n3");
+            assertThat(meters.get("raftify.failures.tolerated").gauge().value()).isNaN();
+
+            n1.change(ClusterChange.add("n3", PeerAddress.parse(address)), Duration.ofSeconds(60))
+                    .join();
+            awaitGauges(meters, Map.of("warnings", 0, "failures.tolerated", 1));
         }
     }
 

@@ -32,6 +32,9 @@ final class MembershipCommands {
                         "storage",
                         text(status.path("storage"), "type") + ", " + text(status.path("storage"), "sizeBytes")
                                 + " bytes");
+                if (status.path("storage").hasNonNull("full")) {
+                    table.row("diskFull", text(status.path("storage"), "full"));
+                }
                 if (status.has("format")) {
                     table.row("format", format(status.path("format")));
                 }

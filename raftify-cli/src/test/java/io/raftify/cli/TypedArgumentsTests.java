@@ -192,6 +192,15 @@ class TypedArgumentsTests {
     }
 
     @Test
+    void statusNamesLowDiskSpace() {
+        body = """
+                {"nodeId":"n1","role":"FOLLOWER","storage":{"type":"file","full":"only 3 MiB are free"}}""";
+
+        assertThat(DataDirectories.succeeds("status", "--at", address).out())
+                .containsPattern("diskFull +only 3 MiB are free");
+    }
+
+    @Test
     void credentialsAreAcceptedAsPasted() {
         DataDirectories.succeeds("status", "--at", address, "--token", "Bearer abc\r\n");
         assertThat(authorization).isEqualTo("Bearer abc");

@@ -375,7 +375,7 @@ final class DiskIdentity {
     private void lostADisk(String peer) {
         if (!lostDisk() && keep(disks.toBuilder().setRecovery(Recovery.ASKING))) {
             log.warn(
-                    "Member {} lost its disk: {} knows another one of it, and this one is new. What it acknowledged and"
+                    "Member {} lost its disk: {} knew it with a different data directory. What it acknowledged and"
                             + " whom it voted for is forgotten, so it takes no part until all others ({}) have"
                             + " answered, and gives no vote until it has caught up",
                     self,
@@ -396,7 +396,7 @@ final class DiskIdentity {
     }
 
     /** Whether this member is about to join: it takes entries, which nobody counts before it belongs, and has nothing to do with elections. */
-    private boolean isJoining() {
+    boolean isJoining() {
         return knownOtherwise && !knownAsVoter && storedIndex.getAsLong() == 0;
     }
 

@@ -114,8 +114,9 @@ final class DiskRoom implements SnapshotSchedule.Room {
             warned = true;
             warnedAt = now;
             log.warn(
-                    "Member {} takes no more commands: {}. Free or add space, which needs no restart, or lower"
-                            + " raftify.storage.min-free-space.",
+                    "Member {} takes no more commands: {}. It leaves leadership to others. Below half of that space, it"
+                            + " stops storing entries and falls behind, so its queries fail. Free or add space, which needs no"
+                            + " restart, or lower raftify.storage.min-free-space.",
                     self,
                     reason);
         }

@@ -117,7 +117,8 @@ final class ForcedRecovery {
                     consensus.state().lastIndex() == 0
                             ? "Recovery rejected: " + self
                                     + " has no data. Recover the member that has the data or the backup."
-                            : "Not begun: this member still reaches a majority of the cluster. Stop the other members first, or fix them.");
+                            : "Not begun: this member still reaches a majority of the cluster, counting members"
+                                    + " that lost their disks. Stop the other members first, or fix them.");
         }
         if (isRestored() && identity.reentering()) {
             throw runningCluster();

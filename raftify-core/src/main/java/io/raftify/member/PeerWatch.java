@@ -156,6 +156,16 @@ final class PeerWatch {
         return members.now().isMajority(this::isHeard);
     }
 
+    /** Like {@link #reachesMajority}, without the members that do not vote because they lost their disks. */
+    boolean reachesVotingMajority() {
+        return members.now().isMajority(voter -> isHeard(voter) && !isReentering(voter));
+    }
+
+    private boolean isReentering(String nodeId) {
+        MemberReport report = report(nodeId);
+        return nodeId.equals(self) ? diskIdentity.reentering() : report != null && report.getReentering();
+    }
+
     /** Whether it is this member, or another one that said lately how it is. */
     boolean isHeard(String nodeId) {
         return nodeId.equals(self) || (transport.connected(nodeId) && lately(reports.get(nodeId)));

@@ -273,7 +273,7 @@ final class RunningMember implements Replica, PeerRules {
         boolean everySecond = ticks++ % TICKS_PER_SECOND == 0;
         endIfFailed();
         parking.look(leaderKnown != null);
-        lostMajority.look(leaderKnown != null || peers.reachesMajority());
+        lostMajority.look(leaderKnown != null || peers.reachesVotingMajority());
         if (parking.parked() != null) {
             transfer.leadNoMore("parked");
         }

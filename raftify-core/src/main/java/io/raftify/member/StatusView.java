@@ -109,6 +109,12 @@ final class StatusView {
         if (newCluster.refusal() != null) {
             warnings.put("restored", PeerRefusal.RESTORED.explain(settings.nodeId()));
         }
+        if (diskIdentity.isJoining() && !diskIdentity.reentering()) {
+            warnings.put(
+                    "notAMember",
+                    settings.nodeId() + " is not a member of the running cluster. Run 'raftify add " + settings.nodeId()
+                            + " HOST:PORT' on a member, or set raftify.cluster.join=true");
+        }
         for (String peer : members.met()) {
             PeerRefusal refusal = peers.refusal(peer);
             if (refusal != null && refusal.isOtherCluster()) {
