@@ -180,7 +180,11 @@ class LogOnSmallDisksTest {
     void the_log_makes_room_when_others_fill_the_disk() throws Exception {
         startMembers(1);
         overwrite(1, 25);
-        disks.get("n1").leave(MIN_FREE - (1 << 20));
+        // Until the member measures again, it would admit commands for space that is gone.
+        try (LoggedWarnings log = new LoggedWarnings(DiskRoom.class)) {
+            disks.get("n1").leave(MIN_FREE - (1 << 20));
+            await().atMost(DEADLINE).until(() -> !log.lines().isEmpty());
+        }
 
         overwrite(1, 100);
 

@@ -41,6 +41,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -147,6 +148,11 @@ class TableClusterTests {
         String follower = follower();
         long index = nodes.get(follower).status().lastIndex();
         nodes.get(follower).snapshot().get();
+        // The leader retains its log by the follower's last report, which it checks several times a second.
+        await().atMost(DEADLINE)
+                .during(Duration.ofMillis(500))
+                .until(() -> leader().status().peers().stream()
+                        .allMatch(peer -> Objects.requireNonNullElse(peer.lastIndex(), 0L) >= index));
         nodes.remove(follower).close();
         increment(100, 300);
         assertThat(leader().status().firstIndex()).isLessThanOrEqualTo(index);
