@@ -116,13 +116,18 @@ public final class TestCluster implements AutoCloseable {
         return this;
     }
 
-    /** Returns when all take part: until then, a new member waits for all others, and none of them could be stopped. */
+    /**
+     * Returns when all take part: until then, a new member waits for all others, and none of them could be stopped. One with an empty log
+     * is still treated as new.
+     */
     public TestCluster startAll() {
         peers.keySet().forEach(this::start);
-        await().alias("every member has been in a term")
+        await().alias("every member has been in a term and has stored an entry")
                 .atMost(DEADLINE)
                 .pollInterval(Duration.ofMillis(20))
-                .until(() -> running().stream().allMatch(member -> new TermAndVote(member.store).getTerm() > 0));
+                .until(() -> running().stream()
+                        .allMatch(member -> new TermAndVote(member.store).getTerm() > 0
+                                && member.store.log().getLastLogIndex() > 0));
         return this;
     }
 
