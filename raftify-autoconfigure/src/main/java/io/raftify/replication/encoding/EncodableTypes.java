@@ -59,7 +59,7 @@ import tools.jackson.databind.deser.ValueInstantiator;
 final class EncodableTypes {
 
     /** What Jackson reads back equal, tried one by one in this class's tests. */
-    private static final Set<Class<?>> SCALARS = Set.of(
+    static final Set<Class<?>> SCALARS = Set.of(
             String.class,
             UUID.class,
             BigDecimal.class,
@@ -90,7 +90,7 @@ final class EncodableTypes {
             Set.of(OptionalInt.class, OptionalLong.class, OptionalDouble.class, OffsetTime.class);
 
     /** Interfaces for which the mapper has a fixed, ordered class. */
-    private static final Set<Class<?>> CONTAINERS = Set.of(
+    static final Set<Class<?>> CONTAINERS = Set.of(
             Collection.class,
             List.class,
             Set.class,
