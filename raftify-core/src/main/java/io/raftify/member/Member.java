@@ -1,5 +1,6 @@
 package io.raftify.member;
 
+import java.util.function.Supplier;
 import io.raftify.node.CallKey;
 import io.raftify.node.ClusterChange;
 import io.raftify.node.CommittedCommand;
@@ -54,6 +55,7 @@ final class Member implements RaftNode {
     private final MemberRuns runs;
     private final Listeners listeners;
     private final Announcements announcements;
+    private final Warnings warnings = new Warnings();
 
     /** Whether it was started or closed; nothing of it is used again then, also after a failed start. */
     private boolean used;
@@ -236,7 +238,12 @@ final class Member implements RaftNode {
     @Override
     public Map<String, String> warnings() {
         RunningMember member = runs.running();
-        return member == null ? Map.of() : member.warnings();
+        return warnings.with(member == null ? Map.of() : member.warnings());
+    }
+
+    @Override
+    public void addWarning(String name, Supplier<@Nullable String> message) {
+        warnings.add(name, message);
     }
 
     @Override

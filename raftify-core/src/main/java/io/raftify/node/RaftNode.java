@@ -1,5 +1,6 @@
 package io.raftify.node;
 
+import java.util.function.Supplier;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -270,6 +271,17 @@ public interface RaftNode extends AutoCloseable {
     default Map<String, String> warnings() {
         return Map.of();
     }
+
+    /**
+     * Registers a source of {@link #warnings()} for the life of this node, so call it once per source. The messages of sources with
+     * the same name are joined. Callable in every state and from any thread. The default implementation ignores the source.
+     *
+     * @param name the key of the warning, in camel case
+     * @param message returns the event, its cause and the action as sentences, or null while there is nothing to report. It is called
+     *     on any thread whenever the warnings are read, and must not block or return application data
+     * @since 0.1.0
+     */
+    default void addWarning(String name, Supplier<@Nullable String> message) {}
 
     /**
      * The members, including this one, that are running but impaired, by node id. Peers report once a second. No I/O; callable in
