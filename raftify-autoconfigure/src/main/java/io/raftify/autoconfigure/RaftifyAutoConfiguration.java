@@ -6,10 +6,12 @@ import io.raftify.replication.ReplicationConfiguration;
 import io.raftify.replication.ReplicationSettings;
 import java.lang.reflect.Modifier;
 import java.nio.file.Path;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.annotation.AnnotatedBeanDefinition;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
@@ -40,11 +42,17 @@ public final class RaftifyAutoConfiguration {
      * replicated, and the log may need it at any time. So what the application declares in this way is not lazy.
      */
     @Bean
-    static LazyInitializationExcludeFilter beansDeclaredByAnInterfaceAreNotLazy() {
+    static LazyInitializationExcludeFilter beansDeclaredByAnInterfaceAreNotLazy(BeanFactory beans) {
         return (name, definition, type) -> Modifier.isAbstract(type.getModifiers())
                 && definition instanceof AnnotatedBeanDefinition declared
                 && declared.getFactoryMethodMetadata() != null
-                && !declared.getFactoryMethodMetadata().getDeclaringClassName().startsWith("org.springframework.");
+                && isApplicationClass(declared.getFactoryMethodMetadata().getDeclaringClassName(), beans);
+    }
+
+    private static boolean isApplicationClass(String name, BeanFactory beans) {
+        return !name.startsWith("org.springframework.")
+                || (AutoConfigurationPackages.has(beans)
+                        && AutoConfigurationPackages.get(beans).stream().anyMatch(root -> name.startsWith(root + ".")));
     }
 
     @Bean

@@ -4,6 +4,7 @@ import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.annotation.ReplicatedTimer;
+import io.raftify.replication.bytecode.FrameworkClasses;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -58,6 +59,7 @@ record BeanScan(Map<Method, ReplicatedCommand> commands, Map<Method, ReplicatedQ
         Map<Method, List<Mark>> marks = new LinkedHashMap<>();
         List<Field> state = new ArrayList<>();
         for (Class<?> level : Declarations.levels(bean.type())) {
+            requireReadable(bean, level);
             for (Method declared : Declarations.methods(level)) {
                 for (Annotation meaning : meanings(declared)) {
                     Method method = ownMethod(bean, declared);
@@ -102,6 +104,32 @@ record BeanScan(Map<Method, ReplicatedCommand> commands, Map<Method, ReplicatedQ
             }
         }
         return marked;
+    }
+
+    /** Whether the class has commands, queries or replicated fields. Unlike {@link #of}, it rejects nothing. */
+    static boolean isAnnotated(Class<?> beanClass) {
+        return !marked(beanClass).isEmpty()
+                || (isCandidate(beanClass)
+                        && Declarations.levels(beanClass).stream()
+                                .flatMap(level -> Stream.of(Declarations.fields(level)))
+                                .anyMatch(field -> field.isAnnotationPresent(ReplicatedState.class)));
+    }
+
+    /** {@link Declarations} lists no members of a class that refers to a missing one, which would hide their annotations. */
+    private static void requireReadable(CheckedBean bean, Class<?> level) {
+        try {
+            Method[] unusedMethods = level.getDeclaredMethods();
+            Field[] unusedFields = level.getDeclaredFields();
+        } catch (NoClassDefFoundError | TypeNotPresentException missing) {
+            if (FrameworkClasses.hasRaftifyAnnotations(level)) {
+                throw bean.refused(
+                        null,
+                        "The annotations in " + level.getName()
+                                + " cannot be read, because it refers to a class that is missing: "
+                                + missing.getMessage() + ".",
+                        "Add the dependency that has this class, or move the members that use it to another class.");
+            }
+        }
     }
 
     private static boolean isCandidate(Class<?> beanClass) {

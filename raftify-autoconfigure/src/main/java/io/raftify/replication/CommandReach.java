@@ -2,6 +2,7 @@ package io.raftify.replication;
 
 import io.raftify.replication.bytecode.CallGraph;
 import io.raftify.replication.bytecode.CallGraph.Access;
+import io.raftify.replication.bytecode.FrameworkClasses;
 import io.raftify.replication.bytecode.LibraryCode;
 import io.raftify.replication.bytecode.UnknownReachException;
 import io.raftify.replication.encoding.ImmutableTypes;
@@ -48,6 +49,7 @@ final class CommandReach {
 
     private final IdentityHashMap<Object, BeanFootprint> byTarget = new IdentityHashMap<>();
     private final CallGraph code;
+    private final FrameworkClasses framework;
     private final Set<String> reached = new TreeSet<>();
     private final Set<Object> objects = Collections.newSetFromMap(new IdentityHashMap<>());
     private final Set<Access> accesses = new LinkedHashSet<>();
@@ -59,14 +61,15 @@ final class CommandReach {
 
     private boolean reachesStreamedState;
 
-    private CommandReach(List<BeanFootprint> beans, CallGraph.ClassFiles files) {
+    private CommandReach(List<BeanFootprint> beans, CallGraph.ClassFiles files, FrameworkClasses framework) {
+        this.framework = framework;
         beans.forEach(bean -> byTarget.put(bean.bean().target(), bean));
         this.code = new CallGraph(files, this::access);
     }
 
     /** @throws UnknownReachException if it may be any bean */
     static Result of(Object target, ReplicatedMethod method, List<BeanFootprint> beans, CallGraph.ClassFiles files) {
-        CommandReach reach = new CommandReach(beans, files);
+        CommandReach reach = new CommandReach(beans, files, FrameworkClasses.forBean(method.beanClass()));
         reach.addObject(target);
         method.argumentTypes().forEach(type -> reach.addArgument(ResolvableType.forType(type)));
         reach.code.call(method.method());
@@ -261,13 +264,13 @@ final class CommandReach {
     }
 
     /** Whether an object has code or fields that the analysis does not see. */
-    private static boolean isOpaque(Class<?> type) {
+    private boolean isOpaque(Class<?> type) {
         return type != Object.class
                 && type != Record.class
                 && (type.isArray()
                         || type.isHidden()
                         || LibraryCode.contains(type)
-                        || type.getName().startsWith("org.springframework.")
+                        || framework.contains(type.getName())
                         || isOpaque(type.getSuperclass()));
     }
 

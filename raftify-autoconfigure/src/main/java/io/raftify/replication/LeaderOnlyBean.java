@@ -1,6 +1,7 @@
 package io.raftify.replication;
 
 import io.raftify.leadership.LeaderOnlyAdvisor;
+import io.raftify.replication.bytecode.FrameworkClasses;
 import io.raftify.replication.bytecode.SelfInvocations;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -93,7 +94,9 @@ final class LeaderOnlyBean {
                     method, "is package-private in another package, so a proxy cannot intercept it. Make it public.");
         }
         // Spring's own class files are not searched for self-invocations.
-        if (Modifier.isProtected(modifiers) && owner.getName().startsWith("org.springframework.")) {
+        if (Modifier.isProtected(modifiers)
+                && owner.getName().startsWith("org.springframework.")
+                && FrameworkClasses.forBean(type).contains(owner.getName())) {
             throw rejected(
                     method,
                     "is called by " + owner.getSimpleName() + " without the proxy. Move the work to another bean.");

@@ -55,9 +55,9 @@ final class OtherContexts implements ApplicationListener<ContextRefreshedEvent> 
             }
             CheckedBean bean = new CheckedBean(name, ClassUtils.getUserClass(type));
             Set<Method> marked = BeanScan.marked(bean.type());
-            if (!marked.isEmpty() && !Mocks.isMock(beanFactory.getBean(name))) {
+            if (BeanScan.isAnnotated(bean.type()) && !Mocks.isMock(beanFactory.getBean(name))) {
                 throw bean.refused(
-                        marked.iterator().next(),
+                        marked.stream().findFirst().orElse(null),
                         "The bean belongs to another application context than the member, a parent or a child of it, so"
                                 + " its calls would stay local.",
                         "Declare the bean in the context that has the RaftNode bean.");

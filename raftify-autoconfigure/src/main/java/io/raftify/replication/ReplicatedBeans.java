@@ -1,6 +1,7 @@
 package io.raftify.replication;
 
 import io.raftify.node.NodeStoppedException;
+import io.raftify.node.RaftNode;
 import io.raftify.node.StateMachine;
 import io.raftify.replication.divergence.Divergence;
 import io.raftify.replication.encoding.CborFormat;
@@ -81,7 +82,7 @@ public final class ReplicatedBeans implements SmartInitializingSingleton {
         BytecodeCheck bytecode = bytecodeCheck();
         for (String name : beanFactory.getBeanNamesForType(Object.class, true, false)) {
             Class<?> type = classOf(name);
-            if (type == null || isInfrastructure(type) || isMock(name, type)) {
+            if (type == null || isMock(name, type)) {
                 continue;
             }
             CheckedBean checked = new CheckedBean(displayName(name), type);
@@ -103,7 +104,7 @@ public final class ReplicatedBeans implements SmartInitializingSingleton {
         tasks.finish(found.beans.values(), codecs.primary()).ifPresent(found::add);
         bytecode.checkTasks(tasks.names());
         retired = RetiredBeans.of(beanFactory, found.beans.values());
-        proxied.refuseAllBut(found.byTarget.keySet());
+        proxied.refuseAllBut(found.byTarget.keySet(), found.beans.keySet());
         OtherContexts.refuseAbove(beanFactory);
         found.beans.values().forEach(this::refuseBesideAnotherStateMachine);
         beginState(found.beans);
@@ -153,15 +154,11 @@ public final class ReplicatedBeans implements SmartInitializingSingleton {
                 && Mocks.isMock(BeanCheck.target(beanFactory.getBean(name)));
     }
 
-    private static boolean isInfrastructure(Class<?> type) {
-        return type.getName().startsWith("org.springframework.");
-    }
-
     private boolean isScopedProxy(String name) {
         return beanFactory.containsBeanDefinition(ScopedProxyUtils.getTargetBeanName(name));
     }
 
-    private static String displayName(String name) {
+    static String displayName(String name) {
         return ScopedProxyUtils.isScopedTarget(name) ? ScopedProxyUtils.getOriginalBeanName(name) : name;
     }
 
@@ -179,6 +176,11 @@ public final class ReplicatedBeans implements SmartInitializingSingleton {
                                 + bean.type().getSimpleName() + ".");
             }
         }
+    }
+
+    /** Shows a finding that lasts until the next start in {@link RaftNode#warnings()}. The caller logs it. */
+    void addWarning(String name, String message) {
+        beanFactory.getBeanProvider(RaftNode.class).ifAvailable(node -> node.addWarning(name, () -> message));
     }
 
     HistorySettings historySettings() {

@@ -49,7 +49,6 @@ final class ReplicatedMethodAdvisor extends AbstractPointcutAdvisor {
         /** A final class would fail in the proxy factory; left alone, it is refused later in words that help. */
         private boolean isProxyable(Class<?> type) {
             return (!Modifier.isFinal(type.getModifiers()) || Proxy.isProxyClass(type))
-                    && !type.getName().startsWith("org.springframework.")
                     && !marked(type).isEmpty();
         }
 

@@ -49,7 +49,8 @@ final class Warnings {
         try {
             return source.get();
         } catch (RuntimeException failure) {
-            return "The check for this warning failed with " + failure.getClass().getName() + ".";
+            return "The check for this warning failed with "
+                    + failure.getClass().getName() + ".";
         }
     }
 }

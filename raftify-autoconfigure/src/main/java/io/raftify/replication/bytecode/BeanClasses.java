@@ -32,13 +32,11 @@ import org.objectweb.asm.tree.FieldNode;
  */
 final class BeanClasses {
 
-    private static final Pattern NOT_THE_USERS =
-            Pattern.compile("(javax?|jdk|sun|jakarta|kotlin|scala|groovy|org/springframework|io/raftify/annotation)/");
-
     private static final Pattern NAME = Pattern.compile("L([^;<]+)");
     private static final String STATE = Type.getDescriptor(ReplicatedState.class);
 
     private final Class<?> bean;
+    private final FrameworkClasses framework;
     private final @Nullable Class<?> ownForm;
     private final Map<String, Class<?>> own = new LinkedHashMap<>();
     private final Set<String> packages;
@@ -50,10 +48,11 @@ final class BeanClasses {
 
     BeanClasses(Class<?> bean, Class<?> ownForm) {
         this.bean = bean;
+        this.framework = FrameworkClasses.forBean(bean);
         this.ownForm = ownForm.isAssignableFrom(bean) ? ownForm : null;
         withSupertypes(bean).filter(each -> each != ownForm).forEach(each -> {
             String name = Type.getInternalName(each);
-            if (!NOT_THE_USERS.matcher(name).lookingAt()) {
+            if (!framework.contains(name)) {
                 own.put(name, each);
                 for (Method method : each.getDeclaredMethods()) {
                     methods.put(name + " " + signature(method), method);
@@ -77,7 +76,7 @@ final class BeanClasses {
                 .results()
                 .map(each -> each.group(1))
                 .forEach(name -> {
-                    boolean isNew = !isOwn(name) && !NOT_THE_USERS.matcher(name).lookingAt() && values.add(name);
+                    boolean isNew = !isOwn(name) && !framework.contains(name) && values.add(name);
                     ClassNode value = isNew ? find(name) : null;
                     if (value != null) {
                         addValues("L" + value.superName + ";" + value.signature);
@@ -102,7 +101,7 @@ final class BeanClasses {
     }
 
     /** The class and everything above it but {@code Object}: first what it extends, then the interfaces. */
-    private static Stream<Class<?>> withSupertypes(@Nullable Class<?> type) {
+    static Stream<Class<?>> withSupertypes(@Nullable Class<?> type) {
         return type == null || type == Object.class
                 ? Stream.empty()
                 : Stream.concat(

@@ -119,6 +119,7 @@ enum Cause {
         boolean named = call.isStatic() || call.name().equals("<init>");
         return Stream.concat(
                         Stream.of(call.owner()), named ? Stream.empty() : classes.supertypes(call.owner()).stream())
+                .filter(owner -> !owner.startsWith("org/springframework/") || classes.find(owner) == null)
                 .map(owner -> owner + " " + call.name() + call.descriptor())
                 .flatMap(key -> Stream.of(values()).filter(each -> each.has(key)))
                 .findFirst();

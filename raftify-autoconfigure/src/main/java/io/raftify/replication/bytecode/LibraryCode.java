@@ -38,7 +38,7 @@ public final class LibraryCode {
     private LibraryCode() {}
 
     public static boolean contains(Class<?> type) {
-        return JDK.matcher(type.getName()).lookingAt()
+        return (type.getModule().isNamed() && JDK.matcher(type.getName()).lookingAt())
                 || TRUSTED.matcher(type.getName()).matches();
     }
 
