@@ -6,9 +6,12 @@ import io.raftify.member.wire.KnownDisks;
 import io.raftify.member.wire.KnownDisks.Recovery;
 import io.raftify.member.wire.MemberQuery;
 import io.raftify.member.wire.MemberReport;
+import io.raftify.storage.LogPosition;
 import io.raftify.storage.MemberStore;
 import io.raftify.transport.MemberTransport;
 import java.io.UncheckedIOException;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -21,7 +24,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,8 +43,11 @@ import org.slf4j.LoggerFactory;
  * <p><b>Coming back.</b> Whoever may hold a promise of the earlier disk, as candidate or leader, had its term on stable
  * storage before he asked for it. So the member asks <em>all</em> others for their terms, and takes the highest as its
  * floor: it deals with no leader below it, and never votes in a term up to it. Leaders from then on were elected without
- * its new votes, so they have every entry that it had helped to commit. Once it has as much as any other member has, it
- * has these entries too, and votes.
+ * its new votes, so they have every entry that it had helped to commit. Once its log is as up-to-date as that of any other
+ * member, it has these entries too, and votes.
+ *
+ * <p><b>Former disks.</b> A disk that returns after another one has replaced it lacks the promises of that one, so it rejoins
+ * in the same way. Nothing on it is current: not its stage, its membership, the end of its log or its record of the peers' disks.
  *
  * <p>Thread-safe; nothing but {@code writing} touches the disk.
  */
@@ -69,16 +74,12 @@ final class DiskIdentity {
     private final String process = UUID.randomUUID().toString();
 
     private final Set<String> introduced = ConcurrentHashMap.newKeySet();
-    private final Map<String, MemberReport> heard = new ConcurrentHashMap<>();
+    private final PeerReports reports = new PeerReports();
     private final Set<String> announced = ConcurrentHashMap.newKeySet();
+    private final Set<String> disputed = ConcurrentHashMap.newKeySet();
 
     /** As it is on stable storage. Changed by {@code writing} alone. */
     private volatile KnownDisks disks;
-
-    /** Whether peers with entries said that this member votes, and that it does not: it is a learner, or does not belong. */
-    private volatile boolean knownAsVoter;
-
-    private volatile boolean knownOtherwise;
 
     /** Members that were removed, and since when, by {@link System#nanoTime()}. */
     private final Map<String, Long> left = new ConcurrentHashMap<>();
@@ -138,8 +139,10 @@ final class DiskIdentity {
     /** What this member says of itself when it asks a peer for a report. */
     MemberQuery.Builder query() {
         String own = store.diskId();
+        boolean asking = disks.getRecovery() == Recovery.ASKING;
         return MemberQuery.newBuilder()
-                .setReentering(lostDisk())
+                .setReentering(asking)
+                .setAsking(asking)
                 .setDiskId(own == null ? "" : own)
                 .setCluster(cluster());
     }
@@ -172,7 +175,7 @@ final class DiskIdentity {
         }
         // First: a report that arrives in between must not count as heard without its cluster being seen.
         boolean decides = decides();
-        String known = heard.values().stream()
+        String known = reports.confirming().values().stream()
                 .map(MemberReport::getCluster)
                 .filter(cluster -> !cluster.isEmpty())
                 .findFirst()
@@ -185,14 +188,18 @@ final class DiskIdentity {
     /** Whether all others were heard, and this member is the first by name. */
     private boolean decides() {
         Set<String> others = others();
-        return heard.keySet().containsAll(others) && others.stream().allMatch(other -> self.compareTo(other) < 0);
+        return reports.confirming().keySet().containsAll(others)
+                && others.stream().allMatch(other -> self.compareTo(other) < 0);
     }
 
     /**
      * Whether no member has ever been in a term, and this one is to lead first: all are the same yet, so they need not find out by timeouts.
      */
     boolean isToLeadFirst() {
-        return storedTerm.getAsLong() == 0 && isSettled() && decides() && highest(MemberReport::getTerm) == 0;
+        return storedTerm.getAsLong() == 0
+                && isSettled()
+                && decides()
+                && highestTerm(reports.confirming().values()) == 0;
     }
 
     /** The log says that members do not belong any more. */
@@ -219,7 +226,7 @@ final class DiskIdentity {
     /** From now on, this is another cluster, whose members have not been met. Blocks on the disk. */
     boolean beginCluster() {
         introduced.clear();
-        heard.clear();
+        reports.clear();
         return keep(
                 KnownDisks.newBuilder().setCluster(UUID.randomUUID().toString()).setRecoveredFrom(cluster()));
     }
@@ -268,13 +275,11 @@ final class DiskIdentity {
         return disks.getRecovery() != Recovery.NOTHING_LOST;
     }
 
-    /** All other members. While this one's log is empty, those with entries know better who belongs than a list. */
+    /** All other members. While this one is empty or rejoins, the logs of its peers define them. */
     private Set<String> others() {
         Set<String> others = new TreeSet<>();
-        if (storedIndex.getAsLong() == 0) {
-            heard.values().stream()
-                    .filter(report -> report.getLastIndex() > 0)
-                    .forEach(report -> others.addAll(report.getMembersMap().keySet()));
+        if (storedIndex.getAsLong() == 0 || reentering()) {
+            others.addAll(reports.members());
         }
         if (others.isEmpty()) {
             others.addAll(members.get());
@@ -332,17 +337,11 @@ final class DiskIdentity {
             }
             return;
         }
-        if (!report.getOtherDiskKnown()) {
+        reports.put(peer, report);
+        if (report.getOtherDiskKnown()) {
+            introduced.remove(peer);
+        } else {
             introduced.add(peer);
-            heard.put(peer, report);
-        }
-        if (report.getLastIndex() > 0 && report.getMembersCount() > 0) {
-            // A peer that is behind may not know yet that this one votes. The leader knows, and nothing is taken from
-            // one that was not heard.
-            boolean votes =
-                    report.containsMembers(self) && !report.getLearnersList().contains(self);
-            knownAsVoter |= votes;
-            knownOtherwise |= !votes;
         }
         // A member's own log may lack the entry that removed it. The leader knows.
         if (report.getRole() == MemberReport.ReportedRole.LEADER && report.getTerm() >= storedTerm.getAsLong()) {
@@ -355,15 +354,19 @@ final class DiskIdentity {
                 removed |= System.nanoTime() - outsideSince > SURELY_OUTSIDE_NANOS;
             }
         }
-        if (isSettled() && !reentering() && !report.getOtherDiskKnown()) {
+        if (isSettled()
+                && !reentering()
+                && !report.getOtherDiskKnown()
+                && unmetDisks(report).isEmpty()) {
             return;
         }
         try {
             writing.execute(() -> {
                 settle();
                 if (report.getOtherDiskKnown()) {
-                    lostADisk(peer);
+                    lostADisk(peer, report);
                 } else {
+                    learnDisks(report);
                     advance();
                 }
             });
@@ -372,8 +375,52 @@ final class DiskIdentity {
         }
     }
 
-    private void lostADisk(String peer) {
-        if (!lostDisk() && keep(disks.toBuilder().setRecovery(Recovery.ASKING))) {
+    /** A member that was added later must also detect the former disks of peers that it has not met. */
+    private void learnDisks(MemberReport report) {
+        Map<String, String> unmet = unmetDisks(report);
+        if (!unmet.isEmpty()) {
+            keep(disks.toBuilder().putAllPeers(unmet));
+        }
+    }
+
+    private Map<String, String> unmetDisks(MemberReport report) {
+        Map<String, String> unmet = new HashMap<>(report.getDisksMap());
+        unmet.entrySet()
+                .removeIf(disk -> disk.getKey().equals(self)
+                        || disks.containsPeers(disk.getKey())
+                        || !report.containsMembers(disk.getKey())
+                        || disk.getValue().length() > LONGEST_DISK_ID);
+        return unmet;
+    }
+
+    /**
+     * Whether to believe a peer that knows another disk of this member. One that was removed, or runs on a former disk itself, has outdated
+     * records, and could make a majority stop voting. Not believing it is safe, because this member promises it nothing.
+     */
+    private boolean isCredible(String peer, MemberReport report) {
+        if (storedIndex.getAsLong() == 0 || reentering() || report.getRole() == MemberReport.ReportedRole.LEADER) {
+            return true;
+        }
+        String disk = report.getInstance();
+        return members.get().contains(peer)
+                && !report.getReentering()
+                && (disk.isEmpty() || disk.equals(disks.getPeersOrDefault(peer, disk)));
+    }
+
+    private void lostADisk(String peer, MemberReport report) {
+        if (disks.getRecovery() == Recovery.ASKING) {
+            return;
+        }
+        if (!isCredible(peer, report)) {
+            if (disputed.add(peer)) {
+                log.warn(
+                        "Member {} does not work with {} for now: {} knows it by another disk, but may itself run on a former data"
+                                + " directory or have been removed. If this lasts, start all members: the leader decides which one rejoins",
+                        self,
+                        peer,
+                        peer);
+            }
+        } else if (keep(disks.toBuilder().setRecovery(Recovery.ASKING))) {
             log.warn(
                     "Member {} lost its disk: {} knew it with a different data directory. What it acknowledged and"
                             + " whom it voted for is forgotten, so it takes no part until all others ({}) have"
@@ -381,6 +428,8 @@ final class DiskIdentity {
                     self,
                     peer,
                     String.join(", ", others()));
+            // Only terms that are reported from now on cover all promises of the other disk.
+            reports.clear();
         }
     }
 
@@ -397,27 +446,43 @@ final class DiskIdentity {
 
     /** Whether this member is about to join: it takes entries, which nobody counts before it belongs, and has nothing to do with elections. */
     boolean isJoining() {
-        return knownOtherwise && !knownAsVoter && storedIndex.getAsLong() == 0;
+        return reports.excludeVoter(self) && storedIndex.getAsLong() == 0;
     }
 
     private void advance() {
+        Map<String, MemberReport> heard = reports.confirming();
         if (!heard.keySet().containsAll(others())) {
             return;
         }
         if (disks.getRecovery() == Recovery.ASKING) {
-            long floor = Math.max(storedTerm.getAsLong(), highest(MemberReport::getTerm));
-            if (keep(disks.toBuilder().setRecovery(Recovery.CATCHING_UP).setFloor(floor))) {
+            long floor = Math.max(Math.max(disks.getFloor(), storedTerm.getAsLong()), highestTerm(heard.values()));
+            KnownDisks.Builder next =
+                    disks.toBuilder().setRecovery(Recovery.CATCHING_UP).setFloor(floor);
+            heard.forEach((peer, report) -> {
+                if (!report.getInstance().isEmpty() && report.getInstance().length() <= LONGEST_DISK_ID) {
+                    next.putPeers(peer, report.getInstance());
+                }
+            });
+            if (keep(next)) {
                 log.info("Member {} has heard from all others and catches up, from term {} on", self, floor);
             }
         } else if (disks.getRecovery() == Recovery.CATCHING_UP
-                && storedIndex.getAsLong() >= highest(MemberReport::getLastIndex)
+                && isAsUpToDateAs(heard.values())
                 && keep(disks.toBuilder().setRecovery(Recovery.DONE))) {
             log.info("Member {} has caught up after the loss of its disk, and votes again", self);
         }
     }
 
-    private long highest(ToLongFunction<MemberReport> what) {
-        return heard.values().stream().mapToLong(what).max().orElse(0);
+    /** Length alone would count uncommitted entries, of a former disk or of a dead leader. A snapshot has none. */
+    private boolean isAsUpToDateAs(Collection<MemberReport> peers) {
+        LogPosition own = LogPosition.endOf(store);
+        return peers.stream()
+                .map(PeerReports::position)
+                .allMatch(peer -> own == null ? storedIndex.getAsLong() >= peer.index() : own.compareTo(peer) >= 0);
+    }
+
+    private static long highestTerm(Collection<MemberReport> peers) {
+        return peers.stream().mapToLong(MemberReport::getTerm).max().orElse(0);
     }
 
     /**
@@ -467,17 +532,42 @@ final class DiskIdentity {
             introduced.remove(peer);
         }
         if (known) {
-            responder.answer(report.apply(query).build().toByteString());
-        } else if (met != null && !query.getReentering()) {
+            responder.answer(complete(report.apply(query)));
+        } else if (met != null && !isRejoining(peer, query)) {
             if (announced.add(theirs)) {
-                log.warn("Member {} has come back with another disk than the one {} knows it by", peer, self);
+                log.warn(
+                        "Member {} has come back with another disk than the one {} knows it by, and must rejoin. If it does not,"
+                                + " upgrade it or restart it with an empty data directory",
+                        peer,
+                        self);
             }
-            responder.answer(report.apply(query).setOtherDiskKnown(true).build().toByteString());
+            responder.answer(complete(report.apply(query).setOtherDiskKnown(true)));
         } else if (keep(disks.toBuilder().putPeers(peer, theirs))) {
-            responder.answer(report.apply(query).build().toByteString());
+            responder.answer(complete(report.apply(query)));
         } else {
             responder.refuse("this member could not store whom it met");
         }
+    }
+
+    /** Release 6886a1ca claims so for the life of a replacement disk, and only its report has the stage. Release 8d85181 has none. */
+    private boolean isRejoining(String peer, MemberQuery query) {
+        MemberReport last = reports.of(peer);
+        return query.getAsking()
+                || (query.getReentering()
+                        && last != null
+                        && (last.getInstance().isEmpty()
+                                || (last.getReentering() && last.getInstance().equals(query.getDiskId()))));
+    }
+
+    private ByteString complete(MemberReport.Builder report) {
+        LogPosition end = LogPosition.endOf(store);
+        if (end != null && end.index() == report.getLastIndex()) {
+            report.setLastTerm(end.term());
+        }
+        if (report.getRole() == MemberReport.ReportedRole.LEADER) {
+            report.putAllDisks(disks.getPeersMap());
+        }
+        return report.build().toByteString();
     }
 
     /** Why a peer's request may not be dealt with; null if it may. */

@@ -32,6 +32,7 @@ final class FounderGuard {
     private final Reminder unlisted = new Reminder();
     private volatile boolean listening;
     private volatile boolean founding;
+    private volatile boolean leading;
 
     FounderGuard(
             RaftNodeSettings settings,
@@ -85,11 +86,16 @@ final class FounderGuard {
         }
     }
 
-    /** Stops this member if it was claimed after it had founded a cluster. May block on the disk. */
+    /** Stops this member if it was claimed after it had founded a cluster, or leads alone on a former disk. May block on the disk. */
     void stopIfClaimed() {
         if (claimant.isDone() && failStop.reason() == null && isFounder() && isOnlyVoter()) {
             identity.claimed(claimant.join(), false);
             failStop.fail(secondCluster(claimant.join()));
+        } else if (leading && identity.reentering() && failStop.reason() == null && isOnlyVoter()) {
+            failStop.fail("Member " + self
+                    + " was started on a former data directory, which names no other voter, and elected"
+                    + " itself. Commands that it accepted since then are not in the cluster. Move this directory aside, and start"
+                    + " the member on its latest directory or on an empty one.");
         }
     }
 
@@ -98,7 +104,8 @@ final class FounderGuard {
      * elects it without a message to anybody.
      */
     void leaderChanged(@Nullable String leader) {
-        if (self.equals(leader) && identity.reentering()) {
+        leading = self.equals(leader);
+        if (leading && identity.reentering()) {
             failStop.fail("Member " + self
                     + " elected itself before it had caught up after the loss of its disk: the part of the"
                     + " log that it has names no other voter. It accepted no commands. Delete its data directory and start it again"

@@ -149,13 +149,16 @@ final class StatusView {
         }
     }
 
-    /** What this member tells the others of itself. */
+    /** What this member tells the others of itself. May block on the disk. */
     MemberReport.Builder report() {
         NodeStatus status = status();
+        long lastIndex = Math.max(status.lastIndex(), Math.max(consensus.storedIndex(), applier.snapshotIndex()));
+        // After the index: peers take the members of a report with entries for those of the log, not of the settings.
+        members.are(consensus.state().members());
         MemberReport.Builder report = MemberReport.newBuilder()
                 .setRole(PeerWatch.wire(status.role()))
                 .setTerm(status.term())
-                .setLastIndex(Math.max(status.lastIndex(), Math.max(consensus.storedIndex(), applier.snapshotIndex())))
+                .setLastIndex(lastIndex)
                 .setCommitIndex(status.commitIndex())
                 .setAppliedIndex(status.appliedIndex())
                 .setDiskFull(status.storage().full() != null)

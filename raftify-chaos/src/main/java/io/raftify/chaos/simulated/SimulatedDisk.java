@@ -12,6 +12,7 @@ import io.microraft.persistence.RaftStore;
 import io.microraft.persistence.RestoredRaftState;
 import io.raftify.node.StorageStatus;
 import io.raftify.storage.MemberStore;
+import io.raftify.storage.memory.InMemoryMemberStore;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,6 +31,10 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedDisk implements MemberStore, RaftStore {
 
     private final String id;
+
+    /** The engine has a log of its own here. */
+    private final LogStorage unusedLog = new InMemoryMemberStore().log();
+
     private Map<String, byte[]> records = new HashMap<>();
     private @Nullable RaftEndpointPersistentState self;
     private @Nullable RaftGroupMembersView first;
@@ -174,7 +179,7 @@ final class SimulatedDisk implements MemberStore, RaftStore {
 
     @Override
     public LogStorage log() {
-        throw new UnsupportedOperationException("The engine has a log of its own here");
+        return unusedLog;
     }
 
     @Override
