@@ -51,6 +51,8 @@
     <disruptor.version>3.4.4</disruptor.version>
     <jctools.version>4.0.5</jctools.version>
     <microraft.version>0.9</microraft.version>
+    <shedlock.version>7.9.0</shedlock.version>
+    <bucket4j.version>8.19.0</bucket4j.version>
     <asm.version>9.11.1</asm.version>
     <metrics-core.version>4.2.33</metrics-core.version>
     <archunit.version>1.5.0</archunit.version>

@@ -11,10 +11,8 @@
   <description>Fair locks with leases and fencing tokens, and adapters for Spring Integration, ShedLock and Bucket4j</description>
 
   <properties>
-    <shedlock.version>7.9.0</shedlock.version>
     <!-- Later releases of ShedLock and Bucket4j do not publish their test kits. -->
     <shedlock-kit.version>6.6.1</shedlock-kit.version>
-    <bucket4j.version>8.19.0</bucket4j.version>
   </properties>
 
   <dependencies>

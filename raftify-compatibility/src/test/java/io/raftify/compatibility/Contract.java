@@ -24,9 +24,16 @@ final class Contract {
         GrpcFacts.collect(facts);
         try (LocalCluster cluster = new LocalCluster(work)) {
             cluster.start(
-                    "n1", List.of("n1"), "--spring.main.web-application-type=servlet", "--raftify.storage.type=file");
+                    "n1",
+                    List.of("n1"),
+                    "--spring.main.web-application-type=servlet",
+                    "--raftify.storage.type=file",
+                    Features.OPTION);
             ApplicationContext context = cluster.context("n1");
             cluster.ledger("n1").post("key", BigDecimal.ONE, null);
+            Features features = context.getBean(Features.class);
+            features.use("key", Features.FOREVER);
+            features.hold("key");
             RouteFacts.collect(context, facts);
             MeterFacts.collect(context, facts);
         }

@@ -6,17 +6,25 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class ContractTests {
 
+    private static final Set<String> current = new TreeSet<>();
+
+    @BeforeAll
+    static void describeThisVersion(@TempDir Path work) throws Exception {
+        current.addAll(Contract.describe(
+                JavaApi.supportedStubs(JavaApi.SUPPORTED_TYPES).keySet(), work));
+    }
+
     @ParameterizedTest
     @MethodSource("io.raftify.compatibility.Release#all")
-    void releasedPropertiesRoutesMetersAndFlagsRemain(Release release, @TempDir Path work) throws Exception {
-        Set<String> current = Contract.describe(
-                Archives.read(release.file("api.jar"), name -> true).keySet(), work);
+    void releasedPropertiesRoutesMetersAndFlagsRemain(Release release) throws Exception {
         Path report = Files.write(Path.of("target", "contract.txt").toAbsolutePath(), current);
         List<String> released = Files.readAllLines(release.file("contract.txt"));
         Path exceptions = release.file("compatible-changes.txt");

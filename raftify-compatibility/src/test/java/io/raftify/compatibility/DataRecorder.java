@@ -2,6 +2,7 @@ package io.raftify.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.raftify.node.ClusterChange;
 import io.raftify.node.KeyPolicy;
@@ -10,10 +11,14 @@ import io.raftify.node.RaftNode;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -22,22 +27,37 @@ import tools.jackson.databind.json.JsonMapper;
  */
 final class DataRecorder {
 
-    /** The directory of a baseline's recording at format level 2. */
-    static final String TABLES = "tables";
-
     /** Keys at that level expire by cluster time, which follows the date of the test run. */
     static final KeyPolicy LASTING_KEYS = new KeyPolicy(Duration.ofDays(3650), Duration.ofHours(1), 1L << 30);
 
+    static final List<String> FEATURE_KEYS = List.of("logged", "merged", "unmerged");
+    static final String TABLES_FILE = "n1/tables/.*\\.lmdb";
+
     private DataRecorder() {}
+
+    /** The directory of a baseline's recording at format level 2. */
+    static String tablesDirectory(String store) {
+        return store + "-level-2";
+    }
 
     /** Records format level 1. */
     static void record(String store, Path work, Path baseline) throws IOException {
         record(work, baseline, false, "--raftify.storage.type=" + store, "--raftify.format.max-level=1");
     }
 
-    /** Records format level 2, with rows in the block file, in the snapshot and in the log after it. */
-    static void recordTables(Path work, Path baseline) throws IOException {
-        record(work, baseline, true, Journal.OPTION, "--raftify.format.max-level=2");
+    /**
+     * Records format level 2. Each of the {@link Features} is used before n1's last merge, before its last snapshot, and after that.
+     * Its tables file is the one from before that snapshot, as a crash before the next merge would leave it.
+     */
+    static void recordTables(String store, Path work, Path baseline) throws IOException {
+        record(
+                work,
+                baseline,
+                true,
+                Features.OPTION,
+                Courier.UNAVAILABLE,
+                "--raftify.storage.type=" + store,
+                "--raftify.format.max-level=2");
     }
 
     private static void record(Path work, Path baseline, boolean withTables, String... options) throws IOException {
@@ -46,11 +66,15 @@ final class DataRecorder {
             Ledger ledger = cluster.ledger("n1");
             RaftNode node = cluster.node("n1");
             Journal journal = withTables ? cluster.context("n1").getBean(Journal.class) : null;
+            Map<String, byte[]> mergedTables = Map.of();
             if (journal != null) {
                 journal.write(-100, 100);
                 node.setKeyPolicy(LASTING_KEYS, LocalCluster.TIMEOUT).join();
+                useFeatures(cluster, "merged");
                 snapshot(node);
+                mergedTables = awaitMerge(work);
                 journal.write(100, 110);
+                useFeatures(cluster, "unmerged");
             }
             cluster.start("n2", List.of("n1", "n2"), options);
             node.change(ClusterChange.add("n2", PeerAddress.parse(cluster.address("n2"))), LocalCluster.TIMEOUT)
@@ -66,6 +90,10 @@ final class DataRecorder {
             if (journal != null) {
                 journal.write(110, 120);
                 Files.write(baseline.resolve("journal.txt"), journal.content());
+                useFeatures(cluster, "logged");
+                Features features = cluster.context("n1").getBean(Features.class);
+                Files.write(baseline.resolve("features.txt"), features.content(FEATURE_KEYS));
+                Files.write(baseline.resolve("effects.txt"), awaitAttempts(cluster));
             }
             Ledger.Statement statement = ledger.statement();
             for (String id : LocalCluster.MEMBERS) {
@@ -79,15 +107,49 @@ final class DataRecorder {
 
             // Copied from idle members, as a crash would leave them. Locks and RocksDB's diagnostics describe the
             // machine.
-            Archives.write(
-                    baseline.resolve("members.zip"),
-                    Archives.read(work, name -> !name.matches(".*/(member\\.lock|LOCK|LOG.*)")));
+            Map<String, byte[]> files = Archives.read(work, name -> !name.matches(".*/(member\\.lock|LOCK|LOG.*)"));
+            files.putAll(mergedTables);
+            Archives.write(baseline.resolve("members.zip"), files);
 
             snapshot(node);
             try (OutputStream backup = Files.newOutputStream(baseline.resolve("backup.zip"))) {
                 node.backUp(backup);
             }
         }
+    }
+
+    private static void useFeatures(LocalCluster cluster, String key) {
+        Features features = cluster.context("n1").getBean(Features.class);
+        features.use(key, Features.FOREVER);
+        features.hold(key);
+    }
+
+    /** Returns n1's tables file once it has the rows of the first snapshot and no longer changes. */
+    private static Map<String, byte[]> awaitMerge(Path work) throws IOException {
+        AtomicReference<String> previous = new AtomicReference<>("");
+        await().atMost(LocalCluster.TIMEOUT).during(Duration.ofSeconds(1)).until(() -> {
+            String content = text(work, TABLES_FILE);
+            return content.equals(previous.getAndSet(content)) && content.contains(Journal.textOf(98));
+        });
+        return Archives.read(work, name -> name.matches(TABLES_FILE));
+    }
+
+    /** The matching files of a directory or archive as text, in which rows can be searched for. */
+    static String text(Path source, String pattern) throws IOException {
+        return Archives.read(source, name -> name.matches(pattern)).values().stream()
+                .map(bytes -> new String(bytes, StandardCharsets.UTF_8))
+                .collect(Collectors.joining());
+    }
+
+    private static List<String> awaitAttempts(LocalCluster cluster) {
+        return await().atMost(LocalCluster.TIMEOUT)
+                .until(
+                        () -> LocalCluster.MEMBERS.stream()
+                                .flatMap(id -> cluster.context(id).getBean(Courier.class).failedAttempts().stream())
+                                .distinct()
+                                .sorted()
+                                .toList(),
+                        attempts -> attempts.size() == FEATURE_KEYS.size());
     }
 
     private static void snapshot(RaftNode node) {

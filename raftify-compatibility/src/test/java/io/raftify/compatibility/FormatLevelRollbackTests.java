@@ -18,7 +18,7 @@ class FormatLevelRollbackTests {
 
     @Test
     void releaseWithoutLevelsRejectsTheLogAndTheSnapshot(@TempDir Path work) throws Exception {
-        List<Path> released = ReleaseBuild.of(Release.latest()).applicationClassPath();
+        List<Path> released = ReleaseBuild.of(Release.all().get(0)).applicationClassPath();
         List<Path> current = Jvm.classPath().stream()
                 .filter(entry -> !entry.getFileName().toString().startsWith("mockito"))
                 .toList();

@@ -12,12 +12,14 @@ import japicmp.model.JApiCompatibilityChangeType;
 import japicmp.model.JApiMethod;
 import java.io.IOException;
 import java.lang.reflect.Modifier;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassWriter;
@@ -27,22 +29,36 @@ import org.objectweb.asm.tree.ClassNode;
 /** Defines the supported Java API and compares two versions of it with japicmp. */
 final class JavaApi {
 
-    /** The public types of these packages, without subpackages. */
-    private static final Pattern SUPPORTED = Pattern.compile(
-            "io/raftify/(annotation|node|leadership|client|test|storage|replication|actuate)/[\\w$]+\\.class"
-                    + "|com/alipay/sofa/jraft/(storage/LogStorage|entity/LogEntry)\\.class");
+    static final Path SUPPORTED_TYPES = Path.of("supported-types.txt");
 
     private JavaApi() {}
 
-    /** The supported types on this JVM's class path, reduced to their public and protected signatures. */
-    static Map<String, byte[]> supportedStubs() throws IOException {
+    /** The names of the supported top-level types. */
+    static List<String> supportedTypes(Path list) throws IOException {
+        return Files.readAllLines(list).stream()
+                .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                .toList();
+    }
+
+    /** The listed types on this JVM's class path, reduced to their public and protected signatures. */
+    static Map<String, byte[]> supportedStubs(Path list) throws IOException {
+        Set<String> supported = Set.copyOf(supportedTypes(list));
+        return productStubs(file -> supported.contains(topLevelType(file)));
+    }
+
+    /** The public types among the selected class files of raftify's modules. */
+    static Map<String, byte[]> productStubs(Predicate<String> selected) throws IOException {
         Map<String, byte[]> stubs = new TreeMap<>();
         for (Path entry : Jvm.classPath()) {
             if (Jvm.isProduct(entry)) {
-                stubs.putAll(stubs(Archives.read(entry, SUPPORTED.asMatchPredicate())));
+                stubs.putAll(stubs(Archives.read(entry, file -> file.endsWith(".class") && selected.test(file))));
             }
         }
         return stubs;
+    }
+
+    static String topLevelType(String classFile) {
+        return classFile.replaceFirst("(\\$.*)?\\.class$", "").replace('/', '.');
     }
 
     static Map<String, byte[]> stubs(Map<String, byte[]> classes) {

@@ -15,7 +15,8 @@ class JavaApiTests {
     @ParameterizedTest
     @MethodSource("io.raftify.compatibility.Release#all")
     void releasedApiIsStillSupported(Release release) throws IOException {
-        Path current = Archives.write(workDirectory().resolve("api.jar"), JavaApi.supportedStubs());
+        Path current =
+                Archives.write(workDirectory().resolve("api.jar"), JavaApi.supportedStubs(JavaApi.SUPPORTED_TYPES));
 
         assertThat(Archives.read(release.file("api.jar"), name -> true)).containsKey("io/raftify/node/RaftNode.class");
         assertThat(JavaApi.incompatibilities(release.file("api.jar"), current))

@@ -14,9 +14,6 @@ import java.util.UUID;
 /** The stored maps in the recorded data of format level 2. Keep its names, types and behavior unchanged. */
 class Journal {
 
-    /** Adds this bean to the ledger application. */
-    static final String OPTION = "--spring.main.sources=io.raftify.compatibility.Journal";
-
     record Key(Ledger.Direction direction, String name, UUID id, Instant time, LocalDate day, BigDecimal amount) {}
 
     record Line(long number, String text, Instant time) {}
@@ -33,9 +30,13 @@ class Journal {
         lines.remove(from - 1);
         numbers.remove(keyOf(from - 1));
         for (long number = from; number < to; number++) {
-            lines.put(number, new Line(number, "größe-円-🙂-" + number, Instant.ofEpochSecond(number, 1)));
+            lines.put(number, new Line(number, textOf(number), Instant.ofEpochSecond(number, 1)));
             numbers.put(keyOf(number), number);
         }
+    }
+
+    static String textOf(long number) {
+        return "größe-円-🙂-" + number;
     }
 
     private static Key keyOf(long number) {

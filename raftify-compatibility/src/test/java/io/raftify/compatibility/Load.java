@@ -29,10 +29,13 @@ final class Load implements AutoCloseable {
     private final AtomicInteger keys = new AtomicInteger();
     private final AtomicInteger turn = new AtomicInteger();
     private final List<Http> members;
+    private final String route;
     private final AtomicInteger ticks = new AtomicInteger();
     private volatile boolean throttled;
 
-    Load(List<Http> members) {
+    /** Each command posts to the route, followed by a new key. */
+    Load(List<Http> members, String route) {
+        this.route = route;
         this.members = members;
         for (int i = 0; i < CLIENTS; i++) {
             clients.add(executor.scheduleWithFixedDelay(this::post, 0, 50, TimeUnit.MILLISECONDS));
@@ -60,7 +63,7 @@ final class Load implements AutoCloseable {
                         .ignoreExceptionsInstanceOf(IOException.class)
                         .until(
                                 () -> members.get(turn.incrementAndGet() % members.size())
-                                        .json("POST", "/ledger/" + key),
+                                        .json("POST", route + key),
                                 Objects::nonNull));
     }
 
@@ -80,6 +83,11 @@ final class Load implements AutoCloseable {
                 client.get();
             }
         }
+    }
+
+    /** The number of requests so far, including retries. */
+    int requests() {
+        return turn.get();
     }
 
     /** Completes the commands in flight and returns every receipt by key. */

@@ -36,12 +36,13 @@ final class MemberProcess {
         return work.resolve(id + ".log");
     }
 
-    void start(List<Path> classPath, List<MemberProcess> peers) throws IOException {
+    void start(List<Path> classPath, List<MemberProcess> peers, String... options) throws IOException {
         List<String> arguments = new ArrayList<>(List.of(
                 "--spring.main.web-application-type=servlet",
                 "--server.port=" + http.port(),
                 "--raftify.node-id=" + id,
                 "--raftify.data-dir=" + work.resolve(id)));
+        arguments.addAll(List.of(options));
         peers.forEach(peer -> arguments.add("--raftify.cluster.peers." + peer.id + "=127.0.0.1:" + peer.raftPort));
         process = Jvm.start(Jvm.command(classPath, LedgerApplication.class, arguments), log());
     }

@@ -22,7 +22,11 @@ class RecordRelease {
         Path baseline = Files.createDirectories(release.directory());
         Path log = Path.of("target", "record-release.log").toAbsolutePath();
         ProcessBuilder recorder = Jvm.command(
-                ReleaseBuild.of(release).recorderClassPath(), RecordRelease.class, List.of(baseline.toString()));
+                ReleaseBuild.of(release).recorderClassPath(),
+                RecordRelease.class,
+                List.of(
+                        baseline.toString(),
+                        JavaApi.SUPPORTED_TYPES.toAbsolutePath().toString()));
 
         assertThat(Jvm.succeeds(recorder.directory(work.toFile()), log))
                 .as("recorder succeeded; see %s", log)
@@ -32,15 +36,15 @@ class RecordRelease {
     /** Runs on the class path of the release, in an empty directory. */
     public static void main(String[] arguments) throws Exception {
         Path baseline = Path.of(arguments[0]);
-        Map<String, byte[]> api = JavaApi.supportedStubs();
+        Map<String, byte[]> api = JavaApi.supportedStubs(Path.of(arguments[1]));
         Archives.write(baseline.resolve("api.jar"), api);
         Files.writeString(
                 baseline.resolve("contract.txt"),
                 String.join("\n", Contract.describe(api.keySet(), Path.of("contract"))) + "\n");
-        for (String store : List.of("file", "rocksdb")) {
+        for (String store : Release.latest().stores()) {
             DataRecorder.record(store, Path.of(store), Files.createDirectories(baseline.resolve(store)));
+            String tables = DataRecorder.tablesDirectory(store);
+            DataRecorder.recordTables(store, Path.of(tables), Files.createDirectories(baseline.resolve(tables)));
         }
-        DataRecorder.recordTables(
-                Path.of(DataRecorder.TABLES), Files.createDirectories(baseline.resolve(DataRecorder.TABLES)));
     }
 }

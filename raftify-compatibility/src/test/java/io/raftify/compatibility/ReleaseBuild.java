@@ -14,21 +14,26 @@ final class ReleaseBuild {
 
     private static final String PROPERTY = "raftify.release.build";
 
+    /** The sample application does not bundle these, so they come from this build. */
+    private static final String ADAPTED_LIBRARIES = "(shedlock|bucket4j|spring-integration).*";
+
+    private final Release release;
     private final Path checkout;
     private final Path cache;
 
-    private ReleaseBuild(Path checkout, Path cache) {
+    private ReleaseBuild(Release release, Path checkout, Path cache) {
+        this.release = release;
         this.checkout = checkout;
         this.cache = cache;
     }
 
-    /** Uses the checkout that {@value #PROPERTY} names, or builds the release from git history and caches it in {@code target}. */
+    /** Builds the release from git history and caches it in {@code target}. {@value #PROPERTY} can name a build of the latest. */
     static ReleaseBuild of(Release release) throws IOException, InterruptedException {
         Path cache = Files.createDirectories(
                 Path.of("target", "releases", release.revision()).toAbsolutePath());
         String provided = System.getProperty(PROPERTY);
-        if (provided != null) {
-            return new ReleaseBuild(Path.of(provided).toAbsolutePath(), cache);
+        if (provided != null && release.equals(Release.latest())) {
+            return new ReleaseBuild(release, Path.of(provided).toAbsolutePath(), cache);
         }
         Path checkout = cache.resolve("checkout");
         Path built = checkout.resolve("built");
@@ -36,7 +41,7 @@ final class ReleaseBuild {
             build(release, checkout, cache.resolve("build.log"));
             Files.createFile(built);
         }
-        return new ReleaseBuild(checkout, cache);
+        return new ReleaseBuild(release, checkout, cache);
     }
 
     private static void build(Release release, Path checkout, Path log) throws IOException, InterruptedException {
@@ -44,15 +49,14 @@ final class ReleaseBuild {
         if (!Jvm.succeeds(
                 new ProcessBuilder("git", "-C", "..", "archive", "-o", sources.toString(), release.revision()), log)) {
             throw new IllegalStateException("Cannot read release " + release.revision() + " from git history (see "
-                    + log + "). Run 'git fetch --unshallow', or set -D" + PROPERTY
-                    + " to the absolute path of a built checkout.");
+                    + log + "). Run 'git fetch --unshallow'.");
         }
         FileSystemUtils.deleteRecursively(checkout);
         Archives.extract(sources, checkout);
         List<String> maven =
                 new ArrayList<>(OS.WINDOWS.isCurrentOs() ? List.of("cmd", "/c", "mvnw.cmd") : List.of("sh", "./mvnw"));
-        maven.addAll(List.of(
-                "-B", "-DskipTests", "-Dspotless.check.skip", "-pl", "sample-app,raftify-rocksdb", "-am", "package"));
+        String modules = "sample-app,raftify-rocksdb" + (release.hasTables() ? ",raftify-coordination" : "");
+        maven.addAll(List.of("-B", "-DskipTests", "-Dspotless.check.skip", "-pl", modules, "-am", "package"));
         if (!Jvm.succeeds(new ProcessBuilder(maven).directory(checkout.toFile()), log)) {
             throw new IllegalStateException("The build of release " + release.revision() + " failed. See " + log);
         }
@@ -63,10 +67,18 @@ final class ReleaseBuild {
         Path sample = cache.resolve("sample-app");
         FileSystemUtils.deleteRecursively(sample);
         Archives.extract(checkout.resolve("sample-app/target/sample-app.jar"), sample);
+        List<Path> classPath =
+                new ArrayList<>(List.of(Path.of("target", "test-classes").toAbsolutePath()));
         try (Stream<Path> libraries = Files.list(sample.resolve("BOOT-INF/lib"))) {
-            return Stream.concat(Stream.of(Path.of("target", "test-classes").toAbsolutePath()), libraries.sorted())
-                    .toList();
+            libraries.sorted().forEach(classPath::add);
         }
+        if (release.hasTables()) {
+            classPath.add(checkout.resolve("raftify-coordination/target/classes"));
+            Jvm.classPath().stream()
+                    .filter(entry -> entry.getFileName().toString().matches(ADAPTED_LIBRARIES))
+                    .forEach(classPath::add);
+        }
+        return classPath;
     }
 
     /** Adds the release's optional modules. Their third-party libraries and the test tools come from this build. */

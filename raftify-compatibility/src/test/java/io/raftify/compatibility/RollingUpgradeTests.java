@@ -1,24 +1,29 @@
 package io.raftify.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.util.FileSystemUtils;
 import tools.jackson.databind.JsonNode;
 
-/** Rolls three processes from the latest release to this version and back, under load and with unchanged configuration. */
+/** Rolls three processes from a release to this version and back, under load and with unchanged configuration. */
 @Tag("slow")
 class RollingUpgradeTests {
 
-    private final Path work = Path.of("target", "rolling-upgrade").toAbsolutePath();
-    private final List<MemberProcess> members =
-            LocalCluster.MEMBERS.stream().map(id -> new MemberProcess(id, work)).toList();
+    private final List<MemberProcess> members = new ArrayList<>();
 
     @AfterEach
     void stopMembers() throws InterruptedException {
@@ -29,26 +34,103 @@ class RollingUpgradeTests {
 
     @Test
     void everyAcknowledgedCommandIsAppliedExactlyOnce() throws Exception {
-        List<Path> released = ReleaseBuild.of(Release.latest()).applicationClassPath();
+        Release first = Release.all().get(0);
+        List<Path> released = start(first);
+
+        try (Load load = load("/ledger/")) {
+            rollForwardAndBack(released, load, () -> {});
+        }
+    }
+
+    static Stream<Release> releasesWithTables() {
+        return Release.all().stream().filter(Release::hasTables);
+    }
+
+    @ParameterizedTest
+    @MethodSource("releasesWithTables")
+    void storedMapsTimersAndLocksSurviveAtTheLevelOfTheRelease(Release release) throws Exception {
+        List<Path> released = start(release, Features.OPTION);
+        // The holder is the member that gets killed. Its lease outlasts the test.
+        members.get(1).call("POST", "/features/held/hold");
+        JsonNode held = members.get(0).call("GET", "/features/held");
+        assertThat(held.toString()).contains("orders.expire", "raftlocks lock held", "raftlocks shedlock held");
+
+        try (Load load = load("/features/")) {
+            Set<String> keys = rollForwardAndBack(
+                    released,
+                    load,
+                    () -> members.forEach(member -> {
+                        assertThat(member.call("GET", "/features/held")).isEqualTo(held);
+                        assertThat(member.call("GET", "/actuator/raft")
+                                        .at("/format/level")
+                                        .asInt())
+                                .isEqualTo(release.formatLevel());
+                    }),
+                    Features.OPTION);
+            for (MemberProcess member : members) {
+                assertEachKeyUsedTheFeaturesOnce(member, keys, load.requests());
+                assertThat(member.log()).content(StandardCharsets.ISO_8859_1).doesNotContainIgnoringCase("diverged");
+            }
+        }
+    }
+
+    private static void assertEachKeyUsedTheFeaturesOnce(MemberProcess member, Set<String> keys, int requests) {
+        await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> {
+            JsonNode orders = member.call("GET", "/features").path("orders");
+            assertThat(orders.size()).isEqualTo(keys.size() + 1);
+            for (String key : keys) {
+                JsonNode order = orders.path(key);
+                assertThat(List.of(
+                                order.path("placed").asInt(),
+                                order.path("expired").asInt(),
+                                order.path("deliveryIds").size()))
+                        .as("%s: %s", key, order)
+                        .containsOnly(1);
+            }
+        });
+        JsonNode totals = member.call("GET", "/features");
+        assertThat(totals.path("staleTokens").asInt()).isZero();
+        assertThat(totals.path("pendingTimers").asInt()).isOne();
+        // A retried request takes another token.
+        assertThat(totals.path("consumedTokens").asInt()).isBetween(keys.size() + 1, requests + 1);
+        assertThat(member.call("GET", "/actuator/raftlocks?prefix=key-")
+                        .path("total")
+                        .asInt())
+                .isEqualTo(keys.size());
+    }
+
+    /** Returns the class path of the release. */
+    private List<Path> start(Release release, String... options) throws Exception {
+        List<Path> released = ReleaseBuild.of(release).applicationClassPath();
+        Path work = Path.of("target", "rolling-upgrade", release.revision()).toAbsolutePath();
         FileSystemUtils.deleteRecursively(work);
         Files.createDirectories(work);
+        LocalCluster.MEMBERS.forEach(id -> members.add(new MemberProcess(id, work)));
         for (MemberProcess member : members) {
-            member.start(released, members);
+            member.start(released, members, options);
         }
         members.forEach(MemberProcess::awaitReady);
+        return released;
+    }
 
-        Map<String, JsonNode> acknowledged;
-        try (Load load = new Load(members.stream().map(MemberProcess::http).toList())) {
-            load.awaitProgress();
-            // Without Mockito, whose agent would slow down every start.
-            roll(
-                    Jvm.classPath().stream()
-                            .filter(entry -> !entry.getFileName().toString().startsWith("mockito"))
-                            .toList(),
-                    load);
-            roll(released, load);
-            acknowledged = load.finish();
-        }
+    private Load load(String route) {
+        return new Load(members.stream().map(MemberProcess::http).toList(), route);
+    }
+
+    /** Returns the keys of the acknowledged commands. */
+    private Set<String> rollForwardAndBack(List<Path> released, Load load, Runnable afterEachStep, String... options)
+            throws Exception {
+        load.awaitProgress();
+        // Without Mockito, whose agent would slow down every start.
+        roll(
+                Jvm.classPath().stream()
+                        .filter(entry -> !entry.getFileName().toString().startsWith("mockito"))
+                        .toList(),
+                load,
+                afterEachStep,
+                options);
+        roll(released, load, afterEachStep, options);
+        Map<String, JsonNode> acknowledged = load.finish();
 
         for (MemberProcess member : members) {
             assertThat(member.call("POST", "/ledger/key-1")).isEqualTo(acknowledged.get("key-1"));
@@ -60,9 +142,10 @@ class RollingUpgradeTests {
                     .isEqualTo(acknowledged.get(receipt.path("key").asString())));
         }
         System.out.println(acknowledged.size() + " commands survived the upgrade and the rollback");
+        return acknowledged.keySet();
     }
 
-    private void roll(List<Path> version, Load load) throws Exception {
+    private void roll(List<Path> version, Load load, Runnable afterEachStep, String... options) throws Exception {
         for (int i = 0; i < members.size(); i++) {
             MemberProcess member = members.get(i);
             JsonNode libraryBefore = member.call("GET", "/library");
@@ -76,7 +159,7 @@ class RollingUpgradeTests {
                 compactLogs(members.subList(1, members.size()), load);
             }
             load.throttle();
-            member.start(version, members);
+            member.start(version, members, options);
             member.awaitReady();
             assertThat(member.call("GET", "/library")).isNotEqualTo(libraryBefore);
             load.awaitProgress();
@@ -84,6 +167,7 @@ class RollingUpgradeTests {
             member.lead();
             load.awaitProgress();
             assertMembersAgree();
+            afterEachStep.run();
         }
     }
 

@@ -34,7 +34,8 @@ final class RouteFacts {
         Http http = new Http(context.getEnvironment().getRequiredProperty("local.server.port", Integer.class));
         await().atMost(LocalCluster.TIMEOUT)
                 .until(() -> http.send("GET", "/actuator/health/readiness").statusCode() == 200);
-        for (String path : List.of("raft", "raft/log", "health/raft", "raftbackup")) {
+        for (String path :
+                List.of("raft", "raft/log", "health/raft", "raftbackup", "raftkeys", "raftlocks", "rafttimers")) {
             response(http, "GET", "/actuator/" + path, facts);
         }
         for (String action : List.of("snapshot", "transfer")) {

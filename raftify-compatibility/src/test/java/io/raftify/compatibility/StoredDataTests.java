@@ -11,18 +11,35 @@ import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Opens the data that {@link DataRecorder} recorded with each release. */
+/** Opens the data of format level 1 that {@link DataRecorder} recorded with each release. */
 class StoredDataTests {
 
+    /** The first release has only this level. The later ones run nightly, since their level 2 is opened more often. */
     static Stream<Arguments> recordings() {
-        return Release.all().stream()
-                .flatMap(release -> Stream.of("file", "rocksdb").map(store -> Arguments.of(release, store)));
+        return withEachStore(Release.all().stream().limit(1));
+    }
+
+    static Stream<Arguments> laterRecordings() {
+        return withEachStore(Release.all().stream().skip(1));
+    }
+
+    static Stream<Arguments> withEachStore(Stream<Release> releases) {
+        return releases.flatMap(release -> release.stores().stream().map(store -> Arguments.of(release, store)));
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @MethodSource("laterRecordings")
+    void levelOneOfALaterReleaseOpensWhole(Release release, String store, @TempDir Path work) throws Exception {
+        dataDirectoriesKeepStateMembershipAndKeys(release, store, work.resolve("members"));
+        backupRestoresStateAndKeys(release, store, work.resolve("restored"));
     }
 
     @ParameterizedTest

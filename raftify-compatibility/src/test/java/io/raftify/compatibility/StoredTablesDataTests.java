@@ -1,10 +1,13 @@
 package io.raftify.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.raftify.coordination.Lease;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -12,46 +15,74 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Opens the data of format level 2 that {@link DataRecorder} recorded: stored maps and idempotency keys in tables. */
+/** Opens the data of format level 2 that {@link DataRecorder} recorded: stored maps, idempotency keys and the {@link Features}. */
 class StoredTablesDataTests {
 
-    /** The first release has no tables. */
+    /** A test without any release fails, since it does not allow zero invocations. */
     static Stream<Release> releases() {
-        return Release.all().stream().skip(1);
+        return Release.all().stream().filter(Release::hasTables);
     }
 
-    @ParameterizedTest(allowZeroInvocations = true)
+    static Stream<Arguments> otherStores() {
+        return StoredDataTests.withEachStore(releases()).filter(each -> !each.get()[1].equals("file"));
+    }
+
+    @ParameterizedTest
     @MethodSource("releases")
     void tablesOfAReleaseOpenWhole(Release release, @TempDir Path work) throws Exception {
-        assertOpensWhole(release.file(DataRecorder.TABLES), work);
+        assertOpensWhole(release.file(DataRecorder.tablesDirectory("file")), "file", work);
+    }
+
+    @Tag("extended")
+    @ParameterizedTest
+    @MethodSource("otherStores")
+    void tablesOpenWholeWithTheOtherStores(Release release, String store, @TempDir Path work) throws Exception {
+        assertOpensWhole(release.file(DataRecorder.tablesDirectory(store)), store, work);
     }
 
     @Tag("slow")
     @Test
     void tablesOfThisBuildCanBeRecordedAsABaseline(@TempDir Path work) throws Exception {
         Path baseline = Files.createDirectory(work.resolve("baseline"));
-        DataRecorder.recordTables(work.resolve("recording"), baseline);
+        DataRecorder.recordTables("file", work.resolve("recording"), baseline);
 
-        assertThat(Archives.read(baseline.resolve("members.zip"), name -> name.matches("n1/tables/.*\\.lmdb")))
-                .hasSize(1);
-        assertOpensWhole(baseline, work);
+        assertOpensWhole(baseline, "file", work);
     }
 
-    private static void assertOpensWhole(Path baseline, Path work) throws Exception {
-        Archives.extract(baseline.resolve("members.zip"), work.resolve("members"));
+    private static void assertOpensWhole(Path baseline, String store, Path work) throws Exception {
+        Path members = baseline.resolve("members.zip");
+        assertThat(Stream.of(DataRecorder.TABLES_FILE, "n1/snapshots/.*").map(files -> journalRowsIn(members, files)))
+                .as("merged, unmerged and logged rows")
+                .containsExactly(List.of(98), List.of(105));
+
+        String[] options = {Features.OPTION, "--raftify.storage.type=" + store};
+        Archives.extract(members, work.resolve("members"));
         try (LocalCluster cluster = new LocalCluster(work.resolve("members"))) {
-            LocalCluster.MEMBERS.forEach(id -> cluster.start(id, LocalCluster.MEMBERS, Journal.OPTION));
+            LocalCluster.MEMBERS.forEach(id -> cluster.start(id, LocalCluster.MEMBERS, options));
             assertWhole(cluster, LocalCluster.MEMBERS, baseline);
         }
 
         Archives.extract(baseline.resolve("backup.zip"), work.resolve("restored/n1"));
         try (LocalCluster cluster = new LocalCluster(work.resolve("restored"))) {
-            cluster.start("n1", LocalCluster.MEMBERS, Journal.OPTION);
+            cluster.start("n1", LocalCluster.MEMBERS, options);
             cluster.node("n1").recover().get(LocalCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             assertWhole(cluster, List.of("n1"), baseline);
+        }
+    }
+
+    /** Looks for one row of each of the three writes. */
+    private static List<Integer> journalRowsIn(Path archive, String files) {
+        try {
+            String text = DataRecorder.text(archive, files);
+            return Stream.of(98, 105, 115)
+                    .filter(row -> text.contains(Journal.textOf(row)))
+                    .toList();
+        } catch (IOException unreadable) {
+            throw new AssertionError(unreadable);
         }
     }
 
@@ -64,7 +95,37 @@ class StoredTablesDataTests {
                     .as(id)
                     .isEqualTo(Files.readAllLines(baseline.resolve("journal.txt")));
             assertThat(cluster.node(id).keyBudget().policy()).isEqualTo(DataRecorder.LASTING_KEYS);
+            Features features = cluster.context(id).getBean(Features.class);
+            assertThat(features.content(DataRecorder.FEATURE_KEYS))
+                    .as(id)
+                    .hasSize(4 * DataRecorder.FEATURE_KEYS.size())
+                    .isEqualTo(Files.readAllLines(baseline.resolve("features.txt")));
+            assertThat(features.consumedTokens()).as(id).isEqualTo(DataRecorder.FEATURE_KEYS.size());
         }
         StoredDataTests.assertOnlyNewKeysAreApplied(cluster.ledger("n1"), recorded);
+        assertFeaturesContinue(
+                cluster.context("n1").getBean(Features.class),
+                cluster.context("n1").getBean(Orders.class),
+                Files.readAllLines(baseline.resolve("effects.txt")));
+    }
+
+    private static void assertFeaturesContinue(Features features, Orders orders, List<String> effects) {
+        await("the pending effects run with their original ids")
+                .atMost(LocalCluster.TIMEOUT)
+                .untilAsserted(() -> assertThat(orders.all().entrySet())
+                        .map(order -> order.getKey() + " "
+                                + String.join(",", order.getValue().deliveryIds()))
+                        .isEqualTo(effects));
+        for (String key : DataRecorder.FEATURE_KEYS) {
+            orders.place("order-" + key, key, Features.FOREVER, null);
+            assertThat(orders.all().get(key).placed()).as(key).isOne();
+            assertThat(orders.cancelExpiry(key, null)).as(key).isTrue();
+            assertThat(features.tryLock(key, Duration.ofMinutes(1))).as(key).isEmpty();
+            assertThat(features.tryShedLock(key)).as(key).isFalse();
+        }
+        assertThat(features.tryShedLock("new")).isTrue();
+        try (Lease lease = features.tryLock("new", Duration.ofMinutes(1)).orElseThrow()) {
+            assertThat(lease.token()).isGreaterThan(orders.highestToken());
+        }
     }
 }
