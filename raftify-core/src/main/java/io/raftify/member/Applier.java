@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +35,11 @@ final class Applier {
     private volatile long snapshotIndex;
     private volatile @Nullable String snapshotFailure;
     private volatile @Nullable String restoreFailure;
+
+    /** The last entry that the engine counts as applied. Guarded by this, like its term. */
+    private long givenIndex;
+
+    private long givenTerm;
 
     Applier(
             RaftNodeSettings settings,
@@ -95,12 +101,55 @@ final class Applier {
     }
 
     /** See {@link Replica#apply}. */
-    Outcome apply(long index, long term, ByteBuffer entry) {
+    synchronized Outcome apply(long index, long term, ByteBuffer entry) {
+        givenIndex = index;
+        givenTerm = term;
         String parked = parking.refusal();
         if (parked != null) {
             // To the engine it counts as applied, or its queue of committed entries would fill, and hold up appends.
             return Outcome.of(Outcome.Kind.UNKNOWN, parked);
         }
+        return applyNow(index, term, entry);
+    }
+
+    /**
+     * Accepts a diverged state, and applies the entries that were skipped since the member parked. The engine waits meanwhile.
+     *
+     * @param entries reads the stored log
+     * @throws RepairBlockedException if nothing has changed
+     */
+    synchronized void acceptState(LongFunction<Consensus.@Nullable Entry> entries) throws RepairBlockedException {
+        Parking.Parked parked = parking.parked();
+        if (parked != null) {
+            if (snapshotIndex > parked.appliedIndex()) {
+                throw new RepairBlockedException(self + " could not load its snapshot: " + parked.reason());
+            }
+            Consensus.Entry last = entries.apply(givenIndex);
+            if (last == null || last.term() != givenTerm) {
+                throw new RepairBlockedException(self + " has not stored entry " + givenIndex + " yet. Try again");
+            }
+        }
+        state.stateMachine().acceptState();
+        if (divergence() != null) {
+            throw new RepairBlockedException("the state machine does not implement acceptState()");
+        }
+        if (parked == null) {
+            return;
+        }
+        for (long index = parked.appliedIndex() + 1; index <= givenIndex; index++) {
+            // No entry stands for one without a command, unless reading it has stopped the member.
+            Consensus.Entry entry = entries.apply(index);
+            if (failStop.refusal() != null
+                    || (entry != null
+                            && applyNow(index, entry.term(), entry.bytes()).kind() == Outcome.Kind.UNKNOWN)) {
+                return;
+            }
+            Thread.interrupted(); // Of the command.
+        }
+        parking.lift();
+    }
+
+    private Outcome applyNow(long index, long term, ByteBuffer entry) {
         if (failStop.awaitsSnapshot()) {
             String reason =
                     "The leader sent log entries instead of a snapshot. Restart this member to complete its repair.";
@@ -166,11 +215,13 @@ final class Applier {
     }
 
     private boolean canSnapshot() {
-        return parking.parked() == null && state.stateMachine().canSnapshot();
+        return parking.parked() == null
+                && divergence() == null
+                && state.stateMachine().canSnapshot();
     }
 
     /** See {@link Replica#snapshotWriter}. */
-    Replica.SnapshotWriter snapshot() throws IOException {
+    synchronized Replica.SnapshotWriter snapshot() throws IOException {
         String parked = parking.refusal();
         if (parked != null) {
             // The engine would note it down as one that covers what was passed over, and cut the log behind it.
@@ -178,6 +229,10 @@ final class Applier {
         }
         if (failStop.awaitsSnapshot()) {
             throw new IOException("this member is being repaired");
+        }
+        if (divergence() != null) {
+            // The snapshot that replaces this state must be the newer one.
+            throw new IOException("this member's state has diverged");
         }
         SnapshotSchedule.Position upTo = schedule.position();
         StateSnapshot fixed;
@@ -252,7 +307,7 @@ final class Applier {
     }
 
     /** See {@link Replica#restore}. */
-    void restore(long index, Path file) throws IOException {
+    synchronized void restore(long index, Path file) throws IOException {
         try {
             applied.giving(index);
             StoredSnapshot content = SnapshotFile.read(file);

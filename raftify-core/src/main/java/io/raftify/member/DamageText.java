@@ -7,7 +7,7 @@ final class DamageText {
 
     /** How the advice begins in the messages of the stores and snapshots. */
     private static final Pattern ADVICE = Pattern.compile(
-            "(?s)(?<=\\.) (Keep a copy of|It is not used\\.|Put it back|If it is from a backup|Start this member).*");
+            "(?s)(?<=\\.) (Keep a copy of|It is not used\\.|Put it back|If it is from a backup|Start this member|Fix the cause, then|Choose the member).*");
 
     private DamageText() {}
 

@@ -21,5 +21,17 @@ final class MemberCall {
     /** Asks whether the caller may replace its data. */
     static final int REPAIR = 30;
 
+    /** Asks whether the receiver needs the state of the caller, which an operator has chosen. */
+    static final int TRUST_ASK = 31;
+
+    /** Begins the transfer of the caller's snapshot. */
+    static final int TRUST_BEGIN = 32;
+
+    /** The next bytes of a file of that snapshot. */
+    static final int TRUST_PART = 33;
+
+    /** The snapshot is complete, and is to replace the receiver's state. */
+    static final int TRUST_END = 34;
+
     private MemberCall() {}
 }

@@ -31,6 +31,9 @@ final class MemberRuns {
     /** Reaches the other members while there is no run. */
     private @Nullable MemberTransport standby;
 
+    private MemberTransport.InboundHandler trustCalls =
+            (peer, kind, payload, responder) -> responder.refuse("this member has no data directory");
+
     private boolean closed;
 
     MemberRuns(
@@ -60,6 +63,11 @@ final class MemberRuns {
         return failStop.reason();
     }
 
+    /** Call before the start. */
+    synchronized void serveTrust(MemberTransport.InboundHandler handler) {
+        trustCalls = handler;
+    }
+
     synchronized void start() {
         requireOpen();
         MemberStore store = parts.stores().apply(settings);
@@ -71,6 +79,7 @@ final class MemberRuns {
                     member,
                     failStop,
                     member.serveRepairs(own -> new RepairConsent(settings, member, own, stateMachine, failStop)));
+            member.serveTrust(trustCalls);
         } catch (RuntimeException notStarted) {
             store.close();
             throw notStarted;
@@ -89,6 +98,11 @@ final class MemberRuns {
     synchronized Path moveAside(RepairEvidence evidence, String diskId, String cause) throws IOException {
         requireOpen();
         return evidence.moveAside(diskId, cause);
+    }
+
+    synchronized Path replaceSnapshot(RepairEvidence evidence, String name, String cause) throws IOException {
+        requireOpen();
+        return evidence.replaceSnapshot(name, cause);
     }
 
     synchronized RepairSurvey survey() {

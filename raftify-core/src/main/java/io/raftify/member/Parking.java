@@ -72,7 +72,7 @@ final class Parking {
         }
     }
 
-    /** The state was replaced by a whole one, from a snapshot. */
+    /** The state was replaced by a snapshot, or the skipped entries were applied. */
     void lift() {
         parked = null;
         maySeekVotes = false;

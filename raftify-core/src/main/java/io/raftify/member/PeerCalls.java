@@ -24,6 +24,7 @@ final class PeerCalls implements MemberTransport.InboundHandler {
     private volatile boolean started;
     private volatile MemberTransport.InboundHandler repairCalls =
             (peer, kind, payload, responder) -> responder.refuse("this member is starting");
+    private volatile MemberTransport.InboundHandler trustCalls = repairCalls;
 
     PeerCalls(
             IncompatiblePeers incompatible,
@@ -56,6 +57,10 @@ final class PeerCalls implements MemberTransport.InboundHandler {
         repairCalls = handler;
     }
 
+    void routeTrustTo(MemberTransport.InboundHandler handler) {
+        trustCalls = handler;
+    }
+
     @Override
     public void receive(String peer, int kind, ByteString payload, MemberTransport.Responder responder) {
         if (kind == MemberCall.REPORT) {
@@ -71,6 +76,8 @@ final class PeerCalls implements MemberTransport.InboundHandler {
             case MemberCall.READ, MemberCall.READ_BY_LEASE ->
                 reads.receive(kind == MemberCall.READ_BY_LEASE, responder);
             case MemberCall.REPAIR -> repairCalls.receive(peer, kind, payload, responder);
+            case MemberCall.TRUST_ASK, MemberCall.TRUST_BEGIN, MemberCall.TRUST_PART, MemberCall.TRUST_END ->
+                trustCalls.receive(peer, kind, payload, responder);
             case MemberCall.CHANGE -> coordinator.receive(payload, responder);
             case MemberCall.REPORT -> {
                 String restored = newCluster.refusal();

@@ -55,7 +55,8 @@ final class RepairSurvey {
         }
         if (!members.isMajority(healthy::contains)) {
             throw new RepairBlockedException(
-                    "the healthy other members " + healthy + " are no majority of the voters " + members.voters());
+                    "the healthy other members " + healthy + " are no majority of the voters " + members.voters()
+                            + ". If replicas have diverged, run 'raftify trust' on the member whose state counts");
         }
         return led;
     }

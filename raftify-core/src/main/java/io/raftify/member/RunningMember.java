@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
@@ -399,7 +400,22 @@ final class RunningMember implements Replica, PeerRules {
     }
 
     Map<String, String> warnings() {
-        return view.warnings(newCluster, backups);
+        Map<String, String> warnings = new TreeMap<>(view.warnings(newCluster, backups));
+        String divergence = divergence();
+        if (divergence != null) {
+            warnings.put("diverged", divergence);
+        }
+        return warnings;
+    }
+
+    /** Why the state is known to be wrong; null if it is not. */
+    @Nullable String divergence() {
+        return applier.divergence();
+    }
+
+    /** See {@link Applier#acceptState}. */
+    void acceptState() throws RepairBlockedException {
+        applier.acceptState(consensus::entry);
     }
 
     Map<String, Impairment> impairedMembers() {
@@ -435,6 +451,10 @@ final class RunningMember implements Replica, PeerRules {
         T created = handler.apply(new RepairParts(transport, members, diskIdentity, consensus, tables()));
         peerCalls.routeRepairsTo(created);
         return created;
+    }
+
+    void serveTrust(MemberTransport.InboundHandler handler) {
+        peerCalls.routeTrustTo(handler);
     }
 
     record RepairParts(

@@ -31,6 +31,9 @@ import org.slf4j.LoggerFactory;
  * <p>Before its last survey a member pauses, and from then until it has caught up it vetoes every other repair. Of two members
  * that try at once, at least one therefore sees the other's veto, without relying on a clock. A paused member also acknowledges
  * nothing, so that survey proves that a majority has applied whatever it helped to commit.
+ *
+ * <p>A diverged member that has received the snapshot of a {@linkplain Trust trusted} one replaces only its state. It keeps its
+ * log, term and vote, and so needs no consent.
  */
 final class SelfRepair {
 
@@ -49,6 +52,11 @@ final class SelfRepair {
     private final RepairEvidence evidence;
     private final RepairDiagnosis diagnosis;
     private final ScheduledExecutorService worker;
+    private final Trust trust;
+    private final TrustCalls trustCalls;
+
+    /** The snapshot that is to replace the state, until it is in place. */
+    private volatile TrustCalls.@Nullable Received adopting;
 
     private volatile @Nullable RepairEvent pending;
 
@@ -60,8 +68,8 @@ final class SelfRepair {
 
     private boolean ticking;
 
-    /** The repair whose files were moved, until the member has caught up. This and the following belong to the worker. */
-    private @Nullable RepairEvent rejoining;
+    /** The repair whose files were moved, until the member has caught up. The worker changes this and the following. */
+    private volatile @Nullable RepairEvent rejoining;
 
     private long retryAt = System.nanoTime();
 
@@ -84,10 +92,13 @@ final class SelfRepair {
         this.evidence = new RepairEvidence(dataDir, settings.clusterName(), settings.nodeId());
         this.diagnosis = new RepairDiagnosis(stateMachine);
         this.worker = MemberThreads.clock(settings.nodeId() + "-repair");
+        this.trust = new Trust(settings, dataDir, stateMachine, runs);
+        this.trustCalls = new TrustCalls(settings, runs, evidence, this, trust);
     }
 
     /** Starts the member. Damage that can be repaired does not fail the start. */
     void start() {
+        runs.serveTrust(trustCalls);
         try {
             runs.start();
         } catch (NodeStartException rejected) {
@@ -137,6 +148,22 @@ final class SelfRepair {
                         failure instanceof TimeoutException ? new OutcomeUnknownException(unfinished()) : failure));
     }
 
+    /** See {@link RaftNode#trust}. */
+    CompletableFuture<Boolean> trust(Duration timeout) {
+        return trust.request(timeout);
+    }
+
+    /** Begins to replace the state by a received snapshot. */
+    synchronized void adopt(TrustCalls.Received snapshot) {
+        adopting = snapshot;
+        worker.execute(() -> retryAt = System.nanoTime());
+        startTicking();
+    }
+
+    boolean isInProgress() {
+        return adopting != null || rejoining != null;
+    }
+
     private String unfinished() {
         RepairEvent last = pending;
         return last != null && last.stage() == RepairEvent.Stage.BLOCKED
@@ -170,6 +197,11 @@ final class SelfRepair {
         try {
             if (rejoining != null) {
                 rejoin(rejoining);
+                return;
+            }
+            TrustCalls.Received snapshot = adopting;
+            if (snapshot != null) {
+                replaceState(snapshot);
                 return;
             }
             MemberRuns.Run run = runs.current();
@@ -251,12 +283,44 @@ final class SelfRepair {
         } finally {
             runs.resume();
         }
-        Path kept = runs.moveAside(evidence, diskId, cause);
+        started(!requested, cause, runs.moveAside(evidence, diskId, cause));
+    }
+
+    private void replaceState(TrustCalls.Received snapshot)
+            throws RepairBlockedException, IOException, InterruptedException {
+        RunningMember member = runs.running();
+        if (member != null) {
+            String divergence = member.divergence();
+            if (divergence == null || member.status().snapshotIndex() >= snapshot.index()) {
+                // The leader has sent a snapshot meanwhile.
+                try {
+                    evidence.clearIncoming();
+                } finally {
+                    adopting = null;
+                }
+                return;
+            }
+            // If no member takes over, an election follows.
+            boolean unused = member.handOverLeadership(LEADER_TIMEOUT);
+            stop("an operator chose the state of " + snapshot.peer() + ", because " + divergence);
+        }
+        costlyTries++;
+        Path own = SnapshotFile.newest(dataDir.resolve("snapshots"));
+        if (own != null && TrustCalls.indexOf(own) >= snapshot.index()) {
+            throw new RepairBlockedException(
+                    "its own snapshot is the newer one. Restart it and repeat 'raftify trust'");
+        }
+        String cause = String.valueOf(stoppedFor);
+        started(false, cause, runs.replaceSnapshot(evidence, snapshot.name(), cause));
+    }
+
+    private void started(boolean automatic, String cause, Path kept) {
         diagnosis.reset();
         costlyTries = 0;
         retryAt = System.nanoTime();
         rejoining = new RepairEvent(
-                RepairEvent.Stage.STARTED, !requested, DamageText.withoutAdvice(cause), "the old files are in " + kept);
+                RepairEvent.Stage.STARTED, automatic, DamageText.withoutAdvice(cause), "the old files are in " + kept);
+        adopting = null;
         publish(rejoining);
     }
 
@@ -281,6 +345,8 @@ final class SelfRepair {
             publish(new RepairEvent(RepairEvent.Stage.FAILED, started.automatic(), started.cause(), problem));
             reject(started.detail() + ", but the member could not catch up: " + problem);
         } else if (status.caughtUp() && !run.failStop().awaitsSnapshot()) {
+            // A log that was kept must not be replayed by a new member, since it does not produce this state.
+            run.consent().parts().consensus().compactToSnapshot();
             rejoining = null;
             publish(new RepairEvent(
                     RepairEvent.Stage.COMPLETED, started.automatic(), started.cause(), started.detail()));
@@ -297,7 +363,7 @@ final class SelfRepair {
         retryAt = System.nanoTime() + ThreadLocalRandom.current().nextLong(pause / 2, pause);
         publish(new RepairEvent(
                 RepairEvent.Stage.BLOCKED,
-                !requested,
+                !requested && adopting == null,
                 cause != null ? cause : "the files could not be verified",
                 reason));
         if (requested) {
@@ -327,6 +393,8 @@ final class SelfRepair {
         synchronized (this) {
             worker.shutdown();
         }
+        trust.close();
+        trustCalls.close();
         try {
             // Before the interrupt, which would abort a move or a start in progress.
             return runs.close();

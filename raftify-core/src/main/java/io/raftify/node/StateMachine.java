@@ -73,6 +73,14 @@ public interface StateMachine {
     default void invalidate(String reason) {}
 
     /**
+     * An operator has chosen this state although it has diverged. Afterwards {@link #agreement} must report no divergence, and
+     * {@link #apply} continues with the command that it rejected. Called between commands. By default, the state cannot be chosen.
+     *
+     * @since 0.1.0
+     */
+    default void acceptState() {}
+
+    /**
      * Replaces the whole state by what {@link StateSnapshot#writeTo} wrote, here or on another member. It may be read more
      * than once. With an {@link UnsupportedEntryException} it refuses a state that only another build of the application
      * can hold; the member then parks with the state that it had.

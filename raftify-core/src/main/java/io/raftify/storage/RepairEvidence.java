@@ -4,6 +4,7 @@ import io.raftify.node.NodeStartException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -92,12 +93,7 @@ public final class RepairEvidence {
             }
             Path target = Objects.requireNonNullElse(unfinished(), next());
             Files.createDirectories(target, OwnerOnly.directory(dataDir));
-            Files.writeString(
-                    target.resolve("cause.txt"),
-                    Instant.now() + " " + cause + "\n",
-                    StandardOpenOption.CREATE,
-                    StandardOpenOption.APPEND,
-                    StandardOpenOption.SYNC);
+            writeCause(target, cause);
             DataDirectory.sync(root());
             DataDirectory.sync(dataDir);
             for (String name : MOVED) {
@@ -109,6 +105,89 @@ public final class RepairEvidence {
             }
             return target;
         }
+    }
+
+    private static void writeCause(Path target, String cause) throws IOException {
+        Files.writeString(
+                target.resolve("cause.txt"),
+                Instant.now() + " " + cause + "\n",
+                StandardOpenOption.CREATE,
+                StandardOpenOption.APPEND,
+                StandardOpenOption.SYNC);
+    }
+
+    /** Where the snapshot of another member is stored until it replaces this member's. */
+    public Path incoming() {
+        return root().resolve("incoming");
+    }
+
+    public void clearIncoming() throws IOException {
+        deleteTree(incoming());
+    }
+
+    /**
+     * Copies the files of a stopped member aside, then makes a received snapshot its newest. The log stays in place. One rename
+     * changes the member's data, so after a crash it starts with the old state or with the new one.
+     *
+     * @param name of the snapshot's directory in {@link #incoming()}
+     * @return the directory that holds the copy
+     */
+    public Path replaceSnapshot(String name, String cause) throws IOException {
+        try (DataDirectory locked = DataDirectory.lock(dataDir, null, clusterName, nodeId)) {
+            Path snapshot = incoming().resolve(name);
+            OwnerOnly.restrict(snapshot);
+            for (Path file : DurableFiles.list(snapshot)) {
+                DurableFiles.sync(file);
+            }
+            DataDirectory.sync(snapshot);
+            Path copy = incoming().resolve("former");
+            deleteTree(copy);
+            Files.createDirectory(copy, OwnerOnly.directory(dataDir));
+            writeCause(copy, cause);
+            for (String each : MOVED) {
+                // The member deletes old snapshots and tables without changing them.
+                copyTree(dataDir.resolve(each), copy.resolve(each), each.equals("snapshots") || each.equals("tables"));
+            }
+            DataDirectory.sync(copy);
+            Path target = Files.move(copy, next(), StandardCopyOption.ATOMIC_MOVE);
+            DataDirectory.sync(root());
+            DataDirectory.sync(dataDir);
+            Path snapshots = locked.path().resolve("snapshots");
+            Files.move(snapshot, snapshots.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+            DataDirectory.sync(snapshots);
+            clearIncoming();
+            return target;
+        }
+    }
+
+    private void copyTree(Path source, Path target, boolean link) throws IOException {
+        if (Files.isDirectory(source)) {
+            Files.createDirectory(target, OwnerOnly.directory(dataDir));
+            for (Path entry : DurableFiles.list(source)) {
+                copyTree(entry, target.resolve(String.valueOf(entry.getFileName())), link);
+            }
+            DataDirectory.sync(target);
+        } else if (DurableFiles.exists(source) && !(link && tryToLink(source, target))) {
+            DurableFiles.sync(Files.copy(source, target));
+        }
+    }
+
+    private static boolean tryToLink(Path source, Path target) {
+        try {
+            Files.createLink(target, source);
+            return true;
+        } catch (IOException | UnsupportedOperationException noHardLinks) {
+            return false;
+        }
+    }
+
+    private static void deleteTree(Path path) throws IOException {
+        if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+            for (Path entry : DurableFiles.list(path)) {
+                deleteTree(entry);
+            }
+        }
+        Files.deleteIfExists(path);
     }
 
     /** The newest directory, if the remaining files fit into it without replacing any. */
