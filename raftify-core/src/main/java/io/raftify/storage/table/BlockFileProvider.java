@@ -7,11 +7,14 @@ import org.jspecify.annotations.Nullable;
 /** Opens block files. Found by {@link java.util.ServiceLoader}; {@code raftify-lmdb} provides it. */
 public interface BlockFileProvider {
 
-    /** Why files cannot be written on this host; null if they can. Loads native code. */
-    @Nullable String obstacle();
+    /** Why files cannot be written on this host; null if they can. Loads native code, which it may extract to the data directory. */
+    @Nullable String obstacle(Path dataDir);
+
+    /** The {@link #obstacle} that was found so far. Loads nothing and does not block. */
+    @Nullable String knownObstacle();
 
     /** Predicts that there is no {@link #obstacle}, on an ordinary host without loading native code. */
-    boolean seemsUsable();
+    boolean seemsUsable(Path dataDir);
 
     /** Creates an empty file that only its owner may read. Unless it is synced, a crash may corrupt it. */
     BlockFile create(Path file, boolean synced) throws IOException;

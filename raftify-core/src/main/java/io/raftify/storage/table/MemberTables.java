@@ -65,8 +65,8 @@ public final class MemberTables implements AutoCloseable {
      */
     public MemberTables(Path directory, boolean onDisk, long checkpointBytes, Owner owner) {
         BlockFileProvider provider = onDisk ? TableDirectory.findProvider() : null;
-        this.onDisk = provider != null && provider.seemsUsable();
         this.directory = new TableDirectory(directory, provider, owner);
+        this.onDisk = provider != null && provider.seemsUsable(this.directory.dataDir());
         this.owner = owner;
         this.checkpointBytes = checkpointBytes;
         this.merger = new Merger(owner, owner, this::isFull);
@@ -77,6 +77,12 @@ public final class MemberTables implements AutoCloseable {
     /** Whether rows are expected to leave the heap. If LMDB then fails to load, they stay there. */
     public boolean isOnDisk() {
         return onDisk;
+    }
+
+    /** Why LMDB cannot hold the rows although it is on the class path; null if it can. Never waits for the library to load. */
+    public @Nullable String obstacle() {
+        BlockFileProvider provider = directory.provider();
+        return provider == null ? null : provider.knownObstacle();
     }
 
     public void checkpointBytes(long bytes) {

@@ -35,7 +35,11 @@ record TableDirectory(Path path, @Nullable BlockFileProvider provider, RoomCheck
 
     /** Loads native code, so ask only once a table is used. */
     boolean isOnDisk() {
-        return provider != null && provider.obstacle() == null;
+        return provider != null && provider.obstacle(dataDir()) == null;
+    }
+
+    Path dataDir() {
+        return path.toAbsolutePath().resolveSibling(".").normalize();
     }
 
     /** Never zero, because of the variant bits. */
@@ -76,7 +80,7 @@ record TableDirectory(Path path, @Nullable BlockFileProvider provider, RoomCheck
                 log.warn(
                         "Stored maps and idempotency keys stay in the heap instead of {}. {}",
                         path,
-                        provider.obstacle());
+                        provider.obstacle(dataDir()));
             }
             return created;
         } catch (IOException | RuntimeException failed) {

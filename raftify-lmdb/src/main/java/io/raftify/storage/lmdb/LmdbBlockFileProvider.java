@@ -12,14 +12,24 @@ import org.jspecify.annotations.Nullable;
 /** Keeps a member's tables in LMDB, whatever its log store. {@link #read} does not load the native library. */
 public final class LmdbBlockFileProvider implements BlockFileProvider {
 
+    /** A JVM has one attempt to load the library. */
+    private static boolean attempted;
+
+    private static volatile @Nullable String failure;
+
     @Override
-    public @Nullable String obstacle() {
-        return Loaded.FAILURE;
+    public @Nullable String obstacle(Path dataDir) {
+        return load(dataDir);
     }
 
     @Override
-    public boolean seemsUsable() {
-        return NativeLibrary.isOrdinaryHost() || obstacle() == null;
+    public @Nullable String knownObstacle() {
+        return failure;
+    }
+
+    @Override
+    public boolean seemsUsable(Path dataDir) {
+        return NativeLibrary.isOrdinaryHost() || obstacle(dataDir) == null;
     }
 
     @Override
@@ -40,17 +50,15 @@ public final class LmdbBlockFileProvider implements BlockFileProvider {
         return BlockFileReader.open(file);
     }
 
-    /** A JVM has one attempt to load the library. */
-    private static final class Loaded {
-        static final @Nullable String FAILURE = load();
-
-        private static @Nullable String load() {
+    private static synchronized @Nullable String load(Path dataDir) {
+        if (!attempted) {
             try {
-                NativeLibrary.load();
-                return null;
+                NativeLibrary.load(dataDir);
             } catch (NodeStartException failed) {
-                return String.valueOf(failed.getMessage());
+                failure = String.valueOf(failed.getMessage());
             }
+            attempted = true;
         }
+        return failure;
     }
 }

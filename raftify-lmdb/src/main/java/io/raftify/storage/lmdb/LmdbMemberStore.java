@@ -35,6 +35,7 @@ final class LmdbMemberStore extends DiskStore {
     /** Opens the store. The whole file is checked before LMDB maps it; see also {@link DataDirectory#open}. */
     static LmdbMemberStore open(Path dataDir, String clusterName, String nodeId, long mapSize) {
         return DataDirectory.open(dataDir, StorageType.LMDB, clusterName, nodeId, directory -> {
+            NativeLibrary.load(dataDir);
             Path path = directory.log().resolve(DataFile.NAME);
             if (Files.notExists(path)) {
                 create(path, Header.ofNewLog(directory.newIdentity()), mapSize);

@@ -22,7 +22,7 @@ class UnloadableLibraryTests {
         Process jvm = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",
-                        "-Djava.io.tmpdir=" + root.resolve("absent"),
+                        "-Dlmdbjava.extract.dir=" + root.resolve("absent"),
                         "-cp",
                         System.getProperty("java.class.path"),
                         WithoutLibrary.class.getName(),
@@ -51,6 +51,7 @@ class UnloadableLibraryTests {
         public static void main(String[] arguments) throws IOException {
             try (TableFixture member = new TableFixture(Path.of(arguments[0]), true)) {
                 assertThat(member.tables.isOnDisk()).isFalse();
+                assertThat(member.tables.obstacle()).contains("could not be loaded");
                 member.fill(1_000, 1);
                 member.checkpoint();
                 assertThat(member.tables.isFull()).isFalse();
