@@ -63,6 +63,11 @@ public final class RaftifyEndpointAutoConfiguration {
         return new RaftEndpointWebExtension(endpoint);
     }
 
+    @Bean
+    EndpointAccessCheck raftEndpointAccessCheck(RaftNode node, ApplicationContext context) {
+        return new EndpointAccessCheck(node, context);
+    }
+
     private static CommandDescriptor describe(ReplicatedMethod method, HoldBack holdBack) {
         return new CommandDescriptor(
                 method.command(), method.version(), method.beanName(), method.signature(), holdBack.reason(method));
