@@ -21,6 +21,7 @@ final class BundleSecurity implements TransportSecurity {
 
     private final SslBundle first;
     private @Nullable Managers managers;
+    private volatile @Nullable String warning;
 
     private record Managers(KeyManager[] keys, TrustManager[] trust) {
 
@@ -36,11 +37,20 @@ final class BundleSecurity implements TransportSecurity {
         bundles.addBundleUpdateHandler(name, renewed -> {
             try {
                 use(Managers.of(renewed));
+                warning = null;
                 log.info("New connections between members use the renewed SSL bundle '{}'", name);
             } catch (RuntimeException e) {
                 log.error("The SSL bundle '{}' was renewed but cannot be used; the former one stays in use", name, e);
+                warning = "The renewed SSL bundle '" + name
+                        + "' cannot be used, so the previous certificate stays in use until it expires."
+                        + " Fix the files of the bundle; the log has the cause.";
             }
         });
+    }
+
+    /** Null unless the latest renewal failed. */
+    @Nullable String warning() {
+        return warning;
     }
 
     private synchronized void use(Managers renewed) {

@@ -42,7 +42,8 @@ final class EndpointAccessCheck implements SmartInitializingSingleton {
                 switch (id) {
                     case "raftbackup" -> check(resolver, id, Access.NONE, "download all replicated data");
                     case "raft" -> check(resolver, id, Access.READ_ONLY, "remove members and force a recovery");
-                    case "raftkeys" -> check(resolver, id, Access.READ_ONLY, "shorten the retention of idempotency keys");
+                    case "raftkeys" ->
+                        check(resolver, id, Access.READ_ONLY, "shorten the retention of idempotency keys");
                     case "raftlocks" -> check(resolver, id, Access.READ_ONLY, "release locks");
                     default -> {}
                 }

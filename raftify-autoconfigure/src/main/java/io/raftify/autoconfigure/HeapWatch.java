@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,6 +44,7 @@ final class HeapWatch implements AutoCloseable {
         return thread;
     });
 
+    private final AtomicLong failures = new AtomicLong();
     private volatile @Nullable String warning;
     private long checks;
     private long nextLogAt = System.nanoTime();
@@ -52,17 +54,32 @@ final class HeapWatch implements AutoCloseable {
     }
 
     void start() {
+        node.addWarning(
+                "checkFailing",
+                () -> failures.get() < CONSECUTIVE_CHECKS
+                        ? null
+                        : "The heap check keeps failing, so a lack of memory may go unnoticed. Fix the cause that the log names.");
         var unused = timer.scheduleWithFixedDelay(
                 () -> {
                     try {
                         check(usedAfterCollection(), Runtime.getRuntime().maxMemory());
+                        failures.set(0);
                     } catch (IOException | RuntimeException failure) {
-                        log.debug("The heap check is skipped once", failure);
+                        failed(failure);
                     }
                 },
                 2,
                 2,
                 TimeUnit.SECONDS);
+    }
+
+    /** A single failure is normal: a snapshot may be deleted while its size is read. */
+    void failed(Exception failure) {
+        if (failures.incrementAndGet() == CONSECUTIVE_CHECKS) {
+            log.warn("The heap check keeps failing", failure);
+        } else {
+            log.debug("The heap check is skipped once", failure);
+        }
     }
 
     @Nullable String warning() {

@@ -91,12 +91,17 @@ class MemberConfiguration {
             RaftNodeSettings settings,
             HistoryGuard history,
             RaftifyProperties properties,
+            PropertyPreparation prepared,
             ConfigurableApplicationContext context) {
         RepairSettings configured = MemberSettings.repair(properties.repair());
         if (configured.automatic()) {
             node.configureRepair(configured);
         }
         format.applyTo(node);
+        if (settings.security() instanceof BundleSecurity bundle) {
+            node.addWarning("certificateNotRenewed", bundle::warning);
+        }
+        node.addWarning("checkSkipped", prepared::warning);
         return new MemberLifecycle(node, settings, history, context);
     }
 

@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.InstantiationAwareBeanPostProcessor;
@@ -23,6 +24,7 @@ final class PropertyPreparation implements BeanFactoryPostProcessor {
     private final ConfigurableEnvironment environment;
     private Map<String, String> peers = Map.of();
     private boolean prepared;
+    private volatile @Nullable String warning;
 
     PropertyPreparation(ConfigurableEnvironment environment) {
         this.environment = environment;
@@ -53,6 +55,12 @@ final class PropertyPreparation implements BeanFactoryPostProcessor {
         }
         PropertyValues values = new PropertyValues(environment, sources(beans));
         List<KnownProperty> known = KnownProperty.load(beans.getBeanClassLoader());
+        if (known.isEmpty()) {
+            warning =
+                    "Misspelled raftify properties are not reported, because the configuration metadata of raftify is missing or unreadable."
+                            + " Keep the file META-INF/spring-configuration-metadata.json of raftify-autoconfigure when you repackage it.";
+            LoggerFactory.getLogger(PropertyPreparation.class).warn("{}", warning);
+        }
         new UnknownProperties(known, values).report();
         known.forEach(property -> ScalarProperties.normalize(property, values));
         if (configuresMember(beans)) {
@@ -62,6 +70,11 @@ final class PropertyPreparation implements BeanFactoryPostProcessor {
             values.set(PeersProperty.NAME, ""); // Unused, but the binder would reject a string.
         }
         prepared = true;
+    }
+
+    /** Null if the properties were checked. */
+    @Nullable String warning() {
+        return warning;
     }
 
     private void prepareMember(PropertyValues values, Standalone standalone) {

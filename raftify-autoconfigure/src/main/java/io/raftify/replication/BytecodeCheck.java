@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,7 +15,7 @@ import org.springframework.core.NativeDetector;
 
 /**
  * Refuses a bean whose code would run commands on one member alone, and reports what would make members differ. A bean
- * whose class files cannot be read, as in a native image, is not checked, and taken.
+ * whose class files cannot be read, as in a native image, is accepted with a warning.
  */
 final class BytecodeCheck {
 
@@ -24,24 +25,27 @@ final class BytecodeCheck {
     private static final int MOST_LINES = 100;
 
     private final DeterminismCheck severity;
+    private final Consumer<String> skipped;
     private final Map<String, String> usedTasks = new TreeMap<>();
 
-    BytecodeCheck(DeterminismCheck severity) {
+    /** @param skipped receives the warning for each check that cannot be made */
+    BytecodeCheck(DeterminismCheck severity, Consumer<String> skipped) {
+        this.skipped = skipped;
         this.severity = severity;
     }
 
     /** @throws ReplicatedBeanException if the bean is refused */
     void check(CheckedBean bean) {
         if (NativeDetector.inNativeImage()) {
+            skip(bean, "a native image has no class files", "Run the application on a JVM.");
             return;
         }
         Inspection inspection = Inspection.of(bean.type(), StreamedState.class);
         if (inspection.unread() != null) {
-            log.warn(
-                    "Replicated bean '{}' is not checked for calls past its proxy and for what could make members differ,"
-                            + " since its class files cannot be read: {}",
-                    bean.name(),
-                    inspection.unread());
+            skip(
+                    bean,
+                    inspection.unread(),
+                    "Make the class files readable as resources, compile for an older Java release, or split the bean.");
         }
         if (!inspection.refusals().isEmpty()) {
             throw refused(bean, inspection.refusals());
@@ -63,6 +67,12 @@ final class BytecodeCheck {
                     "Change what is named, or mark a method that a person has found to be the same on every member"
                             + " @Deterministic(\"why\").");
         }
+    }
+
+    private void skip(CheckedBean bean, String cause, String action) {
+        skipped.accept("Replicated bean '" + bean.name()
+                + "' is not checked for calls past its proxy and for what could make members differ,"
+                + " since its class files cannot be read: " + cause + ". " + action);
     }
 
     /** Only warns, because a test slice may leave a handler out. */

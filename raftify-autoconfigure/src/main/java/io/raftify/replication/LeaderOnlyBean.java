@@ -9,6 +9,7 @@ import java.lang.reflect.Proxy;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,6 @@ import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
-import org.springframework.core.NativeDetector;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
@@ -62,7 +62,8 @@ final class LeaderOnlyBean {
                 .toList();
     }
 
-    void checkDeclarations(@Nullable BeanDefinition definition) {
+    /** @param skipped receives the warning if a check cannot be made */
+    void checkDeclarations(@Nullable BeanDefinition definition, Consumer<String> skipped) {
         Set<String> callbacks = lifecycleCallbacks(definition);
         for (Method method : methods) {
             checkModifiers(method);
@@ -74,7 +75,7 @@ final class LeaderOnlyBean {
                                 + " Move the work to an @EventListener for LeaderChanged.");
             }
         }
-        checkSelfInvocations();
+        checkSelfInvocations(skipped);
     }
 
     private void checkModifiers(Method method) {
@@ -139,19 +140,20 @@ final class LeaderOnlyBean {
         return names;
     }
 
-    private void checkSelfInvocations() {
-        if (NativeDetector.inNativeImage() || type.isHidden() || Proxy.isProxyClass(type)) {
+    private void checkSelfInvocations(Consumer<String> skipped) {
+        // These classes only delegate.
+        if (type.isHidden() || Proxy.isProxyClass(type)) {
             return;
         }
         List<String> calls;
         try {
             calls = SelfInvocations.find(type, guarded);
         } catch (RuntimeException | LinkageError unreadable) {
-            log.warn(
-                    "Bean '{}' was not checked for self-invocation because its class files cannot be read: {}."
-                            + " Call its @LeaderOnly methods only from other beans.",
-                    name,
-                    unreadable.toString());
+            String warning = "Bean '" + name
+                    + "' was not checked for self-invocation because its class files cannot be read: " + unreadable
+                    + ". Make them readable as resources, and call its @LeaderOnly methods only from other beans.";
+            log.warn("{}", warning);
+            skipped.accept(warning);
             return;
         }
         if (!calls.isEmpty()) {

@@ -1,8 +1,10 @@
 package io.raftify.replication;
 
+import io.raftify.node.RaftNode;
 import java.lang.reflect.Modifier;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
 import org.springframework.aop.Pointcut;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.scope.ScopedObject;
@@ -25,6 +27,9 @@ public final class LeaderOnlyCheck
     private final Pointcut pointcut;
     private final Map<Key, LeaderOnlyBean> checked = new ConcurrentReferenceHashMap<>();
 
+    /** The warning for each bean that could not be checked. */
+    private final Map<String, String> skipped = new ConcurrentSkipListMap<>();
+
     public LeaderOnlyCheck(ConfigurableListableBeanFactory beanFactory, Pointcut pointcut) {
         this.beanFactory = beanFactory;
         this.pointcut = pointcut;
@@ -36,8 +41,13 @@ public final class LeaderOnlyCheck
         return bean;
     }
 
+    /** A mock is returned without its proxies: stubbing must reach it on any member. */
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
+        Object target = BeanCheck.target(bean);
+        if (hasLeaderOnlyMethods(ClassUtils.getUserClass(target)) && Mocks.isMock(target)) {
+            return target;
+        }
         checkInstance(beanFactory, name, bean).ifPresent(found -> found.checkPostProcessed(bean));
         return bean;
     }
@@ -45,6 +55,10 @@ public final class LeaderOnlyCheck
     /** Covers the beans that were not post-processed here: lazy, created early, registered as objects, or in a parent context. */
     @Override
     public void afterSingletonsInstantiated() {
+        beanFactory
+                .getBeanProvider(RaftNode.class)
+                .ifUnique(node -> node.addWarning(
+                        "checkSkipped", () -> skipped.isEmpty() ? null : String.join(" ", skipped.values())));
         Object next = beanFactory;
         while (next instanceof ConfigurableListableBeanFactory factory) {
             checkAll(factory);
@@ -92,7 +106,9 @@ public final class LeaderOnlyCheck
         }
         return Optional.ofNullable(checked.computeIfAbsent(new Key(name, type), unused -> {
             LeaderOnlyBean bean = new LeaderOnlyBean(name, type, pointcut.getMethodMatcher());
-            bean.checkDeclarations(factory.containsBeanDefinition(name) ? factory.getMergedBeanDefinition(name) : null);
+            bean.checkDeclarations(
+                    factory.containsBeanDefinition(name) ? factory.getMergedBeanDefinition(name) : null,
+                    warning -> skipped.putIfAbsent(name, warning));
             return bean;
         }));
     }

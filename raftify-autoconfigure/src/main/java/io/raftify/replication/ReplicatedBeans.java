@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -98,6 +99,7 @@ public final class ReplicatedBeans implements SmartInitializingSingleton {
                 beanFactory.registerDependentBean(name, BEAN_NAME);
                 bytecode.check(checked);
                 scan.state().forEach(field -> rollback.check(bean.name(), field));
+                checkDigest(bean);
                 found.add(bean);
             }
         }
@@ -120,7 +122,24 @@ public final class ReplicatedBeans implements SmartInitializingSingleton {
     private BytecodeCheck bytecodeCheck() {
         ReplicationSettings settings =
                 beanFactory.getBeanProvider(ReplicationSettings.class).getIfAvailable();
-        return new BytecodeCheck(settings != null ? settings.determinismCheck() : DeterminismCheck.WARN);
+        return new BytecodeCheck(
+                settings != null ? settings.determinismCheck() : DeterminismCheck.WARN, this::checkSkipped);
+    }
+
+    private void checkSkipped(String message) {
+        LoggerFactory.getLogger(ReplicatedBeans.class).warn("{}", message);
+        addWarning("checkSkipped", message);
+    }
+
+    /** Overriding {@link StreamedState#digest} to return null is a decision; inheriting the default may be an oversight. */
+    private void checkDigest(ReplicatedBean bean) {
+        if (bean.target() instanceof StreamedState
+                && ClassUtils.getMethod(bean.type(), "digest").getDeclaringClass() == StreamedState.class) {
+            checkSkipped(
+                    "The streamed state of bean '" + bean.name()
+                            + "' is not compared between members, because it has no digest."
+                            + " Override StreamedState.digest(); return null from it to accept that divergence goes unnoticed.");
+        }
     }
 
     /** Also the proof that the state, as the application starts with it, can be written at all. */

@@ -54,7 +54,8 @@ public interface StreamedState {
 
     /**
      * A digest of the state as it is now, the same on every member whose state is the same. Called while no command runs.
-     * Members compare it to find out whether they have diverged; null, the default, leaves the state out of that.
+     * Members compare it to find out whether they have diverged; null leaves the state out of that. A bean that does not
+     * override this method causes the warning {@code checkSkipped}.
      */
     default byte @Nullable [] digest() {
         return null;

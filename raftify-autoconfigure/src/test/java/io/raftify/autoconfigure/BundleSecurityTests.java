@@ -3,6 +3,9 @@ package io.raftify.autoconfigure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.when;
 
 import io.raftify.member.FreePorts;
 import io.raftify.node.NodeStartException;
@@ -14,6 +17,7 @@ import java.security.cert.Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
@@ -23,6 +27,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.ssl.DefaultSslBundleRegistry;
+import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.SslBundleKey;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Configuration;
@@ -80,6 +87,36 @@ class BundleSecurityTests {
                                         () -> assertThat(presentedTo(client)).isNotEqualTo(first));
                     }
                 });
+    }
+
+    @Test
+    void unusableRenewalKeepsTheCertificateAndWarnsUntilItIsFixed() {
+        application.run(context -> {
+            DefaultSslBundleRegistry bundles = context.getBean(DefaultSslBundleRegistry.class);
+            SslBundle usable = bundles.getBundle("members");
+            SSLContext client = usable.createSslContext();
+            RaftNodeSettings settings =
+                    new MemberSettings(context.getBean(RaftifyProperties.class), bundles).settings();
+            BundleSecurity security = (BundleSecurity) Objects.requireNonNull(settings.security());
+            try (GrpcMemberTransport member = new GrpcMemberTransport(settings)) {
+                member.start((peer, kind, payload, responder) -> {});
+                Certificate first = presentedTo(client);
+
+                bundles.updateBundle("members", SslBundle.of(usable.getStores(), SslBundleKey.of(null, "absent")));
+                assertThat(security.warning()).contains("'members' cannot be used");
+
+                SslBundle withoutKeys = mock(SslBundle.class, RETURNS_DEEP_STUBS);
+                when(withoutKeys.getManagers().getKeyManagers()).thenReturn(new KeyManager[0]);
+                bundles.updateBundle("members", withoutKeys);
+                assertThat(presentedTo(client)).isEqualTo(first);
+                assertThat(member.certificateWarning()).contains("previous one stays in use");
+
+                bundles.updateBundle("members", usable);
+                presentedTo(client);
+                assertThat(security.warning()).isNull();
+                assertThat(member.certificateWarning()).isNull();
+            }
+        });
     }
 
     @Test

@@ -3,10 +3,9 @@ package io.raftify.autoconfigure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.member.FreePorts;
-import org.springframework.boot.convert.ApplicationConversionService;
-import java.util.stream.Collectors;
-import java.util.regex.Pattern;
 import io.raftify.node.RaftNode;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,6 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.actuate.autoconfigure.endpoint.EndpointAutoConfiguration;
 import org.springframework.boot.actuate.autoconfigure.endpoint.web.WebEndpointAutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.convert.ApplicationConversionService;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -23,10 +23,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 class EndpointAccessCheckTests {
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     *      | endpoints.access.default=read-only                                         | raftbackup
                     *      | endpoints.access.default=unrestricted                                      | raft raftbackup raftkeys
                     *      | endpoints.enabled-by-default=true                                          | raft raftbackup raftkeys
@@ -42,7 +39,8 @@ class EndpointAccessCheckTests {
     void warnsOfEachEndpointThatOnlyAGlobalSettingOpens(
             String exposure, String settings, String expected, CapturedOutput output) {
         new WebApplicationContextRunner()
-                .withInitializer(context -> context.getEnvironment().setConversionService(new ApplicationConversionService()))
+                .withInitializer(
+                        context -> context.getEnvironment().setConversionService(new ApplicationConversionService()))
                 .withConfiguration(AutoConfigurations.of(
                         EndpointAutoConfiguration.class,
                         WebEndpointAutoConfiguration.class,
@@ -53,19 +51,25 @@ class EndpointAccessCheckTests {
                         "raftify.storage.type=memory",
                         "raftify.cluster.peers.n1=127.0.0.1:" + FreePorts.one(),
                         "management.endpoints.web.exposure.include=" + exposure)
-                .withPropertyValues(settings.replaceAll("(^| )", "$1management.").split(" ", -1))
+                .withPropertyValues(
+                        settings.replaceAll("(^| )", "$1management.").split(" ", -1))
                 .run(context -> {
                     String warning = context.getBean(RaftNode.class).warnings().getOrDefault("endpointOpen", "");
 
                     assertThat(endpointsIn(warning)).isEqualTo(expected);
                     assertThat(endpointsIn(output.getAll())).isEqualTo(expected);
                     if (!expected.isEmpty()) {
-                        assertThat(warning).contains("because management." + settings.substring(0, settings.indexOf('=')));
+                        assertThat(warning)
+                                .contains("because management." + settings.substring(0, settings.indexOf('=')));
                     }
                 });
     }
 
     private static String endpointsIn(String text) {
-        return Pattern.compile("The endpoint '(\\w+)' lets").matcher(text).results().map(each -> each.group(1)).collect(Collectors.joining(" "));
+        return Pattern.compile("The endpoint '(\\w+)' lets")
+                .matcher(text)
+                .results()
+                .map(each -> each.group(1))
+                .collect(Collectors.joining(" "));
     }
 }

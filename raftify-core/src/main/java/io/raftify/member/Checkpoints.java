@@ -40,6 +40,7 @@ final class Checkpoints implements ReplicaTables, MemberTables.Owner {
     private final FailStop failStop;
     private final DiskRoom room;
     private final long leastDueBytes;
+    private final boolean hasDisk;
     private final MemberTables tables;
 
     private boolean pausing;
@@ -63,12 +64,10 @@ final class Checkpoints implements ReplicaTables, MemberTables.Owner {
         this.failStop = failStop;
         this.room = room;
         this.leastDueBytes = dueBytes(settings.snapshotBytes());
+        this.hasDisk = !snapshots.temporary();
         Path parent = Objects.requireNonNullElse(settings.dataDir(), snapshots.path());
         this.tables = new MemberTables(
-                parent.resolve(SnapshotTables.NAME).toAbsolutePath().normalize(),
-                !snapshots.temporary(),
-                leastDueBytes,
-                this);
+                parent.resolve(SnapshotTables.NAME).toAbsolutePath().normalize(), hasDisk, leastDueBytes, this);
     }
 
     /** The overlay size that makes a checkpoint due, given the setting for the log; that may be 0. */
@@ -190,6 +189,17 @@ final class Checkpoints implements ReplicaTables, MemberTables.Owner {
     @Override
     public long storedBytes() {
         return tables.storedBytes();
+    }
+
+    @Override
+    public @Nullable String heapWarning() {
+        String obstacle = tables.obstacle();
+        if (obstacle == null && !(warnedOfHeap && hasDisk)) {
+            return null;
+        }
+        return "Stored maps and idempotency keys stay in the heap. "
+                + Objects.requireNonNullElse(obstacle, "Add the dependency io.raftify:raftify-lmdb.")
+                + " Then restart, and check with 'raftify keys' whether the key budget was reduced to fit the heap.";
     }
 
     @Override

@@ -55,6 +55,7 @@ final class DiskRoom implements SnapshotSchedule.Room {
     private final Supplier<Membership> members;
     private final Supplier<List<String>> peersShortOfRoom;
     private volatile @Nullable Shortage shortage;
+    private volatile @Nullable String warning;
     private volatile long left = Long.MAX_VALUE;
 
     /** Like {@link #left}, plus what the log can reuse within its own files. */
@@ -152,11 +153,20 @@ final class DiskRoom implements SnapshotSchedule.Room {
                 known = Files.getFileStore(measured);
                 disk = known;
             }
-            return Math.min(known.getUsableSpace(), ENDLESS);
+            long free = Math.min(known.getUsableSpace(), ENDLESS);
+            warning = null;
+            return free;
         } catch (IOException unknown) {
             log.debug("Member {} cannot see how much room its disk has", self, unknown);
+            warning = "The free space of " + measured + " cannot be measured (" + unknown
+                    + "), so a full disk will stop this member. Check the mount, or set raftify.storage.min-free-space=0 to accept that.";
             return Long.MAX_VALUE; // Writing will show.
         }
+    }
+
+    /** Null unless the latest measurement failed. */
+    @Nullable String warning() {
+        return warning;
     }
 
     /** Less than what a follower leaves when it takes no more entries: a snapshot is how the log gets shorter. */

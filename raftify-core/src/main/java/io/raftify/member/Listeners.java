@@ -30,6 +30,7 @@ final class Listeners {
     private final AtomicLong elections = new AtomicLong();
     private final String self;
     private final ExecutorService telling;
+    private volatile boolean dropping;
 
     Listeners(String self) {
         this.self = self;
@@ -96,16 +97,26 @@ final class Listeners {
         }
         try {
             telling.execute(() -> listeners.forEach(listener -> tell(listener, call)));
+            dropping = false;
         } catch (RejectedExecutionException untold) {
             if (telling.isShutdown()) {
                 log.debug("What happens to a member after it was closed is not told");
             } else {
+                dropping = true;
                 log.warn(
                         "A listener of member {} blocks: {} calls wait for it, and what happens now is not told",
                         self,
                         MOST_UNTOLD);
             }
         }
+    }
+
+    /** Null unless the latest event was dropped. Divergence detection is a listener too. */
+    @Nullable String warning() {
+        return dropping
+                ? "Events of the member are dropped and divergence may go unnoticed, because a listener blocks."
+                        + " Take a thread dump, and move the blocking work out of the listener."
+                : null;
     }
 
     /** What has happened by now is still told. */

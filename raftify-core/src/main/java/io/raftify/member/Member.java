@@ -90,6 +90,11 @@ final class Member implements RaftNode {
             formatLevel = member.format()::level;
             return member;
         });
+        warnings.add("tablesInHeap", () -> {
+            RunningMember member = runs.running();
+            return member == null ? null : member.tables().heapWarning();
+        });
+        warnings.add("listenerBlocked", listeners::warning);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.raftify.member;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /** What the engine needs to know about a replica's tables. The defaults describe a replica without any. Thread-safe. */
 public interface ReplicaTables {
@@ -32,6 +33,11 @@ public interface ReplicaTables {
     /** Approximately what a snapshot transfer sends besides the state file. */
     default long storedBytes() {
         return 0;
+    }
+
+    /** The warning that rows stay in the heap although the member has a disk; null if they do not. */
+    default @Nullable String heapWarning() {
+        return null;
     }
 
     /** The self-contained table file for the snapshot with this state file. */

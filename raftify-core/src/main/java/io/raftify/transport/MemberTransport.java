@@ -43,6 +43,11 @@ public interface MemberTransport extends AutoCloseable {
      */
     default void joinFrom(@Nullable PeerAddress address) {}
 
+    /** The warning that a renewed certificate is not in use; null if there is none. */
+    default @Nullable String certificateWarning() {
+        return null;
+    }
+
     /**
      * Waits, after {@link #start} and for a few seconds at most, until members that keep dialling this one have had time to reach {@link
      * InboundHandler#dialledBy}.

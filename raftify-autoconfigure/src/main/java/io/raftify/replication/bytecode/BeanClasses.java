@@ -44,6 +44,7 @@ final class BeanClasses {
     private final Map<String, Method> methods = new HashMap<>();
     private final Map<String, Mark> marks = new HashMap<>();
     private final Map<String, Optional<ClassNode>> files = new HashMap<>();
+    private final Set<String> withoutFile = new LinkedHashSet<>();
     private final Map<String, Set<String>> supertypes = new HashMap<>();
 
     BeanClasses(Class<?> bean, Class<?> ownForm) {
@@ -122,6 +123,9 @@ final class BeanClasses {
         ClassLoader loader = Objects.requireNonNull(bean.getClassLoader());
         try (InputStream in = loader.getResourceAsStream(name + ".class")) {
             if (in == null) {
+                if (load(name) != null) {
+                    withoutFile.add(name.replace('/', '.'));
+                }
                 return Optional.empty();
             }
             ClassNode node = new ClassNode();
@@ -130,6 +134,11 @@ final class BeanClasses {
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);
         }
+    }
+
+    /** Why some of the classes that were looked for so far are not inspected; null if all are. */
+    @Nullable String unread() {
+        return withoutFile.isEmpty() ? null : "there is no class file for " + String.join(", ", withoutFile);
     }
 
     /** The bean's class first. */

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param refusals what would surely run on one member alone
  * @param findings what could make members differ, each with its place and what to write instead
  * @param tasks the constant names that are passed to {@code schedule} or {@code cancel}, each with one such place
- * @param unread why nothing is known about the bean; null if it could be looked at
+ * @param unread why the bean or some of the classes that it uses were not inspected; null if all were
  */
 public record Inspection(
         List<Refusal> refusals,

@@ -45,6 +45,10 @@ final class Report {
     }
 
     Inspection inspection(Map<String, String> tasks) {
-        return new Inspection(List.copyOf(refusals), List.copyOf(findings.values()), tasks, null);
+        return new Inspection(
+                List.copyOf(refusals),
+                List.copyOf(findings.values()),
+                tasks,
+                program.classes().unread());
     }
 }

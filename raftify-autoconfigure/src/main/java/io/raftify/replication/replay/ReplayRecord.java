@@ -57,7 +57,7 @@ public final class ReplayRecord implements AutoCloseable {
     private long lastIndex;
     private long retryAt = System.nanoTime();
     private boolean unsynced;
-    private boolean failing;
+    private volatile boolean failing;
     private boolean closed;
 
     /** Opens the record. Nothing is created before the first write. */
@@ -94,6 +94,15 @@ public final class ReplayRecord implements AutoCloseable {
 
     public synchronized boolean isEmpty() {
         return files.isEmpty();
+    }
+
+    /** Null unless the latest write failed. Does not block. */
+    public @Nullable String warning() {
+        return failing
+                ? "The replay record in " + directory
+                        + " cannot be written, so a replay by edited code would go unchecked."
+                        + " Fix the cause that the log names, and take a snapshot before the next deployment."
+                : null;
     }
 
     /** The files that reach this log index or a later one, oldest first. */

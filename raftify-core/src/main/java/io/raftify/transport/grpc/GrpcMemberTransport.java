@@ -95,6 +95,12 @@ public final class GrpcMemberTransport implements MemberTransport {
     }
 
     @Override
+    public @Nullable String certificateWarning() {
+        MutualTls tls = self.tls();
+        return tls == null ? null : tls.warning();
+    }
+
+    @Override
     public synchronized void start(InboundHandler handler) {
         if (closed || server != null) {
             throw new IllegalStateException(closed ? "closed" : "started already");

@@ -51,7 +51,7 @@ final class MutualTls {
     private final TransportSecurity security;
     // for accepted connections
     private @Nullable SslContext present;
-    private boolean renewalFailed;
+    private volatile boolean renewalFailed;
 
     MutualTls(String nodeId, TransportSecurity security) {
         this.nodeId = nodeId;
@@ -98,6 +98,12 @@ final class MutualTls {
             }
         }
         return Objects.requireNonNull(present).newHandler(allocator, handshakes);
+    }
+
+    @Nullable String warning() {
+        return renewalFailed
+                ? "The renewed certificate cannot be used, so the previous one stays in use until it expires. Fix the cause that the log names."
+                : null;
     }
 
     private SslContext serverContext() throws GeneralSecurityException, SSLException {

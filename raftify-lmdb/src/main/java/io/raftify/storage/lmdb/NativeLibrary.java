@@ -78,7 +78,8 @@ final class NativeLibrary {
     private static void delete(Path directory) {
         try {
             for (Path file : DurableFiles.list(directory)) {
-                if (String.valueOf(file.getFileName()).matches("(lmdbjava-|jffi).*") && !file.toFile().delete()) {
+                if (String.valueOf(file.getFileName()).matches("(lmdbjava-|jffi).*")
+                        && !file.toFile().delete()) {
                     log.debug("{} is in use, and is left for the next start to delete", file);
                 }
             }

@@ -26,7 +26,9 @@ class UnusableTemporaryDirectoryTests {
         Files.createFile(root.resolve("native/lmdbjava-native-library-1.so"));
 
         assertThat(run(Tables.class, root)).isEqualTo("result on disk, 1 file");
-        assertThat(root.resolve("native")).as("what this process and a killed one extracted").doesNotExist();
+        assertThat(root.resolve("native"))
+                .as("what this process and a killed one extracted")
+                .doesNotExist();
     }
 
     @Test
@@ -38,7 +40,8 @@ class UnusableTemporaryDirectoryTests {
         String unusable =
                 System.getProperty("raftify.test.noexec", root.resolve("absent").toString());
         // jffi would fall back to the working directory, which is often read-only.
-        try (ForkedJvm jvm = ForkedJvm.run(main, List.of("-Djava.io.tmpdir=" + unusable, "-Duser.dir=" + unusable), root)) {
+        try (ForkedJvm jvm =
+                ForkedJvm.run(main, List.of("-Djava.io.tmpdir=" + unusable, "-Duser.dir=" + unusable), root)) {
             return jvm.lineStartingWith("result");
         }
     }
@@ -50,14 +53,18 @@ class UnusableTemporaryDirectoryTests {
                 member.checkpoint();
                 member.restart();
                 member.assertFilled(1_000, 1);
-                System.out.println(member.tables.isOnDisk() ? "result on disk, " + member.files().size() + " file" : "result in the heap");
+                System.out.println(
+                        member.tables.isOnDisk()
+                                ? "result on disk, " + member.files().size() + " file"
+                                : "result in the heap");
             }
         }
     }
 
     static final class Store {
         public static void main(String[] arguments) {
-            LmdbMemberStore.open(Path.of(arguments[0], "data"), "test", "n1", 1 << 20).close();
+            LmdbMemberStore.open(Path.of(arguments[0], "data"), "test", "n1", 1 << 20)
+                    .close();
             System.out.println("result opened, property " + System.getProperty("lmdbjava.extract.dir"));
         }
     }
