@@ -81,6 +81,9 @@ class WallsTests {
     static final ArchRule stored_maps_know_no_images = roomSees("stored", "encoding", "bytecode");
 
     @ArchTest
+    static final ArchRule isolation_knows_no_beans = roomSees("isolation", "encoding", "graph", "stored", "bytecode");
+
+    @ArchTest
     static final ArchRule upgrade_does_not_see_divergence = roomSees("upgrade", "encoding", "state", "wire");
 
     @ArchTest

@@ -1,10 +1,10 @@
 package io.raftify.replication;
 
-/** The extension point after apply. It is called outside the state lock, never blocks, and runs no application code. */
+/** The extension point after apply. It is called outside the state lock, never blocks, and runs no listener. */
 record AfterApply(EventQueue events, StateWaiters waiters) {
 
-    AfterApply(StateGate gate) {
-        this(new EventQueue(), new StateWaiters(gate));
+    AfterApply(StateGate gate, StateExits exits) {
+        this(new EventQueue(exits::event), new StateWaiters(gate, exits));
     }
 
     void applied(long index, CommandEffects effects) {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,6 +25,7 @@ final class EventQueue {
 
     private final ScheduledExecutorService executor = DaemonThreads.executor("raftify-events", 1);
     private final Deque<Object> queue = new ArrayDeque<>();
+    private final UnaryOperator<Object> copy;
 
     private volatile @Nullable Connection connection;
     private volatile @Nullable Thread dispatcher;
@@ -37,6 +39,11 @@ final class EventQueue {
     private boolean draining;
     private boolean overflowReported;
     private long dropped;
+
+    /** @param copy separates an event from the state, before the next command changes that */
+    EventQueue(UnaryOperator<Object> copy) {
+        this.copy = copy;
+    }
 
     void start(RaftNode node, Consumer<Object> listeners) {
         connection = new Connection(node, listeners);
@@ -66,7 +73,7 @@ final class EventQueue {
             return;
         }
         if (queue.size() + events.size() <= CAPACITY) {
-            enqueue(events);
+            enqueue(events.stream().map(copy).toList());
             return;
         }
         dropped += queue.size() + events.size();

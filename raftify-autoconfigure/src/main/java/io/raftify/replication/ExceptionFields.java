@@ -2,10 +2,6 @@ package io.raftify.replication;
 
 import com.google.protobuf.ByteString;
 import io.raftify.replication.encoding.CborFormat;
-import io.raftify.replication.encoding.ImmutableTypes;
-import io.raftify.replication.graph.GraphCopy;
-import io.raftify.replication.graph.Shape;
-import io.raftify.replication.graph.Shapes;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -13,8 +9,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.core.ResolvableType;
 import sun.reflect.ReflectionFactory;
 
@@ -27,10 +21,7 @@ final class ExceptionFields {
     /** In bytes; it is kept with the outcome, as a message is. */
     private static final int LARGEST = 64 << 10;
 
-    private static final int DEEPEST_CAUSE = 16;
-    private static final Logger log = LoggerFactory.getLogger(ExceptionFields.class);
     private static final CborFormat FORMAT = new CborFormat();
-    private static final Shapes SHAPES = new Shapes(FORMAT);
 
     /** Asking what can be written costs more than writing it. */
     private static final ClassValue<Own> OF = new ClassValue<>() {
@@ -46,13 +37,11 @@ final class ExceptionFields {
      * The fields of a class by name.
      *
      * @param complete whether all of them can be written; if not, none is
-     * @param changeable those that hold what others may change, and that can be copied
      */
-    private record Own(Map<String, Field> fields, boolean complete, Map<Field, Shape> changeable) {}
+    private record Own(Map<String, Field> fields, boolean complete) {}
 
     private static Own find(Class<?> type) {
         Map<String, Field> fields = new LinkedHashMap<>();
-        Map<Field, Shape> changeable = new LinkedHashMap<>();
         boolean complete = true;
         for (Class<?> level = type; level != null && level != Throwable.class; level = level.getSuperclass()) {
             for (Field field : level.getDeclaredFields()) {
@@ -61,11 +50,6 @@ final class ExceptionFields {
                 }
                 ResolvableType declared = ResolvableType.forField(field);
                 boolean usable = !field.isSynthetic() && field.trySetAccessible();
-                if (usable
-                        && !ImmutableTypes.contains(declared)
-                        && SHAPES.problemWith(declared).isEmpty()) {
-                    changeable.put(field, SHAPES.of(declared));
-                }
                 if (!Modifier.isTransient(field.getModifiers())) {
                     complete &= usable
                             && FORMAT.problemWith(declared).isEmpty()
@@ -73,7 +57,7 @@ final class ExceptionFields {
                 }
             }
         }
-        return new Own(complete ? fields : Map.of(), complete, changeable);
+        return new Own(complete ? fields : Map.of(), complete);
     }
 
     /** Empty also if they cannot be written, or are too large. */
@@ -94,28 +78,6 @@ final class ExceptionFields {
             }
         }
         return written;
-    }
-
-    /** Puts copies in the place of what others may change, also in its causes. To be called before another command runs. */
-    static void separate(Throwable thrown) {
-        int depth = 0;
-        for (Throwable each = thrown; each != null && depth < DEEPEST_CAUSE; each = Breakdown.cause(each)) {
-            for (Map.Entry<Field, Shape> field :
-                    OF.get(each.getClass()).changeable().entrySet()) {
-                try {
-                    field.getKey()
-                            .set(
-                                    each,
-                                    GraphCopy.of(
-                                            SHAPES,
-                                            field.getValue(),
-                                            field.getKey().get(each)));
-                } catch (IllegalAccessException | RuntimeException notCopied) {
-                    log.debug("{} of an exception is passed on as it is", field.getKey(), notCopied);
-                }
-            }
-            depth++;
-        }
     }
 
     /** Makes one without its own constructor, which would make another message of the message; null if it would not be equal. */

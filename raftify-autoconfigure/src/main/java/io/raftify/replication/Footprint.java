@@ -50,6 +50,7 @@ final class Footprint {
 
     private final Set<String> visited = new HashSet<>();
     private final Set<Class<?>> classes = new LinkedHashSet<>();
+    private final Set<Class<?>> types = new HashSet<>();
     private boolean open;
 
     static boolean isInert(Class<?> type) {
@@ -116,6 +117,7 @@ final class Footprint {
                 && isContainer(type.toClass())
                 && isPlain(value)) {
             fixed.put(value, kindOf(type));
+            types.add(type.toClass());
             elementsOf(type).forEach(this::add);
         } else {
             add(type);
@@ -125,6 +127,7 @@ final class Footprint {
     /** Adds any object of the type, and all that it refers to. */
     void add(ResolvableType type) {
         Class<?> raw = type.toClass();
+        types.add(raw);
         if (raw.isPrimitive() || isInert(raw) || !visited.add(raw.getName() + type)) {
             return;
         }
@@ -158,6 +161,7 @@ final class Footprint {
         fixed.putAll(other.fixed);
         replaceable.addAll(other.replaceable);
         classes.addAll(other.classes);
+        types.addAll(other.types);
         open |= other.open;
     }
 
@@ -180,6 +184,11 @@ final class Footprint {
     /** Whether a declared type, such as an interface, hides what it refers to. */
     boolean isOpen() {
         return open;
+    }
+
+    /** Every declared type, except those inside stored maps. */
+    Set<Class<?>> types() {
+        return types;
     }
 
     /** The application's classes among the types, immutable ones included. */

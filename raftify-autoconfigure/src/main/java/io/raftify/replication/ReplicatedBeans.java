@@ -5,6 +5,8 @@ import io.raftify.node.RaftNode;
 import io.raftify.node.StateMachine;
 import io.raftify.replication.divergence.Divergence;
 import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.isolation.Copier;
+import io.raftify.replication.isolation.MethodIsolation;
 import io.raftify.replication.state.ApplicationState;
 import io.raftify.replication.state.UnfitStateException;
 import io.raftify.replication.upgrade.AppliedCommands;
@@ -41,9 +43,10 @@ public final class ReplicatedBeans implements SmartInitializingSingleton {
     private final ProxiedBeans proxied;
     private final RollbackPolicy rollback;
     private final StateGate gate = new StateGate();
-    private final AfterApply afterApply = new AfterApply(gate);
+    private final StateExits exits = new StateExits(gate);
+    private final AfterApply afterApply = new AfterApply(gate, exits);
     private final CommandWatch watch = new CommandWatch();
-    private final ThrownHere thrownHere = new ThrownHere();
+    private final ThrownHere thrownHere = new ThrownHere(exits);
     private final Divergence divergence = new Divergence(gate::condemn, gate::mended);
 
     private final AppliedCommands appliedCommands =
@@ -110,6 +113,7 @@ public final class ReplicatedBeans implements SmartInitializingSingleton {
         OtherContexts.refuseAbove(beanFactory);
         found.beans.values().forEach(this::refuseBesideAnotherStateMachine);
         beginState(found.beans);
+        exits.begin(found.beans.values(), beanFactory);
         atomicScopes = new AtomicScopes(state, found.beans.values());
         List<ReplicatedMethod> methods =
                 found.commands.values().stream().map(Target::method).toList();
@@ -232,6 +236,14 @@ public final class ReplicatedBeans implements SmartInitializingSingleton {
         return gate;
     }
 
+    StateExits exits() {
+        return exits;
+    }
+
+    boolean isReady() {
+        return catalogue != null;
+    }
+
     TaskHandlers tasks() {
         return tasks;
     }
@@ -308,9 +320,16 @@ public final class ReplicatedBeans implements SmartInitializingSingleton {
         return calls.byMethod().computeIfAbsent(called, each -> resolve(calls.bean(), each));
     }
 
-    private static Call resolve(ReplicatedBean bean, Method called) {
+    private Call resolve(ReplicatedBean bean, Method called) {
         Method own = Declarations.own(called, bean.type());
-        return new Call(bean.commands().get(own), bean.queries().get(own), ResultForm.of(own, bean.type()));
+        ReplicatedMethod command = bean.commands().get(own);
+        Freshness query = bean.queries().get(own);
+        return new Call(
+                command,
+                query,
+                ResultForm.of(own, bean.type()),
+                query != null ? exits.ofQuery(bean, own) : null,
+                command == null && query == null ? exits.ofAccessor(bean, own) : null);
     }
 
     private Catalogue filled() {
@@ -340,9 +359,13 @@ public final class ReplicatedBeans implements SmartInitializingSingleton {
         }
     }
 
-    /** Command or query; one of the two is there. */
+    /** A command, a query with its isolation, or another method that reads the state with the copier of its result. */
     record Call(
-            @Nullable ReplicatedMethod command, @Nullable Freshness query, ResultForm form) {}
+            @Nullable ReplicatedMethod command,
+            @Nullable Freshness query,
+            ResultForm form,
+            @Nullable MethodIsolation isolation,
+            @Nullable Copier accessor) {}
 
     /** What calls on one bean mean; a method may be called as the class's own or as an interface's. */
     private record BeanCalls(ReplicatedBean bean, Map<Method, Call> byMethod) {}

@@ -1,8 +1,11 @@
 package io.raftify.replication;
 
+import io.raftify.replication.bytecode.StateAccessors;
+import io.raftify.replication.encoding.ImmutableTypes;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import org.aopalliance.aop.Advice;
@@ -10,6 +13,7 @@ import org.springframework.aop.Pointcut;
 import org.springframework.aop.support.AbstractPointcutAdvisor;
 import org.springframework.aop.support.StaticMethodMatcherPointcut;
 import org.springframework.core.Ordered;
+import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ConcurrentReferenceHashMap;
 
@@ -58,7 +62,18 @@ final class ReplicatedMethodAdvisor extends AbstractPointcutAdvisor {
         }
 
         private Set<Method> marked(Class<?> type) {
-            return marked.computeIfAbsent(ClassUtils.getUserClass(type), BeanScan::marked);
+            return marked.computeIfAbsent(ClassUtils.getUserClass(type), MarkedMethods::intercepted);
+        }
+
+        /** The commands and queries, and the other methods whose results may have to be copied. */
+        private static Set<Method> intercepted(Class<?> type) {
+            Set<Method> methods = new HashSet<>(BeanScan.marked(type));
+            if (!methods.isEmpty()) {
+                StateAccessors.find(type, StreamedState.class).stream()
+                        .filter(method -> !ImmutableTypes.contains(ResolvableType.forMethodReturnType(method, type)))
+                        .forEach(methods::add);
+            }
+            return methods;
         }
     }
 }

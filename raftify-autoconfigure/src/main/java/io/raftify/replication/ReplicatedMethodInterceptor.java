@@ -2,7 +2,9 @@ package io.raftify.replication;
 
 import io.raftify.annotation.CommandContext;
 import io.raftify.replication.StateGate.Inside;
+import io.raftify.replication.stored.RangeMap;
 import io.raftify.replication.upgrade.AppliedCommands.Applied;
+import java.lang.reflect.Method;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -10,6 +12,7 @@ import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -37,7 +40,14 @@ final class ReplicatedMethodInterceptor implements MethodInterceptor {
     @Override
     public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
         ReplicatedBeans known = beans.obtain();
+        if (!known.isReady() && noteEarlyAccess(known, invocation)) {
+            return invocation.proceed();
+        }
         ReplicatedBeans.Call call = known.call(invocation.getThis(), invocation.getMethod());
+        if (call.accessor() != null) {
+            // The method itself runs without the lock, because it may block or call commands.
+            return known.exits().copyUnderLock(call.accessor(), invocation.proceed());
+        }
         if (call.command() != null) {
             CallProgress.markStarted();
         }
@@ -52,19 +62,28 @@ final class ReplicatedMethodInterceptor implements MethodInterceptor {
         }
         return call.command() != null
                 ? caller.obtain().call(call.command(), invocation.getArguments())
-                : reader.obtain()
-                        .call(query(call, invocation), invocation.getMethod(), () -> read(known, call, invocation));
+                : reader.obtain().call(query(call, invocation), invocation.getMethod(), () -> read(call, invocation));
+    }
+
+    /** Returns false for a command or query. */
+    private static boolean noteEarlyAccess(ReplicatedBeans known, MethodInvocation invocation) {
+        Class<?> type = ClassUtils.getUserClass(BeanCheck.target(Objects.requireNonNull(invocation.getThis())));
+        Method own = Declarations.own(invocation.getMethod(), type);
+        boolean accessor = !BeanScan.marked(type).contains(own);
+        if (accessor) {
+            known.exits().calledEarly(type, own);
+        }
+        return accessor;
     }
 
     /** Runs the query, while commands wait. */
-    private static @Nullable Object read(ReplicatedBeans known, ReplicatedBeans.Call call, MethodInvocation invocation)
-            throws Throwable {
-        Object value = call.form().settle(invocation.proceed());
-        String live = known.state()
-                .problemWithReturning(value instanceof Optional<?> optional ? optional.orElse(null) : value);
-        if (live != null) {
-            throw new IllegalStateException(
-                    "The query " + ReplicatedBeanException.describe(invocation.getMethod()) + " returned " + live);
+    private static @Nullable Object read(ReplicatedBeans.Call call, MethodInvocation invocation) throws Throwable {
+        Object value = Objects.requireNonNull(call.isolation())
+                .run(invocation.getArguments(), () -> call.form().settle(invocation.proceed()));
+        if (RangeMap.isView(value instanceof Optional<?> optional ? optional.orElse(null) : value)) {
+            throw new IllegalStateException("The query " + ReplicatedBeanException.describe(invocation.getMethod())
+                    + " returned a StoredMap or a view of one, which can be read only within the query. Return a copy of the entries that"
+                    + " the caller needs, such as List.copyOf(map.subMap(from, to).values()).");
         }
         return value;
     }
@@ -80,10 +99,7 @@ final class ReplicatedMethodInterceptor implements MethodInterceptor {
             return call.command() != null
                     ? caller.obtain().start(call.command(), invocation.getArguments())
                     : reader.obtain()
-                            .start(
-                                    query(call, invocation),
-                                    invocation.getMethod(),
-                                    () -> read(known, call, invocation));
+                            .start(query(call, invocation), invocation.getMethod(), () -> read(call, invocation));
         } catch (Throwable failure) {
             return CompletableFuture.failedFuture(failure);
         }

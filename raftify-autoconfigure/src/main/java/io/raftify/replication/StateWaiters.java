@@ -26,6 +26,7 @@ final class StateWaiters implements StateWatch {
     private static final long LONGEST_REST_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final StateGate gate;
+    private final StateExits exits;
     private final Set<Waiter<?>> waiters = ConcurrentHashMap.newKeySet();
     private final ScheduledExecutorService thread = DaemonThreads.executor("raftify-watch", 1);
     private final AtomicLong changes = new AtomicLong();
@@ -35,8 +36,9 @@ final class StateWaiters implements StateWatch {
     @SuppressWarnings("ThreadLocalUsage") // A JVM can hold several members.
     private final ThreadLocal<Boolean> checking = ThreadLocal.withInitial(() -> false);
 
-    StateWaiters(StateGate gate) {
+    StateWaiters(StateGate gate, StateExits exits) {
         this.gate = gate;
+        this.exits = exits;
     }
 
     @Override
@@ -137,7 +139,8 @@ final class StateWaiters implements StateWatch {
             checking.set(true);
             try {
                 if (!result.isDone()) {
-                    T value = query.get();
+                    // A supplier inside the bean can read a replicated field directly.
+                    T value = exits.watched(query.get());
                     if (done.test(value)) {
                         result.complete(value);
                     }

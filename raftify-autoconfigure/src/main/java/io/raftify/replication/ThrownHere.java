@@ -18,6 +18,12 @@ final class ThrownHere {
     /** By the seed of the call, which no other call has. */
     private final Map<ByteString, Throwable> bySeed = new ConcurrentHashMap<>();
 
+    private final StateExits exits;
+
+    ThrownHere(StateExits exits) {
+        this.exits = exits;
+    }
+
     /** A caller waits, and must {@link #take} in the end. */
     void await(ByteString seed) {
         bySeed.put(seed, NOTHING);
@@ -29,7 +35,7 @@ final class ThrownHere {
      */
     void threw(ByteString seed, Throwable thrown) {
         if (bySeed.containsKey(seed)) {
-            ExceptionFields.separate(thrown);
+            exits.exception(thrown);
             bySeed.replace(seed, thrown);
         }
     }

@@ -25,12 +25,15 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +53,7 @@ public final class SingleMemberNode implements RaftNode {
 
     private final Map<String, byte[]> announced = new ConcurrentHashMap<>();
     private final List<RaftNodeListener> listeners = new CopyOnWriteArrayList<>();
+    private final List<Map.Entry<String, Supplier<@Nullable String>>> warnings = new CopyOnWriteArrayList<>();
     private volatile int formatLevel = 2;
     private volatile boolean running;
     private volatile long applied;
@@ -62,6 +66,19 @@ public final class SingleMemberNode implements RaftNode {
     public SingleMemberNode(String nodeId, StateMachine stateMachine) {
         this.nodeId = nodeId;
         this.stateMachine = stateMachine;
+    }
+
+    @Override
+    public void addWarning(String name, Supplier<@Nullable String> message) {
+        warnings.add(Map.entry(name, message));
+    }
+
+    @Override
+    public Map<String, String> warnings() {
+        Map<String, String> current = new TreeMap<>();
+        warnings.forEach(source -> Optional.ofNullable(source.getValue().get())
+                .ifPresent(message -> current.merge(source.getKey(), message, (first, next) -> first + " " + next)));
+        return current;
     }
 
     public void setFormatLevel(int level) {

@@ -45,7 +45,7 @@ public interface CommandContext {
      * never on replay. A member that misses events publishes a {@code Resync} instead. Like a state change, the event survives an
      * exception unless the command is atomic.
      *
-     * @param event an immutable value; listeners read it while later commands run
+     * @param event any object; the mutable state that it references is copied when the command ends
      */
     default void publish(Object event) {
         throw new UnsupportedOperationException(getClass().getName() + " does not support events.");

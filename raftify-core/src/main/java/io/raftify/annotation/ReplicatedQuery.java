@@ -10,9 +10,9 @@ import java.lang.annotation.Target;
  * Marks a method of a singleton bean as a query over its replicated state. A query runs on this member alone, never
  * beside a command: it sees each command whole or not at all. It must not change the state.
  *
- * <p>What it returns must not be a live view of the state, which later commands go on changing; return a value or a
- * copy. A query that returns the container of a marked field itself is refused with an {@link IllegalStateException} when it
- * is called.
+ * <p>A result that can reach mutable state is copied deeply before the next command runs, so the caller may change it. A result
+ * that cannot be copied, such as an iterator, is returned as it is, with a warning. Returning a {@code StoredMap} or a view of one
+ * throws {@link IllegalStateException}.
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)

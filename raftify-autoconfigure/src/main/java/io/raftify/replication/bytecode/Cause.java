@@ -98,7 +98,7 @@ enum Cause {
     LOCAL_CHANGE("changes the replicated state outside a command (%s): this member alone changes. Change the state in "
             + "a @ReplicatedCommand; helpers of commands may be private or protected."),
     LOCAL_READ(
-            "reads the replicated state outside a command or query (%s): it may be old, and half of a command, and a StoredMap throws. "
+            "reads the replicated state outside a command or query (%s): it may be old, and half of a command, and a StoredMap throws. Only its result is copied: a change to any other object that it hands out makes the members diverge. "
                     + "Mark the method @ReplicatedQuery, with ReadConsistency.LOCAL if it may be old."),
     LEAK("hands out 'this' (%s): commands called on it go past the proxy and stay local. Hand out the proxy "
             + "instead: inject ObjectProvider of the bean's type and call getObject().");

@@ -163,11 +163,6 @@ public final class ApplicationState {
         return Objects.requireNonNull(beans, "The replicated beans are not known yet");
     }
 
-    /** What is wrong with a query that returns this very object, as a clause; null if there is nothing. */
-    public @Nullable String problemWithReturning(@Nullable Object held) {
-        return LiveField.problemWith(beans(), held);
-    }
-
     /** The marked fields of all beans. */
     List<StateField> fields() {
         return beans().stream().flatMap(bean -> bean.fields().stream()).toList();

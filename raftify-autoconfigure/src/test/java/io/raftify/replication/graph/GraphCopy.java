@@ -6,13 +6,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 
-/** Copies an object and everything that it refers to. */
-public final class GraphCopy {
+/** Writes a graph and reads it back. */
+final class GraphCopy {
 
     private GraphCopy() {}
 
     /** To be called while nothing in it changes. */
-    public static @Nullable Object of(Shapes shapes, Shape shape, @Nullable Object value) {
+    static @Nullable Object of(Shapes shapes, Shape shape, @Nullable Object value) {
         Capture capture = new Capture();
         capture.add(shape, value);
         @Nullable Object[] copy = new Object[1];

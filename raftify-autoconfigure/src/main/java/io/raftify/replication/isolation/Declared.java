@@ -1,0 +1,105 @@
+package io.raftify.replication.isolation;
+
+import io.raftify.replication.bytecode.DefensiveCopies;
+import io.raftify.replication.encoding.ImmutableTypes;
+import io.raftify.replication.encoding.WrittenField;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+import org.springframework.core.ResolvableType;
+
+/**
+ * What a declared type guarantees about its values, which saves inspecting them.
+ *
+ * @param immutable whether every value is deeply immutable
+ * @param mayBeState false for a container whose element type does not occur in the state
+ * @param elements of a container, with the keys of a map before its values; empty if unknown
+ */
+record Declared(boolean immutable, boolean mayBeState, List<Declared> elements) {
+
+    static final Declared UNKNOWN = new Declared(false, true, List.of());
+
+    private static final Declared IMMUTABLE = new Declared(true, false, List.of());
+
+    private static final List<Class<?>> CONTAINERS = List.of(
+            Map.class,
+            Map.Entry.class,
+            Iterable.class,
+            Optional.class,
+            AtomicReference.class,
+            CompletionStage.class,
+            Future.class);
+
+    /** Bounds the descent into a type that contains itself. */
+    private static final int MAX_DEPTH = 8;
+
+    static Declared of(ResolvableType type, StateTypes state) {
+        return of(type, state, 0);
+    }
+
+    private static Declared of(ResolvableType type, StateTypes state, int depth) {
+        if (isImmutable(type, new HashSet<>())) {
+            return IMMUTABLE;
+        }
+        List<ResolvableType> elements = depth < MAX_DEPTH ? elementsOf(type) : List.of();
+        return new Declared(
+                false,
+                elements.stream().allMatch(element -> state.overlaps(element.toClass())),
+                elements.stream().map(element -> of(element, state, depth + 1)).toList());
+    }
+
+    static List<ResolvableType> elementsOf(ResolvableType type) {
+        if (type.isArray()) {
+            return List.of(type.getComponentType());
+        }
+        return CONTAINERS.stream()
+                .filter(container -> container.isAssignableFrom(type.toClass()))
+                .findFirst()
+                .map(container -> List.of(type.as(container).getGenerics()))
+                .orElse(List.of());
+    }
+
+    private static boolean isImmutable(ResolvableType type, Set<Class<?>> enclosing) {
+        Class<?> raw = type.toClass();
+        if (!raw.isRecord()) {
+            return raw == Void.class
+                    || (raw == Optional.class
+                            ? isImmutable(type.getGeneric(0), enclosing)
+                            : ImmutableTypes.contains(type));
+        }
+        if (!enclosing.add(raw)) {
+            return false;
+        }
+        boolean immutable = WrittenField.all(type).stream()
+                .allMatch(component -> isImmutable(component.type(), enclosing) || isFrozen(component, enclosing));
+        enclosing.remove(raw);
+        return immutable;
+    }
+
+    private static boolean isFrozen(WrittenField component, Set<Class<?>> enclosing) {
+        return Set.of(List.class, Set.class, Map.class)
+                        .contains(component.field().getType())
+                && Stream.of(component.type().getGenerics()).allMatch(element -> isImmutable(element, enclosing))
+                && DefensiveCopies.protect(component.field());
+    }
+
+    /** The type of a container's part. The keys and values of a map alternate. */
+    Declared element(int index) {
+        return elements.isEmpty() ? UNKNOWN : elements.get(index % elements.size());
+    }
+
+    boolean hasImmutableElements() {
+        for (Declared element : elements) {
+            if (!element.immutable) {
+                return false;
+            }
+        }
+        return !elements.isEmpty();
+    }
+}

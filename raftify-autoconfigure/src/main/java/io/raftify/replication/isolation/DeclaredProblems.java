@@ -1,0 +1,45 @@
+package io.raftify.replication.isolation;
+
+import io.raftify.replication.encoding.WrittenField;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.ResolvableType;
+
+/** Finds at startup the types whose values cannot be copied. Other problems show only in a value's actual class. */
+final class DeclaredProblems {
+
+    private static final int MAX_TYPES = 500;
+
+    private DeclaredProblems() {}
+
+    /** Returns a clause that names the type and the fix, or null. */
+    static @Nullable String find(ResolvableType root, Nodes nodes) {
+        Set<String> seen = new HashSet<>();
+        Deque<ResolvableType> pending = new ArrayDeque<>(List.of(root));
+        for (ResolvableType type = pending.poll(); type != null && seen.size() < MAX_TYPES; type = pending.poll()) {
+            Class<?> raw = type.toClass();
+            String problem = isFunction(raw)
+                    ? "its " + raw.getSimpleName() + " reads the state after the lock is released; return its result"
+                    : nodes.problemWithLazy(raw);
+            if (problem != null) {
+                return problem;
+            }
+            if (seen.add(type.toString())) {
+                pending.addAll(Declared.elementsOf(type));
+                if (raw.isRecord()) {
+                    WrittenField.all(type).forEach(component -> pending.add(component.type()));
+                }
+            }
+        }
+        return null;
+    }
+
+    private static boolean isFunction(Class<?> type) {
+        return type != Comparator.class && Nodes.isJdk(type) && type.isAnnotationPresent(FunctionalInterface.class);
+    }
+}

@@ -1,0 +1,161 @@
+package io.raftify.replication.isolation;
+
+import io.raftify.replication.encoding.ImmutableTypes;
+import io.raftify.replication.stored.RangeMap;
+import java.io.InputStream;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
+import java.nio.Buffer;
+import java.util.Collection;
+import java.util.Enumeration;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.Spliterator;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.BaseStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.springframework.core.ResolvableType;
+
+/** Decides how an object is copied, by its actual class. Thread-safe. */
+final class Nodes {
+
+    static final String LAMBDA = "a lambda reads the state after the lock is released; return its result";
+
+    private static final List<Class<?>> CURSORS =
+            List.of(Iterator.class, Enumeration.class, Spliterator.class, BaseStream.class);
+
+    private enum Kind {
+        SHARED,
+        ARRAY,
+        COLLECTION,
+        JDK,
+        THROWABLE,
+        OBJECT
+    }
+
+    private final StateTypes state;
+    private final Set<Object> services;
+    private final Set<Object> replicatedBeans;
+    private final Map<Class<?>, Kind> kinds = new ConcurrentHashMap<>();
+    private final Map<Class<?>, Layout> layouts = new ConcurrentHashMap<>();
+
+    /** Both sets compare by identity. */
+    Nodes(StateTypes state, Set<Object> services, Set<Object> replicatedBeans) {
+        this.state = state;
+        this.services = services;
+        this.replicatedBeans = replicatedBeans;
+    }
+
+    static boolean isJdk(Class<?> type) {
+        ClassLoader loader = type.getClassLoader();
+        return loader == null || loader.equals(ClassLoader.getPlatformClassLoader());
+    }
+
+    static boolean isContainer(Class<?> type) {
+        return Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type);
+    }
+
+    /** Why objects of this type read the state later, as a clause; null if they do not. */
+    @Nullable String problemWithLazy(Class<?> type) {
+        for (Class<?> cursor : CURSORS) {
+            if (cursor.isAssignableFrom(type)) {
+                return "its " + cursor.getSimpleName() + " reads the state after the lock is released; return a list";
+            }
+        }
+        boolean wrapsBytes = Buffer.class.isAssignableFrom(type) || InputStream.class.isAssignableFrom(type);
+        return wrapsBytes && state.includes(byte[].class)
+                ? "its " + type.getSimpleName() + " can wrap an array of the state; return a byte[]"
+                : null;
+    }
+
+    /**
+     * Returns null for an object that is shared without inspection.
+     *
+     * @throws NotCopyableException if it is shared although it can reach the state
+     */
+    @Nullable Node of(Object value, Declared type) throws IllegalAccessException {
+        Class<?> actual = value.getClass();
+        Kind kind = kinds.get(actual);
+        return switch (kind != null ? kind : kinds.computeIfAbsent(actual, this::kindOf)) {
+            case SHARED -> null;
+            case ARRAY -> WrapperNode.ofArray(value, type, state);
+            // A stored map rejects any access outside the lock, and may not fit into the heap.
+            case COLLECTION -> RangeMap.isView(value) ? null : CollectionNode.of(value, type);
+            case JDK -> ofJdk(value, type);
+            case THROWABLE -> new ThrowableNode((Throwable) value, layoutOf(actual));
+            case OBJECT -> RangeMap.isView(value) ? null : ofObject(value, type);
+        };
+    }
+
+    private Kind kindOf(Class<?> type) {
+        if (type.isArray()) {
+            return Kind.ARRAY;
+        } else if (ImmutableTypes.contains(ResolvableType.forClass(type)) || Logger.class.isAssignableFrom(type)) {
+            return Kind.SHARED;
+        } else if (Throwable.class.isAssignableFrom(type)) {
+            return Kind.THROWABLE;
+        } else if (isContainer(type) && (isJdk(type) || isUnnamedView(type))) {
+            return Kind.COLLECTION;
+        } else if (isJdk(type)) {
+            return Kind.JDK;
+        }
+        boolean resource = AutoCloseable.class.isAssignableFrom(type) && !state.includes(type);
+        return resource ? Kind.SHARED : Kind.OBJECT;
+    }
+
+    /** No caller can depend on such a class, and it often holds the bean that created it. */
+    private static boolean isUnnamedView(Class<?> type) {
+        boolean hidden = type.isAnonymousClass() || type.isLocalClass() || Modifier.isPrivate(type.getModifiers());
+        return hidden
+                && isJdk(type.getSuperclass())
+                && Stream.of(type.getInterfaces()).allMatch(Nodes::isJdk)
+                && Stream.of(type.getDeclaredFields())
+                        .anyMatch(field -> field.getName().startsWith("this$"));
+    }
+
+    private @Nullable Node ofJdk(Object value, Declared type) {
+        String problem = problemWithLazy(value.getClass());
+        if (problem != null) {
+            throw new NotCopyableException(problem);
+        }
+        return WrapperNode.of(value, type, state);
+    }
+
+    private @Nullable Node ofObject(Object value, Declared type) throws IllegalAccessException {
+        Class<?> actual = value.getClass();
+        if (replicatedBeans.contains(value) || (services.contains(value) && !isContainer(actual))) {
+            return null;
+        }
+        if (Proxy.isProxyClass(actual)) {
+            throw new NotCopyableException("a dynamic proxy hides the objects that it reads; return a record");
+        }
+        Layout layout = layoutOf(actual);
+        if (layout.isConstant(value)) {
+            return null;
+        }
+        if (layout.closedSuperclass != null && isContainer(actual)) {
+            return CollectionNode.ofSubclass(value, type, layout);
+        }
+        Node node = new ObjectNode(value, layout);
+        for (int i = 0; i < node.parts.length; i++) {
+            boolean captured = actual.isHidden() || layout.slots.get(i).field().isSynthetic();
+            if (captured && replicatedBeans.contains(node.parts[i])) {
+                throw new NotCopyableException(
+                        actual.isHidden()
+                                ? LAMBDA
+                                : actual.getName()
+                                        + " is an inner class of the bean, and can read its fields; make it static");
+            }
+        }
+        return node;
+    }
+
+    private Layout layoutOf(Class<?> type) {
+        Layout layout = layouts.get(type);
+        return layout != null ? layout : layouts.computeIfAbsent(type, key -> new Layout(key, state));
+    }
+}
