@@ -132,6 +132,16 @@ final class Member implements RaftNode {
     }
 
     @Override
+    public CompletableFuture<Boolean> trust(Duration timeout) {
+        Duration patience = bounded(timeout);
+        SelfRepair supervisor = repair;
+        return supervisor != null
+                ? supervisor.trust(patience)
+                : CompletableFuture.failedFuture(new ProposalRejectedException(
+                        "Nothing changed: this member is not running or has no data directory. Restart it."));
+    }
+
+    @Override
     public @Nullable RepairEvent pendingRepair() {
         SelfRepair supervisor = repair;
         return supervisor == null ? null : supervisor.pending();

@@ -347,6 +347,21 @@ public interface RaftNode extends AutoCloseable {
         return CompletableFuture.failedFuture(new ProposalRejectedException("This member does not support repair."));
     }
 
+    /**
+     * Makes this voter's state the cluster's after replicas have diverged. This member serves again, and every diverged member
+     * copies its files to {@code repair/} and takes this state. All keep their logs and votes. A majority of the voters must be
+     * reachable. <b>Whatever only the other states hold is discarded.</b> Repeat the call to continue.
+     *
+     * @param timeout from now, greater than zero
+     * @return completes with true when all members serve, or false if none had diverged; or exceptionally with {@link
+     *     ProposalRejectedException}, as when this member has diverged and another voter has not, or with {@link
+     *     OutcomeUnknownException} while a repair is in progress or a member is unreachable
+     * @since 0.1.0
+     */
+    default CompletableFuture<Boolean> trust(Duration timeout) {
+        return CompletableFuture.failedFuture(new ProposalRejectedException("This member does not support trust."));
+    }
+
     /** Sets when this member repairs itself. Call it before {@link #start()}. */
     default void configureRepair(RepairSettings settings) {
         if (settings.automatic()) {
