@@ -2,6 +2,7 @@ package io.raftify.storage.lmdb;
 
 import io.raftify.storage.OwnerOnly;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -38,13 +39,11 @@ final class Environment implements AutoCloseable {
     /** Enough for about 1,000 concurrent readers. */
     private static final int LOCK_FILE_BYTES = 64 << 10;
 
-    private static final int EIO = 5;
     private static final int ENOMEM = 12;
-    private static final int ENOSPC = 28;
-    private static final int EDQUOT = 122;
 
     private final ReentrantReadWriteLock mapping = new ReentrantReadWriteLock();
     private final Path file;
+    private final Platform platform;
     private final Env<byte[]> env;
     private final Dbi<byte[]> database;
     private boolean mapped = true;
@@ -60,9 +59,14 @@ final class Environment implements AutoCloseable {
     }
 
     Environment(Path file, long mapSize) throws IOException {
+        this(file, mapSize, Platform.CURRENT);
+    }
+
+    Environment(Path file, long mapSize, Platform platform) throws IOException {
         NativeLibrary.load();
         allocateLockFile(file);
         this.file = file;
+        this.platform = platform;
         try {
             // The byte array proxy is the only one that needs no JVM flags.
             this.env = Env.create(ByteArrayProxy.PROXY_BA)
@@ -123,7 +127,11 @@ final class Environment implements AutoCloseable {
             while (!tryCommit(change)) {
                 grow();
             }
+            platform.completeSync(file);
             measure();
+        } catch (IOException e) {
+            writeFailure = e;
+            throw new UncheckedIOException(e);
         } catch (RuntimeException | Error e) {
             writeFailure = e;
             throw e;
@@ -150,7 +158,7 @@ final class Environment implements AutoCloseable {
         } catch (LmdbNativeException e) {
             // LMDB releases the old map before it creates the new one.
             mapped = false;
-            throw notMapped(larger, e);
+            throw isDiskFull(e) ? e : notMapped(larger, e);
         } finally {
             mapping.writeLock().unlock();
         }
@@ -185,13 +193,7 @@ final class Environment implements AutoCloseable {
     }
 
     boolean isDiskFull(Throwable failure) {
-        return isDiskFull(failure, file);
-    }
-
-    static boolean isDiskFull(Throwable failure, Path file) {
-        int code = failure instanceof LmdbNativeException lmdb ? lmdb.getResultCode() : 0;
-        // LMDB reports a short write as EIO.
-        return code == ENOSPC || code == EDQUOT || (code == EIO && file.toFile().getUsableSpace() < MIB);
+        return platform.isDiskFull(failure, file);
     }
 
     private void requireMapped() {

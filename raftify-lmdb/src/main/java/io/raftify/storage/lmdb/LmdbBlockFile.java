@@ -1,6 +1,7 @@
 package io.raftify.storage.lmdb;
 
 import io.raftify.node.NodeStartException;
+import io.raftify.storage.DamagedException;
 import io.raftify.storage.table.BlockFile;
 import io.raftify.storage.table.DamagedTablesException;
 import java.io.IOException;
@@ -35,10 +36,13 @@ final class LmdbBlockFile implements BlockFile {
     private static final long MIB = 1L << 20;
     private static final long MIN_GROWTH = 16 * MIB;
     private static final long MAX_GROWTH = 4_096 * MIB;
+    private static final long MAX_ALLOCATED_GROWTH = 256 * MIB;
     private static final int OWNER_ONLY = 0600;
     private static final int READERS = Math.min(64, 2 * Runtime.getRuntime().availableProcessors());
 
     private final Path file;
+    private final boolean synced;
+    private final Platform platform;
     private final Env<NativeBytes> env;
     private final Dbi<NativeBytes> database;
     private final int pageSize;
@@ -53,6 +57,10 @@ final class LmdbBlockFile implements BlockFile {
     private boolean closed;
 
     static LmdbBlockFile open(Path file, boolean synced) throws IOException {
+        return open(file, synced, Platform.CURRENT);
+    }
+
+    static LmdbBlockFile open(Path file, boolean synced, Platform platform) throws IOException {
         List<EnvFlags> flags = new ArrayList<>(Environment.FLAGS);
         flags.add(EnvFlags.MDB_NOLOCK);
         flags.add(EnvFlags.MDB_NORDAHEAD);
@@ -63,9 +71,9 @@ final class LmdbBlockFile implements BlockFile {
         try {
             NativeLibrary.load();
             env = Env.create(NativeBytes.PROXY)
-                    .setMapSize(larger(Files.size(file)))
+                    .setMapSize(initialMapSize(file, platform))
                     .open(file.toFile(), OWNER_ONLY, flags.toArray(EnvFlags[]::new));
-            return new LmdbBlockFile(file, env);
+            return new LmdbBlockFile(file, env, synced, platform);
         } catch (LmdbException | NodeStartException failed) {
             if (env != null) {
                 env.close();
@@ -74,8 +82,10 @@ final class LmdbBlockFile implements BlockFile {
         }
     }
 
-    private LmdbBlockFile(Path file, Env<NativeBytes> env) {
+    private LmdbBlockFile(Path file, Env<NativeBytes> env, boolean synced, Platform platform) {
         this.file = file;
+        this.synced = synced;
+        this.platform = platform;
         this.env = env;
         this.database = env.openDbi((byte[]) null);
         this.pageSize = env.stat().pageSize;
@@ -85,8 +95,29 @@ final class LmdbBlockFile implements BlockFile {
         readers.forEach(Reader::renew);
     }
 
-    private static long larger(long size) {
-        return (size + Math.min(Math.max(size, MIN_GROWTH), MAX_GROWTH)) / MIB * MIB;
+    /** Follows the pages in use, because the length of the file can be that of the previous map. */
+    private static long initialMapSize(Path file, Platform platform) throws IOException {
+        long length = Files.size(file);
+        if (length == 0) {
+            return MIN_GROWTH;
+        }
+        try (DataFile data = new DataFile(file)) {
+            Meta meta = data.commits().latest();
+            long size = larger((meta.lastPage() + 1) * meta.pageSize(), platform);
+            // A member must be able to start on a full disk.
+            return platform.allocatesMap() ? Math.min(size, length) : size;
+        } catch (DamagedException found) {
+            throw new DamagedTablesException(file, String.valueOf(found.getMessage()));
+        }
+    }
+
+    private static long larger(long size, Platform platform) {
+        long maxGrowth = platform.allocatesMap() ? MAX_ALLOCATED_GROWTH : MAX_GROWTH;
+        return (size + Math.min(Math.max(size, MIN_GROWTH), maxGrowth)) / MIB * MIB;
+    }
+
+    synchronized long mapSize() {
+        return env.info().mapSize;
     }
 
     @Override
@@ -127,18 +158,42 @@ final class LmdbBlockFile implements BlockFile {
         }
         try {
             while (!tryCommit(removed, added)) {
-                withoutReaders(() -> {
-                    // If this fails, the old map is gone too, and the readers stay closed.
-                    env.setMapSize(larger(env.info().mapSize));
-                    mapAddress = 0;
-                    readers.forEach(Reader::renew);
-                });
+                grow();
             }
             readers.forEach(Reader::renew);
         } catch (LmdbException failed) {
-            if (Environment.isDiskFull(failed, file)) {
+            if (platform.isDiskFull(failed, file)) {
                 throw new NoSpaceException("The disk of " + file + " is full. Free or add space.", failed);
             }
+            writeFailure = translate(failed);
+            throw writeFailure;
+        }
+        if (synced) {
+            try {
+                platform.completeSync(file);
+            } catch (IOException failed) {
+                writeFailure = failed;
+                throw failed;
+            }
+        }
+    }
+
+    private void grow() throws IOException {
+        long size = mapSize();
+        long larger = larger(size, platform);
+        if (platform.allocatesMap() && platform.usableSpace(file) < larger - size) {
+            throw new NoSpaceException(
+                    "The disk of " + file + " is full. Free or add space.",
+                    new IOException("The file cannot grow by " + (larger - size) + " bytes"));
+        }
+        try {
+            withoutReaders(() -> {
+                env.setMapSize(larger);
+                mapAddress = 0;
+                readers.forEach(Reader::renew);
+            });
+        } catch (LmdbException failed) {
+            // The old map is gone too, so the readers stay closed, and not even a full disk allows a retry.
             writeFailure = translate(failed);
             throw writeFailure;
         }
