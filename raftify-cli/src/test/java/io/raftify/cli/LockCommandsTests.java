@@ -50,7 +50,9 @@ class LockCommandsTests {
                 "--management.endpoint.raftlocks.access=unrestricted")) {
             Lease lease = acquire(member, NAME);
             acquire(member, "other");
-            assertThat(member.succeeds("locks", "--prefix", NAME).out())
+            assertThat(member.succeeds("locks").out()).contains("******", "n1").doesNotContain(NAME, "other");
+            assertThat(member.run("locks", "--prefix", "o").err()).contains("authenticated caller");
+            assertThat(member.succeeds("locks", "--prefix", NAME, OPERATOR).out())
                     .contains(NAME, "n1", Long.toString(lease.token()))
                     .doesNotContain("other");
             assertThat(member.run("unlock", NAME, lease.token()).err()).contains("authenticated caller");

@@ -1,5 +1,6 @@
 package io.raftify.coordination;
 
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Validates arguments at the caller, before they reach the log. */
@@ -7,10 +8,17 @@ final class Arguments {
 
     static final int MAX_NAME_LENGTH = 512;
 
+    private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}]");
+
     private Arguments() {}
 
     static String name(String description, String name) {
         return text(description, name, MAX_NAME_LENGTH);
+    }
+
+    /** A name for a message. Names often come from requests, and their line breaks must not reach the log. */
+    static String printable(String name) {
+        return UNPRINTABLE.matcher(name).replaceAll("?");
     }
 
     static String text(String description, @Nullable String text, int maxLength) {

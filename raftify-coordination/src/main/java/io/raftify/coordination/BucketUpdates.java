@@ -36,8 +36,9 @@ final class BucketUpdates implements CompareAndSwapOperation {
         if (conflicts == 0) {
             current = values.get(key);
         } else if (System.nanoTime() - start > RETRY_LIMIT.toNanos()) {
-            throw new OverloadedException("Bucket '" + key + "' was not updated: other members changed it during all "
-                    + conflicts + " attempts. Retry later, or spread the load over more keys.");
+            throw new OverloadedException(
+                    "Bucket '" + Arguments.printable(key) + "' was not updated: other members changed it during all "
+                            + conflicts + " attempts. Retry later, or spread the load over more keys.");
         }
         return Optional.ofNullable(current).map(Base64.getDecoder()::decode);
     }

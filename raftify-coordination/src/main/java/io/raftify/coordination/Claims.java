@@ -21,11 +21,12 @@ final class Claims implements LockTable.Listener, AutoCloseable {
 
     Claim create(String name, long ttlMillis) {
         if (closed) {
-            throw new NodeStoppedException("Lock '" + name + "' was not acquired: the application is shutting down.");
+            throw new NodeStoppedException(
+                    "Lock '" + Arguments.printable(name) + "' was not acquired: the application is shutting down.");
         }
         if (byOwner.size() >= MAX_CLAIMS) {
-            throw new OverloadedException("Lock '" + name + "' was not acquired: this member has " + MAX_CLAIMS
-                    + " open lock requests. Check that the cluster has a quorum, and retry later.");
+            throw new OverloadedException("Lock '" + Arguments.printable(name) + "' was not acquired: this member has "
+                    + MAX_CLAIMS + " open lock requests. Check that the cluster has a quorum, and retry later.");
         }
         Claim claim = new Claim(sequence.incrementAndGet() + "@" + process, name, ttlMillis);
         byOwner.put(claim.owner(), claim);

@@ -47,8 +47,9 @@ final class KeyedBatches<Q, R> {
         Call<Q, R> call = new Call<>(request, new CompletableFuture<>());
         synchronized (this) {
             if (pending >= MAX_PENDING) {
-                return CompletableFuture.failedFuture(new OverloadedException("The request for bucket '" + key
-                        + "' was rejected: " + MAX_PENDING + " requests are pending on this member. Retry later."));
+                return CompletableFuture.failedFuture(new OverloadedException(
+                        "The request for bucket '" + Arguments.printable(key) + "' was rejected: " + MAX_PENDING
+                                + " requests are pending on this member. Retry later."));
             }
             pending++;
             List<Call<Q, R>> next = waiting.putIfAbsent(key, new ArrayList<>());

@@ -44,7 +44,7 @@ final class LockClient implements AutoCloseable {
     Optional<HeldLease> acquire(String name, Duration ttl, Duration wait) throws InterruptedException {
         Arguments.name("lock name", name);
         if (!supports(ttl)) {
-            throw new IllegalArgumentException("Lock '" + name + "' cannot have a lease of " + ttl
+            throw new IllegalArgumentException("Lock '" + Arguments.printable(name) + "' cannot have a lease of " + ttl
                     + ". Use one second to one day; it is renewed automatically.");
         }
         long start = System.nanoTime();
@@ -98,7 +98,7 @@ final class LockClient implements AutoCloseable {
         if (status == LockTable.ABSENT) {
             return false;
         }
-        throw new OverloadedException("Lock '" + claim.name() + "' was not acquired: "
+        throw new OverloadedException("Lock '" + Arguments.printable(claim.name()) + "' was not acquired: "
                 + (status == LockTable.QUEUE_FULL
                         ? "it already has " + LockTable.MAX_WAITERS + " waiters"
                         : "the cluster already has " + LockTable.MAX_TICKETS + " lock holders and waiters")
@@ -114,7 +114,7 @@ final class LockClient implements AutoCloseable {
         try {
             return Interrupts.deferring(() -> releaseTicket(claim.owner()));
         } catch (RuntimeException failure) {
-            log.debug("Lock '{}' will be released in the background", claim.name(), failure);
+            log.debug("Lock '{}' will be released in the background", Arguments.printable(claim.name()), failure);
             claims.releaseLater(claim);
             return true;
         }
@@ -223,14 +223,14 @@ final class LockClient implements AutoCloseable {
                 log.warn(
                         "Lock '{}' (token {}) was lost before it was closed: its lease ran out, or an operator released it."
                                 + " Another holder may have run at the same time",
-                        claim.name(),
+                        Arguments.printable(claim.name()),
                         token());
             }
         }
 
         @Override
         public String toString() {
-            return "Lease[" + claim.name() + ", token " + token() + "]";
+            return "Lease[" + Arguments.printable(claim.name()) + ", token " + token() + "]";
         }
     }
 }

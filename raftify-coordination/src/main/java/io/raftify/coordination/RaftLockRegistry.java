@@ -55,8 +55,8 @@ public final class RaftLockRegistry implements RenewableLockRegistry<Distributed
 
     private NamedLock named(Object lockKey) {
         if (!(lockKey instanceof String name)) {
-            throw new IllegalArgumentException(
-                    "The lock key " + lockKey + " is not a String. Convert it to one that is equal on all members.");
+            throw new IllegalArgumentException("The lock key " + Arguments.printable(String.valueOf(lockKey))
+                    + " is not a String. Convert it to one that is equal on all members.");
         }
         return new NamedLock(Arguments.name("lock key", name));
     }
@@ -172,7 +172,7 @@ public final class RaftLockRegistry implements RenewableLockRegistry<Distributed
 
         @Override
         public String toString() {
-            return "FencedLock[" + name + "]";
+            return "FencedLock[" + Arguments.printable(name) + "]";
         }
 
         private HoldKey key() {
@@ -182,13 +182,14 @@ public final class RaftLockRegistry implements RenewableLockRegistry<Distributed
         private Hold hold() {
             Hold hold = holds.get(key());
             if (hold == null) {
-                throw new IllegalMonitorStateException("The current thread does not hold lock '" + name + "'.");
+                throw new IllegalMonitorStateException(
+                        "The current thread does not hold lock '" + Arguments.printable(name) + "'.");
             }
             return hold;
         }
 
         private String lost() {
-            return "Lock '" + name
+            return "Lock '" + Arguments.printable(name)
                     + "' was lost: its lease ran out, or an operator released it. Another holder may have run at the same time.";
         }
     }

@@ -39,7 +39,12 @@ public final class RaftLocksEndpoint {
 
     /** The token is a string, because JavaScript cannot represent every 64-bit number. */
     record LockDescriptor(
-            String type, String name, String member, String token, String acquiredAt, long leaseMillis, int waiters) {}
+            String type, String name, String member, String token, String acquiredAt, long leaseMillis, int waiters) {
+
+        LockDescriptor withoutName() {
+            return new LockDescriptor(type, "******", member, token, acquiredAt, leaseMillis, waiters);
+        }
+    }
 
     record LocksDescriptor(int total, List<LockDescriptor> locks) implements OperationResponseBody {}
 
@@ -58,8 +63,22 @@ public final class RaftLocksEndpoint {
     }
 
     /** Lists the first 1,000 held locks whose names start with the prefix. */
-    @ReadOperation
     public WebEndpointResponse<Object> locks(@Nullable String prefix) {
+        return locks(SecurityContext.NONE, prefix);
+    }
+
+    /**
+     * Lists the locks for a caller. Names are application data: with Spring Security, an anonymous caller neither sees them nor can
+     * search for them.
+     *
+     * @since 0.1.0
+     */
+    @ReadOperation
+    public WebEndpointResponse<Object> locks(SecurityContext caller, @Nullable String prefix) {
+        String rejection = operators.rejection(caller);
+        if (rejection != null && prefix != null && !prefix.isEmpty()) {
+            return problem(403, "Locks cannot be filtered by name. " + rejection);
+        }
         List<LockDescriptor> held = new ArrayList<>();
         try {
             for (Holder holder : locks.holders()) {
@@ -86,7 +105,10 @@ public final class RaftLocksEndpoint {
             return problem(503, "The locks cannot be listed: " + failure.getMessage());
         }
         held.removeIf(lock -> prefix != null && !lock.name().startsWith(prefix));
-        held.sort(Comparator.comparing(LockDescriptor::name));
+        if (rejection != null) {
+            held.replaceAll(LockDescriptor::withoutName);
+        }
+        held.sort(Comparator.comparing(LockDescriptor::name).thenComparing(LockDescriptor::acquiredAt));
         return new WebEndpointResponse<>(
                 new LocksDescriptor(held.size(), held.stream().limit(MAX_LISTED).toList()));
     }
@@ -112,15 +134,19 @@ public final class RaftLocksEndpoint {
                     ? new WebEndpointResponse<>(Map.of("released", true))
                     : problem(
                             409,
-                            "Nothing was released: lock '" + name + "' is not held with token " + token
-                                    + ". List the locks again.");
+                            "Nothing was released: lock '" + Arguments.printable(name) + "' is not held with token "
+                                    + Arguments.printable(token) + ". List the locks again.");
         } catch (RaftException failure) {
             response = problem(503, "The release is not confirmed, and is safe to retry: " + failure.getMessage());
         }
         Principal principal = caller.getPrincipal();
         String operator = principal == null ? "anonymous" : principal.getName();
         if (response.getStatus() == WebEndpointResponse.STATUS_OK) {
-            log.warn("Operator {} released lock '{}' (token {})", operator, name, token);
+            log.warn(
+                    "Operator {} released lock '{}' (token {})",
+                    Arguments.printable(operator),
+                    Arguments.printable(name),
+                    token);
         }
         events.publishEvent(new AuditApplicationEvent(
                 operator,

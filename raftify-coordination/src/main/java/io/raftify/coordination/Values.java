@@ -36,7 +36,7 @@ final class Values {
     Result write(Operation operation, String key, @Nullable String expected, @Nullable String value, long ttlMillis) {
         Result result = table.apply(new Write(space, operation, checkKey(key), expected, value, ttlMillis), null);
         if (result.status() == Status.FULL) {
-            throw new OverloadedException("The " + description + " key '" + key
+            throw new OverloadedException("The " + description + " key '" + Arguments.printable(key)
                     + "' was not stored: the table is at its limit of " + ValueSpace.MAX_ENTRIES + " entries or "
                     + ValueSpace.MAX_CHARACTERS + " characters. " + adviceWhenFull);
         }

@@ -128,7 +128,8 @@ class PlatformTests {
     void commitsFlushTheDriveOnMacOs(String osName, int flushes) throws IOException {
         Imitation platform = new Imitation(osName);
         try (Environment log = new Environment(directory.resolve("log"), MIB, platform);
-                LmdbBlockFile blocks = LmdbBlockFile.open(Files.createFile(directory.resolve("tables")), true, platform)) {
+                LmdbBlockFile blocks =
+                        LmdbBlockFile.open(Files.createFile(directory.resolve("tables")), true, platform)) {
             // Application code can interrupt the thread that writes.
             Thread.currentThread().interrupt();
             try {
