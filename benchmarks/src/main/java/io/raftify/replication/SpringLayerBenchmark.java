@@ -1,9 +1,11 @@
 package io.raftify.replication;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -102,6 +104,21 @@ public class SpringLayerBenchmark {
     }
 
     @Benchmark
+    public Article localQueryOfRecord() {
+        return replicated.article();
+    }
+
+    @Benchmark
+    public List<String> localQueryOfImmutableList() {
+        return replicated.catalog();
+    }
+
+    @Benchmark
+    public Vendor localQueryOfEntity() {
+        return replicated.vendor();
+    }
+
+    @Benchmark
     public int linearizableQuery() {
         return replicated.available("a-123456");
     }
@@ -161,11 +178,54 @@ public class SpringLayerBenchmark {
         }
     }
 
+    public record Article(String sku, List<String> tags) {
+        public Article {
+            tags = List.copyOf(tags);
+        }
+    }
+
+    /** A mutable entity of 12 objects: itself, a list and ten deliveries. */
+    public static class Vendor {
+        String name = "vendor";
+        List<Delivery> deliveries =
+                new ArrayList<>(Stream.generate(Delivery::new).limit(10).toList());
+    }
+
+    static class Delivery {
+        String sku = "a-123456";
+        int quantity = 1;
+    }
+
     /** The stock of a shop, as a user writes it. */
     static class StockBean {
 
         @io.raftify.annotation.ReplicatedState
         private final Map<String, Integer> stock = new java.util.HashMap<>(Map.of("a-123456", 42));
+
+        @io.raftify.annotation.ReplicatedState
+        private Article article = new Article("a-123456", List.of("new"));
+
+        @io.raftify.annotation.ReplicatedState
+        private List<String> catalog =
+                Stream.generate(() -> "a-123456").limit(1_000).toList();
+
+        @io.raftify.annotation.ReplicatedState
+        private Vendor vendor = new Vendor();
+
+        @io.raftify.annotation.ReplicatedQuery(io.raftify.annotation.ReadConsistency.LOCAL)
+        public Article article() {
+            return article;
+        }
+
+        @io.raftify.annotation.ReplicatedQuery(io.raftify.annotation.ReadConsistency.LOCAL)
+        public List<String> catalog() {
+            return catalog;
+        }
+
+        @io.raftify.annotation.ReplicatedQuery(io.raftify.annotation.ReadConsistency.LOCAL)
+        public Vendor vendor() {
+            return vendor;
+        }
 
         @io.raftify.annotation.ReplicatedCommand("stock.reserve")
         public int reserve(String sku, int quantity) {
