@@ -41,6 +41,7 @@ final class CommandCaller {
     private final ThrownHere thrownHere;
     private final RollbackPolicy rollback;
     private final Supplier<AtomicScopes> scopes;
+    private final Supplier<ApplicationBuild> build;
     private final Duration timeout;
     private final List<CommandListener> listeners;
     private List<CallObserver> observers = List.of();
@@ -67,6 +68,7 @@ final class CommandCaller {
         this.thrownHere = beans.thrownHere();
         this.rollback = beans.rollback();
         this.scopes = beans::atomicScopes;
+        this.build = beans::build;
         this.timeout = timeout;
         this.outcomes = outcomes;
         this.listeners = listeners;
@@ -188,6 +190,7 @@ final class CommandCaller {
                 command.setBeginning(UnsafeByteOperations.unsafeWrap(state.beginning()));
             }
             CallerTrace.attach(command);
+            command.setArgumentsForm(build.get().upcasters().form(method));
             observed.prepared();
             scopes.get().describe(method, command, node);
             thrownHere.await(seed);

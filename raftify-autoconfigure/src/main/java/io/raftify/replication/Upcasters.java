@@ -2,19 +2,27 @@ package io.raftify.replication;
 
 import io.raftify.node.UnsupportedEntryException;
 import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.Conversions;
 import io.raftify.replication.encoding.JavaNames;
 import io.raftify.replication.encoding.Redacted;
 import io.raftify.replication.encoding.SameValue;
+import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.UnknownFields;
+import io.raftify.replication.encoding.WrittenForms;
 import io.raftify.replication.wire.CommandEnvelope;
+import java.lang.reflect.Type;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.core.ResolvableType;
 import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 
 /** Reads the arguments of a command, of its own version and of those from which there are {@link CommandUpcaster}s. */
@@ -26,12 +34,16 @@ final class Upcasters {
             " In development, you can reset instead: stop the application and delete its data directory (raftify.data-dir), which loses all data.";
 
     private final CborFormat format;
+    private final Conversions conversions;
+    private final Map<List<Type>, Long> forms = new ConcurrentHashMap<>();
+    private final Map<Type, Conversions.Target> targets = new ConcurrentHashMap<>();
 
     /** By command and the version from which they lead to the next. */
     private final Map<String, Map<Integer, Named>> steps = new HashMap<>();
 
     private Upcasters(CborFormat format) {
         this.format = format;
+        this.conversions = new Conversions(format);
     }
 
     /**
@@ -119,9 +131,18 @@ final class Upcasters {
         try {
             if (version < method.version()) {
                 how = ", brought up from version " + version;
-                return decodeUpcast(upcast(where, payload, version, method, codec), method, codec);
+                byte[] upcast = upcast(where, payload, version, method, codec);
+                @Nullable Object[] arguments = decodeUpcast(upcast, method, codec);
+                checkConversions(upcast, method, Conversions.Origin.in(() -> format.readTree(payload)));
+                return arguments;
             }
-            return codec.decodeCall(method, payload);
+            @Nullable Object[] arguments = codec.decodeCall(method, payload);
+            if (codec.id().equals(CborCommandCodec.ID)
+                    && !envelope.getMigrated()
+                    && envelope.getArgumentsForm() != form(method)) {
+                checkConversions(payload, method, Conversions.Origin.STORED);
+            }
+            return arguments;
         } catch (UnsupportedEntryException alreadySaid) {
             throw alreadySaid;
         } catch (RuntimeException unreadable) {
@@ -130,6 +151,28 @@ final class Upcasters {
                     where + how + ": " + (ours ? unreadable.getMessage() : Redacted.reason(unreadable)) + "."
                             + (JavaNames.areUnknownIn(unreadable) ? "" : waysOut(method, version)),
                     unreadable);
+        }
+    }
+
+    /** Stands for the types of a command's arguments in its entries. */
+    long form(ReplicatedMethod method) {
+        return forms.computeIfAbsent(
+                method.argumentTypes(), types -> WrittenForms.hash(WrittenForms.ofArguments(types)));
+    }
+
+    /** Rejects arguments that were serialized as other types, and that the method's types would change. */
+    private void checkConversions(byte[] payload, ReplicatedMethod method, Conversions.Origin origin) {
+        JsonNode arguments = format.readTree(payload);
+        List<Type> types = method.argumentTypes();
+        for (int i = 0; i < types.size(); i++) {
+            try {
+                targets.computeIfAbsent(types.get(i), type -> conversions.to(ResolvableType.forType(type)))
+                        .check(arguments.path(i), Conversions.Place.argument(i), origin);
+            } catch (UnfitValueException | JacksonException changed) {
+                throw new IllegalArgumentException(
+                        "Argument " + (i + 1) + " of " + method + " cannot be decoded: " + Redacted.reason(changed),
+                        changed);
+            }
         }
     }
 

@@ -28,8 +28,7 @@ public final class SameValue {
             }
             return came.size() == read.size();
         }
-        return came.equals(read)
-                || isFinite(came) && isFinite(read) && came.decimalValue().compareTo(read.decimalValue()) == 0;
+        return came.isNumber() && read.isNumber() ? SameScalar.sameNumber(came, read) : came.equals(read);
     }
 
     private static boolean holdsFields(JsonNode came, JsonNode read) {
@@ -48,9 +47,5 @@ public final class SameValue {
         Set<String> more = new LinkedHashSet<>(came.propertyNames());
         more.removeAll(read.propertyNames());
         return !missing || more.stream().allMatch(name -> came.get(name).isNull());
-    }
-
-    private static boolean isFinite(JsonNode number) {
-        return number.isNumber() && (!(number.isFloat() || number.isDouble()) || Double.isFinite(number.doubleValue()));
     }
 }

@@ -1,5 +1,6 @@
 package io.raftify.replication.encoding;
 
+import java.lang.reflect.Modifier;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashSet;
@@ -20,6 +21,25 @@ public final class StateSchema {
         StringBuilder words = new StringBuilder();
         append(type, words, new HashSet<>());
         return words.toString();
+    }
+
+    /** Whether the schema names every type within this one. It omits transient fields, although state includes them. */
+    public static boolean isComplete(ResolvableType type) {
+        return isComplete(type, new HashSet<>());
+    }
+
+    private static boolean isComplete(ResolvableType type, Set<String> seen) {
+        Class<?> raw = type.toClass();
+        if (raw.isArray()) {
+            return isComplete(type.getComponentType(), seen);
+        }
+        if (EncodableTypes.isScalar(raw) || raw.getName().startsWith("java.")) {
+            return Arrays.stream(type.getGenerics()).allMatch(generic -> isComplete(generic, seen));
+        }
+        return !seen.add(type.toString())
+                || WrittenField.all(type).stream()
+                        .allMatch(field ->
+                                !Modifier.isTransient(field.field().getModifiers()) && isComplete(field.type(), seen));
     }
 
     /** The schema without what no digest depends on: the names of the application's classes, and unused enum constants. */

@@ -1,14 +1,17 @@
 package io.raftify.replication.graph;
 
+import io.raftify.replication.encoding.UnfitValueException;
 import java.lang.reflect.Array;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.PriorityBlockingQueue;
@@ -63,6 +66,28 @@ public final class Contents {
             }
         } else {
             holder(container).put(container, contents[0]);
+        }
+    }
+
+    /**
+     * Checks converted values before a set or map is filled with them.
+     *
+     * @throws UnfitValueException if it would merge some
+     */
+    public static void requireDistinct(Object container, @Nullable Object[] contents) {
+        if (!(container instanceof Set<?> || container instanceof Map<?, ?>)) {
+            return;
+        }
+        // An application's comparator may depend on state that is not restored yet.
+        boolean natural = (container instanceof SortedMap<?, ?> map && map.comparator() == null)
+                || (container instanceof SortedSet<?> set && set.comparator() == null);
+        Set<@Nullable Object> keys = natural ? new TreeSet<>() : new HashSet<>();
+        int step = container instanceof Map<?, ?> ? 2 : 1;
+        for (int i = 0; i < contents.length; i += step) {
+            keys.add(contents[i]);
+        }
+        if (keys.size() != contents.length / step) {
+            throw new UnfitValueException(contents.length / step + " stored values would become " + keys.size());
         }
     }
 

@@ -1,6 +1,7 @@
 package io.raftify.replication.graph;
 
 import io.raftify.replication.encoding.ContainerKind;
+import io.raftify.replication.encoding.Conversions;
 import io.raftify.replication.encoding.Redacted;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.UnknownFields;
@@ -10,7 +11,6 @@ import java.io.InputStream;
 import java.lang.reflect.Array;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -45,6 +45,11 @@ public final class GraphReader {
 
         /** Takes a value. It is complete when {@link GraphReader#read} has returned, and its containers that roots began with when they are filled. */
         void read(int root, @Nullable Object value);
+
+        /** Whether the root may have been written with other types, so that each of its values has to be checked. */
+        default boolean isConverted(int root) {
+            return false;
+        }
 
         /** Receives the number of bytes that a root took. */
         default void measured(int root, long bytes) {}
@@ -130,10 +135,20 @@ public final class GraphReader {
     /** Those that roots began with. */
     private final List<Filling> starts = new ArrayList<>();
 
-    /** The numbers of the skipped containers that had no elements. */
-    private final BitSet skippedEmpty = new BitSet();
+    /** The type that each object was written as, by its number. */
+    private final List<Written> origins = new ArrayList<>();
 
+    /** The containers without elements that were skipped, or that another place may declare differently now. */
+    private final Map<Integer, Head> empties = new HashMap<>();
+
+    private final Map<Shape, Conversions.Target> targets = new HashMap<>();
     private Written[] table = {};
+
+    /** Null unless some root is converted. */
+    private @Nullable Conversions conversions;
+
+    /** Whether the root that is being read is. */
+    private boolean converting;
 
     private GraphReader(Shapes shapes, Roots roots, JsonParser in) {
         this.shapes = shapes;
@@ -182,12 +197,20 @@ public final class GraphReader {
             rootShapes[root] = bounded(table.length);
             Shape now = roots.shape(root);
             if (now != null) {
-                resolve(table[rootShapes[root]], now);
+                try {
+                    resolve(table[rootShapes[root]], now);
+                } catch (UnfitValueException unfit) {
+                    throw new UnreadableRootException(root, unfit);
+                }
+            }
+            if (conversions == null && roots.isConverted(root)) {
+                conversions = new Conversions(shapes.format());
             }
         }
         for (int root = 0; root < rootShapes.length; root++) {
             try {
                 long before = in.currentLocation().getByteOffset();
+                converting = roots.isConverted(root);
                 while (!record()) {}
                 roots.read(root, place(rootShapes[root], roots.shape(root)));
                 roots.measured(root, in.currentLocation().getByteOffset() - before);
@@ -203,15 +226,14 @@ public final class GraphReader {
     /** What a type is today follows from the roots, by the names of fields. */
     private void resolve(Written written, Shape now) {
         if (written.now != null) {
-            if (written.kind == Kind.OBJECT && written.now.raw() != now.raw()) {
-                throw new UnfitValueException("what was written as one class would be read as "
-                        + written.now.raw().getName() + " in one place and as "
-                        + now.raw().getName() + " in another; change both");
+            if (written.kind == Kind.OBJECT && written.now != now) {
+                throw readTwice(written.now, now);
             }
             return;
         }
         written.now = now;
-        if (written.kind == Kind.OBJECT && !now.raw().getName().startsWith("java.")) {
+        if (written.kind == Kind.OBJECT
+                && (now.kind() == Kind.OBJECT || now.raw().isRecord())) {
             Blueprint blueprint = new Blueprint(now.raw(), now.isValue() ? shapes.fieldsOf(now.type()) : now.parts());
             written.blueprint = blueprint;
             written.places =
@@ -232,7 +254,14 @@ public final class GraphReader {
             }
         } else if (written.kind == Kind.HOLDER) {
             resolve(table[written.parts[0]], now);
+        } else if (written.kind == Kind.OPTIONAL && now.raw() == Optional.class) {
+            resolve(table[written.parts[0]], shapes.of(now.type().getGeneric(0)));
         }
+    }
+
+    private static UnfitValueException readTwice(Shape one, Shape other) {
+        return new UnfitValueException("what was written as one type would be read as " + one + " in one place and as "
+                + other + " in another; change both");
     }
 
     /** @return whether the next root follows */
@@ -245,6 +274,7 @@ public final class GraphReader {
             case GraphWriter.SHELL -> {
                 Written written = table[bounded(table.length)];
                 int object = objects.size();
+                origins.add(written);
                 objects.add(written.now != null ? shell(object, written, head(written)) : null);
             }
             case GraphWriter.FILL -> {
@@ -254,6 +284,7 @@ public final class GraphReader {
             }
             default -> {
                 int object = objects.size();
+                origins.add(table[first]);
                 objects.add(null);
                 content(object, table[first]);
             }
@@ -335,8 +366,10 @@ public final class GraphReader {
             objects.set(object, value(written.now));
         } else {
             Head head = head(written);
+            if (head.count() == 0 && (written.now == null || conversions != null)) {
+                empties.put(object, head);
+            }
             if (written.now == null) {
-                skippedEmpty.set(object, head.count() == 0);
                 for (int i = 0; i < head.count(); i++) {
                     place(written.part(i), null);
                 }
@@ -372,7 +405,7 @@ public final class GraphReader {
         JsonToken token = in.nextToken();
         if (table[owner.parts[field]].kind == Kind.VALUE) {
             UnknownFields.skip(owner.now().raw(), owner.names[field], in);
-        } else if (token != JsonToken.VALUE_NULL && !skippedEmpty.get(in.getIntValue())) {
+        } else if (token != JsonToken.VALUE_NULL && !empties.containsKey(in.getIntValue())) {
             UnknownFields.skipped(owner.now().raw(), owner.names[field]);
         }
         if (owner.hasNewFields) {
@@ -389,6 +422,10 @@ public final class GraphReader {
             objects.set(object, place(written.part(0), now));
             return;
         }
+        if (written.kind == Kind.OPTIONAL) {
+            objects.set(object, optional(written, head));
+            return;
+        }
         List<Shape.Part> parts = now.kind() == written.kind ? now.parts() : List.of();
         // Not an array of as many: the number may be wrong.
         List<@Nullable Object> read = new ArrayList<>(Math.min(head.count(), 1 << 10));
@@ -398,10 +435,6 @@ public final class GraphReader {
                     parts.isEmpty() ? null : parts.get(i % parts.size()).shape()));
         }
         @Nullable Object[] elements = read.toArray();
-        if (written.kind == Kind.OPTIONAL) {
-            objects.set(object, elements.length == 0 ? Optional.empty() : Optional.ofNullable(elements[0]));
-            return;
-        }
         Object inside = shell != null ? shell : empty(written, head, elements.length);
         Filling filling = new Filling(inside, elements);
         boolean isStart = head.start() >= 0 && inside == roots.start(head.start());
@@ -416,6 +449,9 @@ public final class GraphReader {
                         "a " + inside.getClass().getName() + " does not take null, which was written");
             }
             starts.add(filling);
+            if (converting && now.parts().get(0).shape().isValue()) {
+                Contents.requireDistinct(inside, elements);
+            }
             if (Contents.areInOrderOfThemselves(now, inside) && !Contents.haveAnOrder(inside)) {
                 // It is not touched before all could be read, so another one is filled to see whether that is possible.
                 keyed.add(new Filling(inside instanceof Map<?, ?> ? new HashMap<>() : new HashSet<>(), elements));
@@ -431,6 +467,21 @@ public final class GraphReader {
         }
     }
 
+    private Optional<Object> optional(Written written, Head head) {
+        Shape now = written.now();
+        if (now.raw() != Optional.class) {
+            throw new UnfitValueException("what was written as an Optional is now " + now);
+        }
+        if (head.count() == 0) {
+            return Optional.empty();
+        }
+        // An Optional of what has become immutable is a value, and has no parts.
+        Shape content = now.isValue()
+                ? table[written.part(0)].now()
+                : now.parts().get(0).shape();
+        return Optional.ofNullable(place(written.part(0), content));
+    }
+
     private @Nullable Object place(int writtenShape, @Nullable Shape now) {
         if (table[writtenShape].kind == Kind.VALUE) {
             return value(now);
@@ -441,7 +492,35 @@ public final class GraphReader {
         if (object < 0) {
             return null;
         }
+        if (now != null && origins.get(object) != table[writtenShape]) {
+            share(object, table[writtenShape], now);
+        }
         return objects.get(object);
+    }
+
+    /** A container is written once, as the first place declared it. That place may be gone, or have another type than this one. */
+    private void share(int object, Written here, Shape now) {
+        Shape first = origins.get(object).now;
+        if (first != null && conversions == null) {
+            return;
+        }
+        Head empty = empties.get(object);
+        boolean fits = first != null && now.raw().isInstance(objects.get(object));
+        if (empty != null && !fits && here.kind == origins.get(object).kind) {
+            // Typically List.of(), which is one object in all places.
+            origins.set(object, here);
+            elements(object, here, empty, null);
+        } else if (first == null) {
+            throw new UnfitValueException(
+                    "it shares a " + now + " with a field that is not read; give each field its own copy first");
+        } else if (!first.toString().equals(now.toString())
+                && !(fits && (empty != null || contentTypes(first).equals(contentTypes(now))))) {
+            throw readTwice(first, now);
+        }
+    }
+
+    private static List<String> contentTypes(Shape container) {
+        return container.parts().stream().map(part -> part.shape().toString()).toList();
     }
 
     /**
@@ -462,6 +541,10 @@ public final class GraphReader {
             value = in.getLongValue();
         } else if (token == JsonToken.VALUE_NUMBER_INT && (now.raw() == int.class || now.raw() == Integer.class)) {
             value = in.getIntValue();
+        } else if (converting) {
+            return targets.computeIfAbsent(
+                            now, shape -> Objects.requireNonNull(conversions).to(shape.type()))
+                    .read(in);
         } else {
             return shapes.reader(now).readValue(in);
         }

@@ -2,6 +2,7 @@ package io.raftify.replication.state;
 
 import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.encoding.ContainerKind;
+import io.raftify.replication.encoding.Conversions;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.graph.AtomicHolder;
 import io.raftify.replication.graph.Contents;
@@ -11,10 +12,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.ResolvableType;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
-import tools.jackson.databind.ObjectReader;
 
 /**
  * Reads a field of an image without a graph, as they were written at first: a letter for what it is, then a value, or the number
@@ -26,8 +28,16 @@ final class FormerFieldFormat {
     private static final int VALUE = 'V';
     private final CborFormat format;
 
-    FormerFieldFormat(CborFormat format) {
+    /** Null if the field's type is unchanged. */
+    private final @Nullable Conversions conversions;
+
+    FormerFieldFormat(CborFormat format, boolean converted) {
         this.format = format.forFormerState();
+        this.conversions = converted ? Conversions.ofFormerState(this.format) : null;
+    }
+
+    private Function<JsonParser, @Nullable Object> reader(ResolvableType type) {
+        return conversions != null ? conversions.to(type)::read : format.reader(type)::readValue;
     }
 
     /** @return puts it in its place */
@@ -37,7 +47,7 @@ final class FormerFieldFormat {
             return () -> field.put(null);
         }
         if (letter == VALUE) {
-            Object value = format.reader(field.valueType()).readValue(in);
+            Object value = value(field, in);
             AtomicHolder holder = field.holder();
             if (holder == null) {
                 return () -> field.put(value);
@@ -52,6 +62,9 @@ final class FormerFieldFormat {
         ContainerKind kind = ContainerKind.numbered(in.read());
         @Nullable Object[] elements = elements(field, in);
         Object first = field.first();
+        if (conversions != null) {
+            Contents.requireDistinct(first != null ? first : field.newContainer(), elements);
+        }
         if (first != null && (kind == null || field.isFinal())) {
             return () -> {
                 Contents.replace(first, elements);
@@ -76,18 +89,27 @@ final class FormerFieldFormat {
         }
         in.skipNBytes(1); // the kind of container
         Map<?, ?> entries = new LinkedHashMap<>();
-        Contents.replace(entries, elements(field, in));
+        @Nullable Object[] elements = elements(field, in);
+        Contents.requireDistinct(entries, elements);
+        Contents.replace(entries, elements);
         return entries;
     }
 
+    private @Nullable Object value(StateField field, InputStream in) {
+        try (JsonParser parser = format.mapper().createParser(in)) {
+            parser.nextToken();
+            return reader(field.valueType()).apply(parser);
+        }
+    }
+
     private @Nullable Object[] elements(StateField field, InputStream in) {
-        ObjectReader elements = format.reader(field.elementType());
-        ObjectReader keys = field.isMap() ? format.reader(field.keyType()) : elements;
+        Function<JsonParser, @Nullable Object> elements = reader(field.elementType());
+        Function<JsonParser, @Nullable Object> keys = field.isMap() ? reader(field.keyType()) : elements;
         List<@Nullable Object> read = new ArrayList<>();
         try (JsonParser parser = format.mapper().createParser(in)) {
             parser.nextToken();
             while (parser.nextToken() != JsonToken.END_ARRAY) {
-                read.add((read.size() % 2 == 0 ? keys : elements).readValue(parser));
+                read.add((read.size() % 2 == 0 ? keys : elements).apply(parser));
             }
         }
         return read.toArray();

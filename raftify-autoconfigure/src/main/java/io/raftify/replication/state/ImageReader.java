@@ -42,9 +42,18 @@ final class ImageReader implements GraphReader.Roots {
     private final List<Runnable> others = new ArrayList<>();
     private final List<UnclaimedData> unclaimed = new ArrayList<>();
 
+    /** Whether this process wrote the image, so that no type can have changed. */
+    private final boolean own;
+
     /** @throws IOException if something in it cannot be read as what it is to be */
-    ImageReader(ApplicationState state, StoredSnapshot snapshot, @Nullable StateTables tables, Planning planning)
+    ImageReader(
+            ApplicationState state,
+            StoredSnapshot snapshot,
+            boolean own,
+            @Nullable StateTables tables,
+            Planning planning)
             throws IOException {
+        this.own = own;
         this.tables = tables == null ? null : new TableReader(state.shapes().format(), tables);
         this.snapshot = snapshot;
         this.sizes = state.sizes();
@@ -82,7 +91,7 @@ final class ImageReader implements GraphReader.Roots {
             }
         } else if (field != null && tables != null) {
             try {
-                others.add(readField(state, field, content, tables));
+                others.add(readField(state, field, isConverted(field, section), content, tables));
             } catch (UncheckedIOException storage) {
                 throw storage.getCause();
             } catch (RuntimeException unreadable) {
@@ -91,10 +100,11 @@ final class ImageReader implements GraphReader.Roots {
         }
     }
 
-    private Runnable readField(ApplicationState state, StateField field, InputStream content, TableReader reader)
+    private Runnable readField(
+            ApplicationState state, StateField field, boolean converted, InputStream content, TableReader reader)
             throws IOException {
         if (!plan.hasGraph()) {
-            FormerFieldFormat former = new FormerFieldFormat(state.format());
+            FormerFieldFormat former = new FormerFieldFormat(state.format(), converted);
             return field.stored() == null
                     ? former.read(field, content)
                     : reader.read(field, former.readMap(field, content), null);
@@ -131,6 +141,16 @@ final class ImageReader implements GraphReader.Roots {
     public @Nullable Object start(int root) {
         StateField field = plan.start(roots.get(root));
         return field != null ? field.first() : null;
+    }
+
+    @Override
+    public boolean isConverted(int root) {
+        StateField field = plan.field(roots.get(root));
+        return field != null && isConverted(field, roots.get(root));
+    }
+
+    private boolean isConverted(StateField field, int section) {
+        return !own && !field.isKnownToMatch(plan.entry(section).schema());
     }
 
     @Override

@@ -201,6 +201,11 @@ final class StateField {
         return schema;
     }
 
+    /** Whether a value that was written with this schema certainly had the current types. */
+    boolean isKnownToMatch(String written) {
+        return schema.equals(written) && StateSchema.isComplete(type);
+    }
+
     /** How its value is taken apart; to be asked for when its type has been found to be one that can be written. */
     Shape shape() {
         Shape known = shape;

@@ -125,7 +125,7 @@ public final class StateImage {
 
     private Replacement readBack(FastByteArrayOutputStream image, @Nullable StateTables tables) {
         try {
-            return read(image::getInputStream, tables);
+            return read(image::getInputStream, true, tables);
         } catch (IOException unreadable) {
             throw new UnwritableStateException(new UnfitValueException(String.valueOf(unreadable.getMessage())));
         }
@@ -195,19 +195,21 @@ public final class StateImage {
      * @throws IOException if the image is damaged, of an unknown version, or does not fit the beans
      */
     public Replacement read(StoredSnapshot snapshot) throws IOException {
-        return read(snapshot, state.storedMaps().tablesFor(snapshot));
+        return read(snapshot, false, state.storedMaps().tablesFor(snapshot));
     }
 
     /** @param tables null to check the image without touching any table */
-    private Replacement read(StoredSnapshot snapshot, @Nullable StateTables tables) throws IOException {
+    private Replacement read(StoredSnapshot snapshot, boolean justWritten, @Nullable StateTables tables)
+            throws IOException {
         try (InputStream in = snapshot.open()) {
             ImageFormat.checkDigest(in);
         }
-        ImageReader image =
-                new ImageReader(state, snapshot, tables, entries -> new ImagePlan(entries, state.beans(), own));
+        ImageReader image = new ImageReader(
+                state, snapshot, justWritten, tables, entries -> new ImagePlan(entries, state.beans(), own));
         ImageReader rest = image.plan().isComplete()
                 ? null
-                : new ImageReader(state, () -> new ByteArrayInputStream(state.beginning()), tables, image.plan()::rest);
+                : new ImageReader(
+                        state, () -> new ByteArrayInputStream(state.beginning()), true, tables, image.plan()::rest);
         return new Replacement() {
             @Override
             public void putInPlace() throws IOException {

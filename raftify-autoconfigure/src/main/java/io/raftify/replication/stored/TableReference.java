@@ -2,6 +2,8 @@ package io.raftify.replication.stored;
 
 import io.raftify.node.StateTables;
 import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.Conversions;
+import io.raftify.replication.encoding.UnfitValueException;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -13,7 +15,6 @@ import java.util.Iterator;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
-import tools.jackson.databind.ObjectReader;
 
 /**
  * What a snapshot holds in place of the entries of a stored map.
@@ -66,13 +67,22 @@ public final class TableReference {
     /** Deserializes the entries into the given types, by the rules of heap state. */
     public Iterator<Map.Entry<Object, Object>> entries(
             StateTables tables, CborFormat cbor, ResolvableType keyType, ResolvableType valueType) {
-        ObjectReader keyReader = cbor.reader(keyType);
-        ObjectReader valueReader = cbor.forConversion().reader(valueType);
+        Conversions conversions = new Conversions(cbor);
+        Conversions.Target keyReader = conversions.to(keyType);
+        Conversions.Target valueReader = conversions.to(valueType);
         return new FullScan<>(
                 tables,
                 table,
                 totals,
-                (key, value) -> Map.entry(keyReader.readValue(keys.toCbor(key, cbor)), valueReader.readValue(value)));
+                (key, value) ->
+                        Map.entry(present(keyReader.read(keys.toCbor(key, cbor))), present(valueReader.read(value))));
+    }
+
+    private static Object present(@Nullable Object converted) {
+        if (converted == null) {
+            throw new UnfitValueException("an empty Optional would become null, which a StoredMap cannot hold");
+        }
+        return converted;
     }
 
     /** The referenced table if its rows are in the given format; null if they have to be converted. */

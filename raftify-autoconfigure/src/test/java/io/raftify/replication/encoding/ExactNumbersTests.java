@@ -6,15 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.math.BigDecimal;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.core.ResolvableType;
 import tools.jackson.databind.exc.MismatchedInputException;
-import tools.jackson.dataformat.cbor.CBORMapper;
 
 class ExactNumbersTests {
 
-    private static final CBORMapper STATE = new CborFormat().forState().mapper();
+    private static final CborFormat STATE = new CborFormat().forState();
 
     record Exact(BigDecimal amount) {}
 
@@ -25,6 +26,7 @@ class ExactNumbersTests {
                 Arguments.of(1234567.89, float.class),
                 Arguments.of(1e300, Float.class),
                 Arguments.of((1L << 53) + 1, double.class),
+                Arguments.of((1L << 60) + 4, double.class),
                 Arguments.of(200, byte.class),
                 Arguments.of(new Exact(new BigDecimal("12345678901234567.89")), Rounded.class),
                 Arguments.of(new double[] {1, 1234567.89}, float[].class),
@@ -34,8 +36,8 @@ class ExactNumbersTests {
     @ParameterizedTest
     @MethodSource("lossy")
     void typeChangeThatAltersAStoredNumberIsRejected(Object stored, Class<?> type) {
-        assertThatThrownBy(() -> STATE.readValue(STATE.writeValueAsBytes(stored), type))
-                .isInstanceOf(MismatchedInputException.class);
+        assertThatThrownBy(() -> convert(stored, type))
+                .isInstanceOfAny(UnfitValueException.class, MismatchedInputException.class);
     }
 
     static Stream<Arguments> lossless() {
@@ -55,7 +57,12 @@ class ExactNumbersTests {
     @ParameterizedTest
     @MethodSource("lossless")
     void numberThatFitsIsRead(Object stored, Object expected) {
-        assertThat((Object) STATE.readValue(STATE.writeValueAsBytes(stored), expected.getClass()))
-                .isEqualTo(expected);
+        assertThat(convert(stored, expected.getClass())).isEqualTo(expected);
+    }
+
+    private static @Nullable Object convert(Object stored, Class<?> type) {
+        return new Conversions(STATE)
+                .to(ResolvableType.forClass(type))
+                .read(STATE.mapper().writeValueAsBytes(stored));
     }
 }
