@@ -1,6 +1,7 @@
 package io.raftify.replication;
 
 import io.raftify.node.CommittedCommand;
+import io.raftify.node.RaftNode;
 import io.raftify.node.UnsupportedEntryException;
 import io.raftify.replication.bytecode.CodeFingerprint;
 import io.raftify.replication.divergence.Checkpoints;
@@ -47,6 +48,8 @@ final class History {
     /** Null unless a replay is in progress or was rejected. */
     private volatile @Nullable ReplayCheck check;
 
+    private volatile @Nullable String unconfirmedReplay;
+
     History(ReplicatedBeans beans, StateDigests digests, Checkpoints checkpoints) {
         this.beans = beans;
         this.settings = beans.historySettings();
@@ -63,6 +66,13 @@ final class History {
 
     CodeVersion version() {
         return version;
+    }
+
+    void addWarningsTo(RaftNode node) {
+        node.addWarning("replayUnchecked", () -> unconfirmedReplay);
+        node.addWarning(
+                "replayUnchecked", () -> record().map(ReplayRecord::warning).orElse(null));
+        node.addWarning("checkFailing", digests::warning);
     }
 
     /** Whether the state may still turn out to be wrong. Callable from any thread. */
@@ -123,7 +133,7 @@ final class History {
                 throw rejected;
             }
             if (command.index() >= replay.lastIndex()) {
-                replay.finish();
+                unconfirmedReplay = replay.finish();
                 endReplay();
             }
             if (command.index() <= replay.lastIndex()) {

@@ -37,6 +37,9 @@ public final class HistoryGuard implements AutoCloseable {
     private long ticks;
     private long indexAtLastTick;
 
+    /** The command after which the latest background digest failed; negative if it succeeded. */
+    private volatile long failedIndex = -1;
+
     HistoryGuard(BeanFactory context, ReplicatedBeans beans) {
         this.context = context;
         this.beans = beans;
@@ -60,6 +63,12 @@ public final class HistoryGuard implements AutoCloseable {
         context.getBeanProvider(DivergenceWatch.class)
                 .ifAvailable(watch -> watch.versions().announce(started.version()));
         context.getBeanProvider(RaftNode.class).ifAvailable(node -> {
+            started.addWarningsTo(node);
+            node.addWarning(
+                    "checkFailing",
+                    () -> failedIndex < 0
+                            ? null
+                            : "A background digest of the replicated state failed, so divergence may go unnoticed. Fix the cause that the log names.");
             shutdownSnapshot = new ShutdownSnapshot(
                     node, machine, context.getBean(HoldBack.class), beans.historySettings(), closeRecord);
             var unused = timer.scheduleWithFixedDelay(
@@ -68,8 +77,8 @@ public final class HistoryGuard implements AutoCloseable {
     }
 
     private void tick(RaftNode node, ReplicatedStateMachine machine, History started) {
+        long index = machine.lastCommand();
         try {
-            long index = machine.lastCommand();
             started.record().ifPresent(record -> {
                 flush(record);
                 if (++ticks % TICKS_PER_SYNC == 0 && !started.isUnverified()) {
@@ -83,9 +92,13 @@ public final class HistoryGuard implements AutoCloseable {
 
             if (index == indexAtLastTick) {
                 machine.ifIdle(started::idle);
+                if (index != failedIndex) {
+                    failedIndex = -1;
+                }
             }
             indexAtLastTick = index;
         } catch (RuntimeException | OutOfMemoryError failure) {
+            failedIndex = index;
             log.warn(
                     "A background digest of the replicated state failed; the next one follows the next command",
                     failure);

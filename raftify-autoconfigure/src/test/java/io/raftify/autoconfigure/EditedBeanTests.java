@@ -13,6 +13,7 @@ import io.raftify.autoconfigure.Inventories.Refactored;
 import io.raftify.autoconfigure.Inventories.Renamed;
 import io.raftify.autoconfigure.Inventories.Sorted;
 import io.raftify.autoconfigure.Inventories.Validating;
+import io.raftify.node.RaftNode;
 import io.raftify.node.ReadUnavailableException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,8 +29,11 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.annotation.Bean;
 import org.springframework.util.FileSystemUtils;
 
 /** One member that is restarted with edited code. */
@@ -244,6 +248,46 @@ class EditedBeanTests {
         addPens(inventory);
 
         assertThat(output).containsOnlyOnce("a replay by edited code would go unchecked");
+        assertThat(members.bean("n1", RaftNode.class).warnings().get("replayUnchecked"))
+                .contains("cannot be written");
+    }
+
+    @Test
+    void replayThatNoDigestConfirmsShowsInTheWarnings() throws IOException {
+        members.runs("n1", StreamedApp.class)
+                .start("n1")
+                .getBean(SkippedChecksTests.Streamed.class)
+                .set((byte) 1);
+        kill();
+        members.start("n1").getBean(SkippedChecksTests.Streamed.class).set((byte) 2);
+        assertThat(members.bean("n1", RaftNode.class).warnings()).doesNotContainKey("replayUnchecked");
+        kill();
+
+        members.runs("n1", EditedStreamedApp.class)
+                .start("n1")
+                .getBean(SkippedChecksTests.Streamed.class)
+                .set((byte) 3);
+
+        assertThat(members.bean("n1", RaftNode.class).warnings().get("replayUnchecked"))
+                .contains("no comparable digest confirms");
+    }
+
+    @ImportAutoConfiguration({AopAutoConfiguration.class, RaftifyAutoConfiguration.class})
+    static class StreamedApp {
+
+        @Bean
+        SkippedChecksTests.Streamed streamed() {
+            return new SkippedChecksTests.Streamed();
+        }
+    }
+
+    @ImportAutoConfiguration({AopAutoConfiguration.class, RaftifyAutoConfiguration.class})
+    static class EditedStreamedApp {
+
+        @Bean
+        SkippedChecksTests.Streamed streamed() {
+            return new SkippedChecksTests.StreamedWithoutComparison();
+        }
     }
 
     private static void addPens(Inventory inventory) {

@@ -104,6 +104,21 @@ class SkippedChecksTests {
         });
     }
 
+    @Test
+    void digestThatFailsShowsUntilItSucceeds() {
+        runner.withUserConfiguration(FailingDigest.class).run(context -> {
+            RaftNode node = context.getBean(RaftNode.class);
+            FailingDigest bean = context.getBean(FailingDigest.class);
+
+            bean.set((byte) 1);
+            await().untilAsserted(() ->
+                    assertThat(node.warnings().get("checkFailing")).contains("not compared", "FailingDigest"));
+
+            bean.set((byte) 2);
+            await().untilAsserted(() -> assertThat(node.warnings()).isEmpty());
+        });
+    }
+
     /** Defines the beans of this test itself, and does not return some resources. */
     private static final class HidingLoader extends OverridingClassLoader {
 
@@ -153,7 +168,7 @@ class SkippedChecksTests {
 
     public static class Streamed implements StreamedState {
 
-        private int last;
+        int last;
 
         @ReplicatedCommand("streamed.set")
         public void set(byte value) {
@@ -169,6 +184,17 @@ class SkippedChecksTests {
         @Override
         public void restore(InputStream in) throws IOException {
             last = in.read();
+        }
+    }
+
+    public static class FailingDigest extends Streamed {
+
+        @Override
+        public byte[] digest() {
+            if (last == 1) {
+                throw new IllegalStateException("no digest");
+            }
+            return new byte[] {(byte) last};
         }
     }
 

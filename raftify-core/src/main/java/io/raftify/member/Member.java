@@ -110,6 +110,7 @@ final class Member implements RaftNode {
             SelfRepair supervisor = new SelfRepair(settings, dataDir, stateMachine, runs, listeners, repairSettings);
             supervisor.start();
             repair = supervisor;
+            warnings.add("checkFailing", supervisor::scanWarning);
         }
     }
 

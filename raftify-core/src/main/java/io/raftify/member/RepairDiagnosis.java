@@ -21,6 +21,7 @@ final class RepairDiagnosis {
     private long scanNanos;
     private boolean scannedAfterFailure;
     private @Nullable String damage;
+    private volatile @Nullable String warning;
 
     RepairDiagnosis(StateMachine stateMachine) {
         this.stateMachine = stateMachine;
@@ -40,6 +41,7 @@ final class RepairDiagnosis {
             scannedAfterFailure = failed;
             try {
                 scan(run.consent().parts().consensus());
+                warning = null;
             } catch (IOException unreadable) {
                 if (requested) {
                     throw unreadable;
@@ -47,9 +49,16 @@ final class RepairDiagnosis {
                 log.warn(
                         "The data directory could not be scanned for damage; the next scan retries: {}",
                         unreadable.toString());
+                warning = "The data directory could not be scanned for damage (" + unreadable
+                        + "). Check the disk and its permissions.";
             }
         }
         return damage;
+    }
+
+    /** Null unless the latest scan failed. Callable from any thread. */
+    @Nullable String warning() {
+        return warning;
     }
 
     private boolean isScanDue(Duration interval) {

@@ -405,6 +405,8 @@ final class RunningMember implements Replica, PeerRules {
         if (divergence != null) {
             warnings.put("diverged", divergence);
         }
+        warnings.compute("checkFailing", (name, none) -> room.warning());
+        warnings.compute("certificateNotRenewed", (name, none) -> transport.certificateWarning());
         return warnings;
     }
 

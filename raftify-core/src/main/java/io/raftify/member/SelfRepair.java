@@ -124,6 +124,10 @@ final class SelfRepair {
         }
     }
 
+    @Nullable String scanWarning() {
+        return diagnosis.warning();
+    }
+
     @Nullable RepairEvent pending() {
         return pending;
     }

@@ -52,6 +52,7 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
     private final BiPredicate<RaftNode, String> sameBuild;
     private final Listener listener;
     private final PeerVersions versions;
+    private volatile boolean unannounced;
 
     private final ScheduledExecutorService comparing = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread thread = new Thread(task, "raftify-divergence-watch");
@@ -110,6 +111,11 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
         }
         divergence.onDigests(this::announceOwn);
         member.addListener(this);
+        member.addWarning(
+                "checkFailing",
+                () -> unannounced
+                        ? "This member's state is not compared with that of others, because its digests do not fit into its announcements. Announce less."
+                        : null);
     }
 
     private void announceOwn() {
@@ -119,7 +125,9 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
         }
         try {
             member.announce(PART, own.build().toByteArray());
+            unannounced = false;
         } catch (IllegalArgumentException tooMuch) {
+            unannounced = true;
             log.warn(
                     "The digests of this member's state are not announced, so that it cannot be compared with that of others:"
                             + " {} Let the application announce less.",

@@ -32,9 +32,10 @@ public final class PeerVersions {
         try {
             member.announce(PART, version.toBytes());
         } catch (IllegalArgumentException tooLarge) {
-            log.warn(
-                    "This member's state is not compared with that of other application versions: {} Announce less.",
-                    tooLarge.getMessage());
+            String warning = "This member's state is not compared with that of other application versions: "
+                    + tooLarge.getMessage() + " Announce less.";
+            log.warn("{}", warning);
+            member.addWarning("checkSkipped", () -> warning);
         }
     }
 

@@ -246,15 +246,19 @@ public final class ReplayCheck {
         return null;
     }
 
-    /** Reports what the finished replay could not prove. */
-    public void finish() {
-        if (codeChanged && lastIndex > 0 && !(suspects.isEmpty() && unchecked.isEmpty())) {
-            log.warn(
-                    "Changed code replayed the log up to entry {} with the recorded results, but no comparable digest confirms {}. If a command changed its behavior, end this process with kill -9 (a graceful stop would snapshot the result), start the previous version and stop it gracefully before you deploy again.",
-                    lastIndex,
-                    suspects.isEmpty()
-                            ? "the data in " + unchecked
-                            : "the effect of the last calls of " + String.join(", ", suspects));
+    /** Logs and returns what the finished replay could not prove; null if there is nothing. */
+    public @Nullable String finish() {
+        if (!codeChanged || lastIndex == 0 || (suspects.isEmpty() && unchecked.isEmpty())) {
+            return null;
         }
+        String warning = "Changed code replayed the log up to entry " + lastIndex
+                + " with the recorded results, but no comparable digest confirms "
+                + (suspects.isEmpty()
+                        ? "the data in " + unchecked
+                        : "the effect of the last calls of " + String.join(", ", suspects))
+                + ". If a command changed its behavior, end this process with kill -9 (a graceful stop would snapshot the result), start the previous version and stop it gracefully before you deploy again."
+                + " Otherwise, restart this member to accept the result.";
+        log.warn("{}", warning);
+        return warning;
     }
 }

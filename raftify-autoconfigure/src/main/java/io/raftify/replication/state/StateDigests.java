@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,6 +37,9 @@ public final class StateDigests {
 
     /** What was reported. */
     private final Set<Object> unhashed = ConcurrentHashMap.newKeySet();
+
+    /** The parts whose latest digest failed. */
+    private final Set<String> failing = new ConcurrentSkipListSet<>();
 
     public StateDigests(ApplicationState state) {
         this.state = state;
@@ -88,6 +92,14 @@ public final class StateDigests {
         return new Captured(size, () -> hashed(parts));
     }
 
+    /** Null unless the latest digest of some part failed. Callable from any thread. */
+    public @Nullable String warning() {
+        return failing.isEmpty()
+                ? null
+                : "Members are not compared in " + failing
+                        + ", because no digest can be computed. Fix the cause that the log names.";
+    }
+
     /** Describes every part that may have a digest. */
     public List<FieldForm> forms() {
         List<FieldForm> forms = new ArrayList<>();
@@ -126,7 +138,9 @@ public final class StateDigests {
             byte[] digest = UNHASHED;
             try {
                 digest = hash.get();
+                failing.remove(name);
             } catch (RuntimeException failure) {
+                failing.add(name);
                 if (unhashed.add(name)) {
                     log.error(
                             "{}. Members cannot be compared in this until it is mended.",
