@@ -107,8 +107,9 @@ public final class RaftLocksEndpoint {
         held.removeIf(lock -> prefix != null && !lock.name().startsWith(prefix));
         if (rejection != null) {
             held.replaceAll(LockDescriptor::withoutName);
+            held.sort(Comparator.comparing(LockDescriptor::acquiredAt));
         }
-        held.sort(Comparator.comparing(LockDescriptor::name).thenComparing(LockDescriptor::acquiredAt));
+        held.sort(Comparator.comparing(LockDescriptor::name));
         return new WebEndpointResponse<>(
                 new LocksDescriptor(held.size(), held.stream().limit(MAX_LISTED).toList()));
     }
