@@ -127,7 +127,13 @@ public final class RaftEndpoint {
         /** Replaces this member's damaged or diverged data with that of the others. */
         REPAIR,
         /** Raises the cluster's format level to the highest that every member supports. */
-        UPGRADE
+        UPGRADE,
+        /**
+         * Makes the state of this member, which has to be named, that of all diverged members.
+         *
+         * @since 0.1.0
+         */
+        TRUST
     }
 
     /** The status, with {@code "changed": false}. */
@@ -153,7 +159,7 @@ public final class RaftEndpoint {
      * @param nodeId the member that is meant
      * @param address of the member to be added, as host:port
      * @param learner whether the member to be added is not to vote
-     * @param timeoutMillis how long to wait for a change, repair or upgrade; 20 seconds at most, and by default
+     * @param timeoutMillis how long to wait for a change, repair, trust or upgrade; 20 seconds at most, and by default
      * @return status 200; 409 if it was refused, 503 if not all of it is done yet, both with the reason
      */
     @WriteOperation
@@ -208,6 +214,7 @@ public final class RaftEndpoint {
             case REMOVE -> nodeId + " is not a member of the cluster. Check the name, unless it was removed earlier.";
             case TRANSFER -> nodeId == null ? "this member is not the leader." : nodeId + " is already the leader.";
             case REPAIR -> "this member's data is intact.";
+            case TRUST -> "no member has diverged.";
             case UPGRADE -> "no member offers a format level above " + node.formatLevel() + ".";
             default -> "the cluster was already as requested.";
         };
@@ -231,6 +238,7 @@ public final class RaftEndpoint {
                 case SNAPSHOT -> node.snapshot();
                 case RECOVER -> recover(given("nodeId", nodeId));
                 case REPAIR -> repair(nodeId, timeout);
+                case TRUST -> trust(given("nodeId", nodeId), timeout);
                 case UPGRADE -> node.upgradeFormat(timeout);
             };
         } catch (IllegalArgumentException | InvalidSettingException malformed) {
@@ -255,6 +263,11 @@ public final class RaftEndpoint {
             requireSelf(nodeId);
         }
         return node.repair(timeout);
+    }
+
+    private CompletableFuture<Boolean> trust(String nodeId, Duration timeout) {
+        requireSelf(nodeId);
+        return node.trust(timeout);
     }
 
     private void requireSelf(String nodeId) {

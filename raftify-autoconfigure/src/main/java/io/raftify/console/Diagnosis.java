@@ -82,13 +82,15 @@ final class Diagnosis {
                     "It is starting, shutting down or being repaired",
                     "If this lasts, read its log.",
                     "A member is not ready");
+        } else if (refusal != null && isDivergence(refusal)) {
+            diverged(Severity.CRITICAL, self, refusal);
         } else if (refusal != null) {
             add(
                     Severity.CRITICAL,
                     self,
                     self + " does not serve its state",
                     refusal,
-                    "Fix the cause first. If the replicas have diverged, then run `raftify repair` on this member.",
+                    "Fix the cause, then restart it.",
                     "A member is not ready");
         } else if (status.parked() != null) {
             parked(Severity.CRITICAL, self, status.parked());
@@ -135,7 +137,7 @@ final class Diagnosis {
                         warning,
                         "",
                         "A member does not catch up after recovery");
-            } else {
+            } else if (!isDivergence(warning)) { // checkMember reports that.
                 add(Severity.WARNING, self, self + " needs an operator", warning, "", "A member shows a warning");
             }
         });
@@ -256,6 +258,8 @@ final class Diagnosis {
                             : "There is no connection to " + peer.address(),
                     "Start it. If it is running, check its log and the network.",
                     "A member is unreachable");
+        } else if (peer.parked() != null && isDivergence(peer.parked())) {
+            diverged(Severity.WARNING, id, peer.parked());
         } else if (peer.parked() != null) {
             parked(Severity.WARNING, id, peer.parked());
         } else if (!impaired
@@ -270,6 +274,15 @@ final class Diagnosis {
                     "After a restart, wait. Otherwise check its disk, CPU and network.",
                     "A member lags");
         }
+    }
+
+    private static boolean isDivergence(String reason) {
+        return reason.startsWith("the state of member ");
+    }
+
+    /** The reason names the action. */
+    private void diverged(Severity severity, String id, String reason) {
+        add(severity, id, id + " has diverged and does not serve", reason, "", "Replicas diverge");
     }
 
     private void parked(Severity severity, String id, String reason) {
@@ -366,7 +379,7 @@ final class Diagnosis {
                     null,
                     "Replicas differ",
                     agreement.detail(),
-                    "Start all members, so that a majority decides, and fix the command.",
+                    "Start all members, so that a majority decides. Look for a change outside a command, or a command that is not deterministic.",
                     "Replicas diverge");
         }
     }

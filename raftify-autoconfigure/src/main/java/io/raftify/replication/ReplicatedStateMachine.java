@@ -126,6 +126,12 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         }
     }
 
+    @Override
+    public synchronized void acceptState() {
+        checkpoints.withdraw();
+        beans.divergence().replaced(true);
+    }
+
     /** Why this member's state must not be served, as a clause; null if it may. Any thread may ask. */
     public @Nullable String refusal() {
         String diverged = beans.divergence().reason();
@@ -149,8 +155,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         String diverged = beans.divergence().reason();
         if (diverged != null) {
             // Every further outcome could be wrong. It goes on keeping the log, and votes, but does not lead.
-            throw new UnsupportedEntryException(
-                    diverged + "; fix the command, then start this" + " member with an empty data directory");
+            throw new UnsupportedEntryException(diverged);
         }
         try {
             History guarded = history;

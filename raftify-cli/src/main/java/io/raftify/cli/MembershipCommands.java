@@ -44,7 +44,10 @@ final class MembershipCommands {
                         .forEach(warning ->
                                 table.row(warning.getKey(), warning.getValue().asString()));
                 for (String trouble : new String[] {"failure", "parked", "snapshotFailure"}) {
-                    if (!status.path(trouble).isNull()) {
+                    // A diverged member parks for the reason that its warning gives.
+                    if (!status.path(trouble).isNull()
+                            && !status.path(trouble)
+                                    .equals(status.path("warnings").path("diverged"))) {
                         table.row(trouble, text(status, trouble));
                     }
                 }

@@ -34,17 +34,15 @@ final class RecoveryCommands {
         void run(Raftify cli) {
             JsonNode status = cli.member().get("");
             String nodeId = text(status, "nodeId");
+            requireKept(nodeId, keep);
             if (keep == null) {
                 cli.out()
                         .println("Recovery would make " + nodeId
                                 + " the only member, and discard what only the others have.");
                 showLogs(cli, status);
+                confirm(cli, nodeId);
             }
-            if (keep == null && !typed(cli, "Type " + nodeId + " to go on: ").equals(nodeId)) {
-                throw new Failure(
-                        Failure.REFUSED, "Not confirmed, so nothing changed. In a script, pass --keep " + nodeId + ".");
-            }
-            cli.member().post("recover", Map.of("nodeId", keep != null ? keep : nodeId));
+            cli.member().post("recover", Map.of("nodeId", nodeId));
             if (keep != null) {
                 showLogs(cli, status);
             }
@@ -106,6 +104,74 @@ final class RecoveryCommands {
                                     status.path("changed").asBoolean(true)
                                             ? "Repaired. The old files are in repair/ in the member's data directory."
                                             : "The member's data is intact; there is nothing left to repair."));
+        }
+    }
+
+    @Command(
+            name = "trust",
+            description = {
+                "Makes the state of the member that is asked count, and repairs the diverged members from it.",
+                "For replicas that have diverged so that no majority agrees."
+            })
+    static final class Trust extends Subcommand {
+
+        @Option(names = "--keep", paramLabel = "MEMBER", description = "Its node id, if nobody is there to type it.")
+        private @Nullable String keep;
+
+        @Override
+        void run(Raftify cli) {
+            JsonNode asked = cli.member().get("");
+            String nodeId = text(asked, "nodeId");
+            requireKept(nodeId, keep);
+            if (keep == null) {
+                showChoice(cli, asked);
+                confirm(cli, nodeId);
+            }
+            Retry.untilDone(
+                    cli,
+                    "trust",
+                    Map.of("nodeId", nodeId),
+                    (status, retried) -> cli.out()
+                            .println(
+                                    status.path("changed").asBoolean(true) || retried
+                                            ? "All members serve. Those that had diverged have the state of " + nodeId
+                                                    + ", and their old files in repair/ in their data directories."
+                                            : "No member has diverged; there is nothing left to repair."));
+        }
+
+        private static void showChoice(Raftify cli, JsonNode status) {
+            String nodeId = text(status, "nodeId");
+            cli.out()
+                    .println(nodeId + ": "
+                            + status.path("warnings").path("diverged").asString("has not diverged"));
+            for (JsonNode peer : status.path("peers")) {
+                cli.out().println(text(peer, "nodeId") + ": " + condition(peer));
+            }
+            cli.out()
+                    .println("Every diverged member would take the state of " + nodeId
+                            + ". Whatever only their own states hold would be discarded.");
+        }
+
+        private static String condition(JsonNode peer) {
+            if (!peer.path("connected").asBoolean()) {
+                return "is not reachable";
+            }
+            return peer.hasNonNull("parked") ? "does not serve" : "has not diverged";
+        }
+    }
+
+    private static void requireKept(String nodeId, @Nullable String keep) {
+        if (keep != null && !keep.equals(nodeId)) {
+            throw new Failure(
+                    Failure.REFUSED,
+                    "Nothing changed: this member is " + nodeId + ", not " + keep + ". Point --at to " + keep + ".");
+        }
+    }
+
+    private static void confirm(Raftify cli, String nodeId) {
+        if (!typed(cli, "Type " + nodeId + " to go on: ").equals(nodeId)) {
+            throw new Failure(
+                    Failure.REFUSED, "Not confirmed, so nothing changed. In a script, pass --keep " + nodeId + ".");
         }
     }
 

@@ -163,8 +163,14 @@ class SecurityTests {
                 "--management.endpoint.raftkeys.access=unrestricted",
                 "--spring.main.web-application-type=" + stack)) {
             member.addName();
-            for (String command :
-                    List.of("snapshot", "upgrade", "repair", "recover --keep=n1", "remove n1", "keys --budget=1GB")) {
+            for (String command : List.of(
+                    "snapshot",
+                    "upgrade",
+                    "repair",
+                    "recover --keep=n1",
+                    "trust --keep=n1",
+                    "remove n1",
+                    "keys --budget=1GB")) {
                 expect(Failure.NO_ANSWER, "allow-anonymous", member.run((Object[]) command.split(" ", -1)));
             }
             for (RaftEndpoint.Action action : RaftEndpoint.Action.values()) {

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * What the digests that members took after the same entry say: a majority of all voters that agrees is right, and whoever
@@ -59,6 +60,27 @@ record DigestVote(Set<String> odd, boolean undecided, Set<String> fields) {
         Map<String, ByteString> digests = new TreeMap<>();
         checkpoint.getFieldsList().forEach(field -> digests.put(field.getField(), field.getDigest()));
         return digests;
+    }
+
+    /** Which of the members agree on the fields that differ, as a clause that helps an operator choose one. */
+    String sides(Map<String, Checkpoint> taken) {
+        Map<String, List<String>> fieldsBySides = new LinkedHashMap<>();
+        for (String field : fields) {
+            Map<ByteString, List<String>> camps = new LinkedHashMap<>();
+            taken.forEach((member, checkpoint) -> camps.computeIfAbsent(
+                            digests(checkpoint).getOrDefault(field, ByteString.EMPTY), same -> new ArrayList<>())
+                    .add(member));
+            String sides = camps.values().stream()
+                    .filter(camp -> camp.size() > 1)
+                    .map(camp -> camp + " agree")
+                    .collect(Collectors.joining(" and "));
+            fieldsBySides
+                    .computeIfAbsent(sides.isEmpty() ? "no two members agree" : sides, same -> new ArrayList<>())
+                    .add(field);
+        }
+        return fieldsBySides.entrySet().stream()
+                .map(each -> each.getKey() + (fieldsBySides.size() > 1 ? " on " + each.getValue() : ""))
+                .collect(Collectors.joining("; "));
     }
 
     boolean agreed() {

@@ -147,12 +147,23 @@ public final class Divergence {
     }
 
     private void refuse(String why) {
-        reason = why;
-        condemn.accept(why);
+        // A restart would rebuild the state that is to be chosen, so that fix is deployed afterwards.
+        String withAction = why
+                + (why.contains(NO_MAJORITY)
+                        ? ". Choose the member whose state counts, run 'raftify trust' on it, then fix the cause"
+                        : ". Fix the cause, then run 'raftify repair' on that member");
+        reason = withAction;
+        condemn.accept(withAction);
+    }
+
+    /** Whether this member has stopped because no majority agreed. */
+    boolean awaitsChoice() {
+        String why = reason;
+        return why != null && why.contains(NO_MAJORITY);
     }
 
     /**
-     * The state was replaced by a whole one.
+     * The state was replaced by a whole one, or an operator has chosen it.
      *
      * @param another whether there was one before in this process: the first may be the one from disk that is noted to differ
      */
@@ -175,7 +186,7 @@ public final class Divergence {
         }
     }
 
-    /** Why this member must not serve, as a clause; null if it may. */
+    /** Why this member must not serve and what to do, without a final period; null if it may serve. */
     public @Nullable String reason() {
         return reason;
     }

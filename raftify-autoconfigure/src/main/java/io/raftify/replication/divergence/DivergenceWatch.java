@@ -69,6 +69,12 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
     /** The differences that were reported, by index, so that a lasting one is reported once. Used by the comparing thread. */
     private final Map<Long, DigestVote> told = new HashMap<>();
 
+    /**
+     * Once an operator has chosen a state, the digests up to this index are not judged again: members that wait for their repair
+     * still announce them. Used by the comparing thread.
+     */
+    private long disputedThrough;
+
     /** Whom it tells, beside the log of the application. */
     @FunctionalInterface
     public interface Listener {
@@ -104,10 +110,7 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
     public void begin() {
         String remembered = divergence.reason();
         if (remembered != null) {
-            log.error(
-                    "This member does not serve: {}. That was found before it was started. Mend the command, then start it"
-                            + " with an empty data directory: the others fill it.",
-                    remembered);
+            log.error("This member does not serve, as was found before it was started: {}.", remembered);
         }
         divergence.onDigests(this::announceOwn);
         member.addListener(this);
@@ -167,8 +170,17 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
                 .retainAll(own.getCheckpointsList().stream()
                         .map(Checkpoint::getIndex)
                         .toList());
+        boolean awaitsChoice = divergence.awaitsChoice();
+        if (awaitsChoice) {
+            reports.values().stream()
+                    .flatMap(report -> report.getCheckpointsList().stream())
+                    .forEach(theirs -> disputedThrough = Math.max(disputedThrough, theirs.getIndex()));
+        }
         boolean disputed = false;
         for (Checkpoint mine : own.getCheckpointsList()) {
+            if (!awaitsChoice && mine.getIndex() <= disputedThrough) {
+                continue;
+            }
             Map<String, Checkpoint> taken = new TreeMap<>();
             taken.put(status.nodeId(), mine);
             reports.forEach((peer, report) -> report.getCheckpointsList().stream()
@@ -184,7 +196,7 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
             } else if (vote.undecided() && !patienceIsOver) {
                 compareOnceMore();
             } else if (!vote.agreed()) {
-                tell(status.nodeId(), mine, taken.keySet(), vote);
+                tell(status.nodeId(), mine, taken, vote);
             }
         }
         divergence.undecided(disputed);
@@ -211,7 +223,8 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
         List<String> others =
                 members.stream().filter(id -> runsOtherVersion(self, id)).toList();
         return others.isEmpty()
-                ? "a command is not deterministic or was edited without a new version, or a class in the state got a field with an initializer"
+                ? "the state was changed outside a command, a command is not deterministic or was edited without a new"
+                        + " version, or a class in the state got a field with an initializer"
                 : Divergence.DIFFERENT_CODE + " (" + self + " differs from " + String.join(", ", others)
                         + "), and a command probably changed its behavior without a new version";
     }
@@ -250,7 +263,8 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
         return reports;
     }
 
-    private void tell(String self, Checkpoint mine, Set<String> members, DigestVote vote) {
+    private void tell(String self, Checkpoint mine, Map<String, Checkpoint> taken, DigestVote vote) {
+        Set<String> members = taken.keySet();
         long index = mine.getIndex();
         String cause = cause(self, members);
         if (vote.undecided()) {
@@ -262,13 +276,13 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
                     vote.fields(),
                     cause);
         } else if (vote.odd().contains(self)) {
-            if (!stopServing(self, mine, vote.odd().equals(members), vote, cause)) {
+            if (!stopServing(self, mine, taken, vote, cause)) {
                 return;
             }
         } else {
             log.error(
                     "The state of {} differs from that of the majority after entry {} in {}: {}."
-                            + " That member stops serving; fix the command, then start it with an empty data directory.",
+                            + " That member stops serving. Fix the cause, then run 'raftify repair' on it.",
                     vote.odd(),
                     index,
                     vote.fields(),
@@ -295,22 +309,17 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
     }
 
     /** @return false if the state that was judged is not there any more */
-    private boolean stopServing(String self, Checkpoint mine, boolean nobodyIsRight, DigestVote vote, String cause) {
+    private boolean stopServing(
+            String self, Checkpoint mine, Map<String, Checkpoint> taken, DigestVote vote, String cause) {
+        boolean nobodyIsRight = vote.odd().equals(taken.keySet());
         String where = "the state of member " + self + " differs from that of "
                 + (nobodyIsRight ? Divergence.NO_MAJORITY : "the majority") + " after entry " + mine.getIndex()
-                + " in " + vote.fields() + ": " + cause;
+                + " in " + vote.fields() + (nobodyIsRight ? " (" + vote.sides(taken) + ")" : "") + ": " + cause;
         if (!divergence.found(where, mine)) {
             return false;
         }
-        log.error(
-                "Member {} stops serving: {}. Fix that, then {}.",
-                self,
-                where,
-                nobodyIsRight
-                        ? "choose the member whose state is to be kept and remove '" + Divergence.NOTE
-                                + "' from there before it is started, and start the others with empty data directories,"
-                                + " one after the other"
-                        : "run 'raftify repair' or start this member with an empty data directory: the others fill it");
+        log.error("Member {} stops serving: {}.", self, divergence.reason());
+        compareSoon(); // Takes note of the disputed digests.
         if (!member.handOverLeadership(HAND_OVER_WAIT)) {
             // It parks at the next entry and hands over then.
             log.debug("Member {} leads until the next entry: nobody took over", self);

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.raftify.replication.wire.Checkpoint;
 import io.raftify.replication.wire.FieldDigest;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class DigestVoteTests {
@@ -87,6 +88,15 @@ class DigestVoteTests {
         assertThat(DigestVote.of(Map.of("n1", checkpoint("a", "b"), "n2", newerAndOdd, "n3", checkpoint("a", "b")), 3)
                         .odd())
                 .containsExactly("n2");
+    }
+
+    @Test
+    void theSidesAreNamedForEachFieldThatDiffers() {
+        Map<String, Checkpoint> taken = new TreeMap<>(
+                Map.of("n1", checkpoint("a", "b"), "n2", checkpoint("x", "c"), "n3", checkpoint("a", "d")));
+
+        assertThat(DigestVote.of(taken, 3).sides(taken))
+                .isEqualTo("no two members agree on [shop.orders]; [n1, n3] agree on [shop.stock]");
     }
 
     @Test

@@ -1,0 +1,426 @@
+package io.raftify.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
+
+import io.raftify.actuate.RaftHealthIndicator;
+import io.raftify.annotation.IdempotencyKey;
+import io.raftify.annotation.ReadConsistency;
+import io.raftify.annotation.ReplicatedCommand;
+import io.raftify.annotation.ReplicatedQuery;
+import io.raftify.annotation.ReplicatedState;
+import io.raftify.cli.DataDirectories.Run;
+import io.raftify.member.FreePorts;
+import io.raftify.node.CommittedCommand;
+import io.raftify.node.NodeStatus;
+import io.raftify.node.RaftNode;
+import io.raftify.node.ReadUnavailableException;
+import io.raftify.replication.StoredMap;
+import io.raftify.replication.divergence.DivergenceWatch;
+import io.raftify.replication.wire.DigestReport;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.awaitility.core.ConditionFactory;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.health.contributor.Status;
+
+/** {@code raftify trust}, on real members whose replicas diverge so that no majority agrees. */
+@NullMarked
+class TrustTests {
+
+    private static final ConditionFactory PATIENTLY = await().atMost(Duration.ofSeconds(60));
+    private static final Executor NEW_THREAD = task -> new Thread(task).start();
+
+    private final Map<String, WebMember> running = new TreeMap<>();
+    private final Map<String, Integer> ports = new TreeMap<>();
+    private final List<String> properties = new ArrayList<>();
+    private final Path root;
+
+    TrustTests(@TempDir Path root) {
+        this.root = root;
+    }
+
+    static class Shop {
+
+        private static final AtomicInteger CREATED = new AtomicInteger();
+
+        @ReplicatedState
+        private final List<String> owners = new ArrayList<>();
+
+        @ReplicatedState
+        private final StoredMap<Integer, String> orders = StoredMap.create();
+
+        private final String nodeId;
+
+        Shop(@Value("${raftify.node-id}") String nodeId) {
+            this.nodeId = nodeId;
+            CREATED.incrementAndGet();
+        }
+
+        @ReplicatedCommand("shop.order")
+        public int order(@IdempotencyKey String item) {
+            orders.put(orders.size(), item);
+            return orders.size();
+        }
+
+        @ReplicatedCommand("shop.stock")
+        public void stock(int count) {
+            IntStream.range(0, count).forEach(i -> orders.put(orders.size(), "x".repeat(1_000)));
+        }
+
+        /** Not deterministic. */
+        @ReplicatedCommand("shop.sign")
+        public void sign() {
+            orders.put(orders.size(), "signed by " + nodeId);
+        }
+
+        @ReplicatedQuery(ReadConsistency.LOCAL)
+        public String content() {
+            return owners + " "
+                    + orders.values().stream()
+                            .filter(item -> item.length() < 100)
+                            .toList() + " of " + orders.size();
+        }
+    }
+
+    @AfterEach
+    void stopAll() {
+        List.copyOf(running.keySet()).forEach(this::stop);
+    }
+
+    @Test
+    @Tag("extended")
+    void theChosenStateCountsAfterAChangeOutsideACommand() throws IOException {
+        startCluster(3);
+        String chosen = member(false);
+        shop(chosen).order("tea");
+        assertThat(trust(chosen).out()).contains("No member has diverged");
+        others(chosen).forEach(id -> changeOutsideACommand(id, "edit on " + id));
+        shop(chosen).order("milk");
+        awaitAllStopped();
+
+        String other = others(chosen).get(0);
+        for (String shown : List.of(
+                web(other).succeeds("status").out(),
+                String.valueOf(health(other).health().getDetails().get("reason")),
+                console(other))) {
+            assertThat(shown)
+                    .contains("Shop.owners", "no two members agree", "outside a command", "raftify trust")
+                    .doesNotContain("raftify repair", "empty data directory");
+        }
+        assertRefused(web(other).run("repair"), "raftify trust");
+        assertRefused(web(chosen).run("trust", "--keep", other), "Point --at to " + other);
+        assertRefused(typing("yes", chosen), "Not confirmed");
+        awaitAllStopped();
+        byte[] identity = Files.readAllBytes(root.resolve(other).resolve("member.id"));
+        NodeStatus before = status(other);
+
+        Run run = typing(chosen, chosen);
+
+        assertThat(run.exitCode()).as(run.toString()).isZero();
+        assertThat(run.out()).contains("Shop.owners", other + ": does not serve", "All members serve");
+        running.keySet().forEach(id -> assertThat(shop(id).content()).isEqualTo("[] [tea, milk] of 2"));
+        assertThat(root.resolve(other).resolve("member.id")).hasBinaryContent(identity);
+        assertThat(status(other).term()).isGreaterThanOrEqualTo(before.term());
+        assertThat(root.resolve(other).resolve("repair/1/cause.txt"))
+                .content()
+                .contains("chose the state of " + chosen, "Shop.owners");
+        assertThat(DataDirectories.succeeds(
+                                "describe", "log", root.resolve(other).resolve("repair/1"))
+                        .out())
+                .contains("shop.order");
+        assertThat(root.resolve(chosen).resolve("repair")).doesNotExist();
+        assertThat(shop(other).order("tea")).as("a repeated idempotency key").isEqualTo(1);
+        shop(other).order("sugar");
+        awaitAllServe("[] [tea, milk, sugar] of 3");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, true, file", "2, false, lmdb", "3, true, rocksdb", "5, false, file"})
+    @Tag("slow")
+    void storedMapsAreRepairedWhicheverMemberLeads(int size, boolean leads, String store) {
+        properties.add("--raftify.storage.type=" + store);
+        startCluster(size);
+        String chosen = member(leads);
+        shop(chosen).stock(2_000);
+        running.values().forEach(member -> member.succeeds("snapshot"));
+        changeOutsideACommand(chosen, "kept");
+        shop(chosen).sign();
+        awaitAllStopped();
+        // Every member stores this command, and parks before it.
+        Shop caller = shop(chosen);
+        var unused = CompletableFuture.runAsync(() -> caller.order("late"), NEW_THREAD);
+        PATIENTLY.until(
+                () -> running.keySet().stream().allMatch(id -> status(id).parked() != null));
+
+        trust(chosen);
+
+        String content = "[kept] [signed by " + chosen + ", late] of 2002";
+        awaitAllServe(content);
+        others(chosen)
+                .forEach(id ->
+                        DataDirectories.succeeds("verify", root.resolve(id).resolve("repair/1")));
+        restartAll();
+        awaitAllServe(content);
+    }
+
+    @Test
+    @Tag("slow")
+    void restartedMembersAndALearnerAreRepairedAndANewMemberGetsTheChosenState() {
+        startCluster(4);
+        web("n1").succeeds("demote", "n4");
+        shop("n1").order("tea");
+        List.of("n1", "n2").forEach(id -> changeOutsideACommand(id, "left"));
+        List.of("n3", "n4").forEach(id -> changeOutsideACommand(id, "right"));
+        List.of("n3", "n4").forEach(id -> web(id).succeeds("snapshot"));
+        shop("n1").order("milk");
+        awaitAllStopped();
+        restartAll();
+        awaitAllStopped();
+        assertThat(web("n1").succeeds("status").out()).contains("[n1, n2] agree and [n3, n4] agree", "raftify trust");
+        assertRefused(web("n4").run("trust", "--keep", "n4"), "Choose a voter");
+        awaitConnected();
+
+        trust("n3");
+
+        awaitAllServe("[right] [tea, milk] of 2");
+        ports.put("n5", FreePorts.one());
+        start(List.of("n5"));
+        web("n3").succeeds("add", "n5", "127.0.0.1:" + ports.get("n5"));
+        awaitAllServe("[right] [tea, milk] of 2");
+    }
+
+    @Test
+    @Tag("slow")
+    void aMajorityIsEnoughAndARepeatedCommandRepairsTheRest() {
+        startCluster(3);
+        shop("n1").sign();
+        awaitAllStopped();
+        stop("n2");
+        stop("n3");
+        assertRefused(web("n1").run("trust", "--keep", "n1"), "reaches no majority");
+        awaitAllStopped();
+        start(List.of("n2"));
+        awaitConnected();
+
+        PATIENTLY.untilAsserted(() -> {
+            Run run = web("n1").run("trust", "--keep", "n1", "--timeout", "1");
+            assertThat(run.exitCode()).as(run.toString()).isEqualTo(Failure.NOT_YET);
+            assertThat(run.err()).contains("Not reachable: n3");
+        });
+
+        shop("n1").order("tea");
+        awaitAllServe("[] [signed by n1, tea] of 2");
+        stop("n1");
+        start(List.of("n1", "n3"));
+        awaitConnected();
+        assertRefused(web("n3").run("trust", "--keep", "n3"), "has not diverged, so its state counts");
+        trust("n1");
+        awaitAllServe("[] [signed by n1, tea] of 2");
+        assertThat(root.resolve("n2/repair/2")).doesNotExist();
+        assertThat(root.resolve("n3/repair/1/cause.txt")).exists();
+    }
+
+    @Test
+    @Tag("slow")
+    void aMemberThatCannotBeRepairedKeepsItsDataAndDoesNotHoldUpTheOthers() throws IOException {
+        startCluster(3);
+        shop("n1").sign();
+        awaitAllStopped();
+        Path obstacle = Files.createFile(root.resolve("n2/repair"));
+
+        assertRefused(web("n1").run("trust", "--keep", "n1"), "n2 was not repaired");
+
+        assertThat(shop("n3").content()).isEqualTo("[] [signed by n1] of 1");
+        assertThatExceptionOfType(ReadUnavailableException.class).isThrownBy(shop("n2")::content);
+        Files.delete(obstacle);
+        // As a crash during a transfer leaves it.
+        Files.createFile(Files.createDirectories(root.resolve("n2/repair/incoming/snapshot_1"))
+                .resolve("state"));
+        trust("n3");
+        awaitAllServe("[] [signed by n1] of 1");
+        assertThat(root.resolve("n2/repair/incoming")).doesNotExist();
+    }
+
+    @Test
+    @Tag("slow")
+    void ofTwoMembersThatAreChosenAtOnceAtMostOneCounts() {
+        startCluster(3);
+        shop("n1").sign();
+        awaitAllStopped();
+
+        Map<String, CompletableFuture<Boolean>> requests = new TreeMap<>();
+        List.of("n1", "n2")
+                .forEach(id ->
+                        requests.put(id, node(id).trust(Duration.ofMinutes(1)).exceptionally(rejected -> false)));
+        List<String> winners =
+                requests.keySet().stream().filter(id -> requests.get(id).join()).toList();
+
+        assertThat(winners).hasSizeLessThan(2);
+        String chosen = winners.isEmpty() ? "n1" : winners.get(0);
+        trust(chosen);
+        awaitAllServe("[] [signed by " + chosen + "] of 1");
+    }
+
+    private void startCluster(int size) {
+        IntStream.rangeClosed(1, size).forEach(i -> ports.put("n" + i, FreePorts.one()));
+        start(List.copyOf(ports.keySet()));
+        awaitAllServe("[] [] of 0");
+    }
+
+    /** A member waits for a leader at startup, but logging must not be initialized by two threads at once. */
+    private void start(List<String> ids) {
+        Map<String, CompletableFuture<WebMember>> starting = new TreeMap<>();
+        for (String id : ids) {
+            List<String> arguments = new ArrayList<>(properties);
+            arguments.add("--raftify.node-id=" + id);
+            arguments.add("--management.endpoints.web.exposure.include=raft,raftconsole");
+            ports.forEach((peer, port) -> arguments.add("--raftify.cluster.peers." + peer + "=127.0.0.1:" + port));
+            int created = Shop.CREATED.get();
+            CompletableFuture<WebMember> member = CompletableFuture.supplyAsync(
+                    () -> WebMember.start(root.resolve(id), List.of(Shop.class), arguments.toArray(String[]::new)),
+                    NEW_THREAD);
+            starting.put(id, member);
+            PATIENTLY.until(() -> Shop.CREATED.get() > created || member.isDone());
+        }
+        starting.forEach((id, member) -> running.put(id, member.join()));
+    }
+
+    private void stop(String id) {
+        web(id).close();
+        running.remove(id);
+    }
+
+    private void restartAll() {
+        stopAll();
+        start(List.copyOf(ports.keySet()));
+    }
+
+    /** Waits for the digest of the last command, so that the change is found only after the next one. */
+    private void changeOutsideACommand(String id, String owner) {
+        node(id).readIndex(Duration.ofSeconds(30)).join();
+        List<CommittedCommand> commands = node(id).commands(1, 100);
+        long last = commands.get(commands.size() - 1).index();
+        PATIENTLY.until(() -> {
+            byte[] digests = node(others(id).get(0)).announced(id, DivergenceWatch.PART);
+            return digests != null
+                    && DigestReport.parseFrom(digests).getCheckpointsList().stream()
+                            .anyMatch(checkpoint -> checkpoint.getIndex() == last);
+        });
+        ((Shop) Objects.requireNonNull(AopProxyUtils.getSingletonTarget(shop(id)))).owners.add(owner);
+    }
+
+    private Run trust(String id) {
+        return web(id).succeeds("trust", "--keep", id, "--timeout", "90");
+    }
+
+    private Run typing(String answer, String id) {
+        InputStream before = System.in;
+        System.setIn(new ByteArrayInputStream((answer + "\n").getBytes(StandardCharsets.UTF_8)));
+        try {
+            return web(id).run("trust");
+        } finally {
+            System.setIn(before);
+        }
+    }
+
+    private static void assertRefused(Run run, String reason) {
+        assertThat(run.exitCode()).as(run.toString()).isEqualTo(Failure.REFUSED);
+        assertThat(run.err()).contains(reason);
+    }
+
+    private void awaitAllStopped() {
+        for (String id : running.keySet()) {
+            PATIENTLY.untilAsserted(() -> assertThatExceptionOfType(ReadUnavailableException.class)
+                    .isThrownBy(shop(id)::content)
+                    .withMessageContaining("every majority"));
+        }
+        awaitPeers(true);
+    }
+
+    private void awaitConnected() {
+        awaitPeers(false);
+    }
+
+    private void awaitPeers(boolean stopped) {
+        PATIENTLY.until(() -> running.keySet().stream()
+                .flatMap(id -> status(id).peers().stream())
+                .filter(peer -> running.containsKey(peer.nodeId()))
+                .allMatch(peer -> peer.connected() && peer.role() != null && (!stopped || peer.parked() != null)));
+    }
+
+    private void awaitAllServe(String content) {
+        for (String id : running.keySet()) {
+            PATIENTLY.ignoreException(ReadUnavailableException.class).untilAsserted(() -> {
+                assertThat(shop(id).content()).isEqualTo(content);
+                assertThat(health(id).health().getStatus()).isEqualTo(Status.UP);
+            });
+        }
+    }
+
+    private String member(boolean leading) {
+        return PATIENTLY
+                .until(
+                        () -> running.keySet().stream()
+                                .filter(id -> status(id).leading() == leading)
+                                .findFirst(),
+                        found -> found.isPresent())
+                .orElseThrow();
+    }
+
+    private List<String> others(String id) {
+        return running.keySet().stream().filter(other -> !other.equals(id)).toList();
+    }
+
+    private String console(String id) throws IOException {
+        try (InputStream data = URI.create(web(id).url() + "/actuator/raftconsole?part=data")
+                .toURL()
+                .openStream()) {
+            return new String(data.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    private WebMember web(String id) {
+        return Objects.requireNonNull(running.get(id));
+    }
+
+    private Shop shop(String id) {
+        return web(id).context().getBean(Shop.class);
+    }
+
+    private RaftNode node(String id) {
+        return web(id).context().getBean(RaftNode.class);
+    }
+
+    private NodeStatus status(String id) {
+        return node(id).status();
+    }
+
+    private RaftHealthIndicator health(String id) {
+        return web(id).context().getBean(RaftHealthIndicator.class);
+    }
+}
