@@ -12,6 +12,7 @@ import io.raftify.autoconfigure.RaftifyAutoConfiguration;
 import io.raftify.replication.bytecode.CallGraph;
 import io.raftify.replication.bytecode.Inspection;
 import io.raftify.testnode.SingleMemberNode;
+import jakarta.shop.PlatformNamedTill;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -68,6 +69,18 @@ class SkippedBeansTests {
                             .beans())
                     .containsExactly(till.name());
         });
+    }
+
+    @Test
+    void beanInAJakartaPackageIsReplicatedAndChecked() {
+        context(PlatformNamedTill.class).run(context -> {
+            PlatformNamedTill till = context.getBean(PlatformNamedTill.class);
+            till.sell(new PlatformNamedTill.Sale(2));
+
+            assertThat(till.sell(new PlatformNamedTill.Sale(3)).cents()).isEqualTo(2);
+            assertThat(commands(context.getBean(SingleMemberNode.class))).hasSize(2);
+        });
+        fails(context(PlatformNamedTill.SelfInvoking.class), "sellOne() calls", "");
     }
 
     @Test
