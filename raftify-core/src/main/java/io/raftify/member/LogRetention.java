@@ -5,19 +5,20 @@ import io.raftify.node.ClusterChange.Part;
 import io.raftify.storage.MemberStore;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Postpones scheduled snapshots while a peer catches up from an earlier one. Each snapshot compacts the log up to the one before it, so a
- * peer on a slow link would otherwise need a new snapshot after every transfer. {@link SnapshotSchedule} bounds the delay.
+ * Keeps the log that a peer needs after the snapshot it is installing. Each snapshot compacts the log up to the one before it, so a peer
+ * on a slow link would otherwise need a new snapshot after every transfer. Scheduled snapshots are postponed meanwhile, and others do not
+ * compact the log. Both have a limit.
  *
- * <p>Checkpoints of tables cannot be postponed, so a member with tables also delays compaction for a peer that lags.
+ * <p>Tables are costly to send, so a member with tables also delays compaction for a peer that lags.
  */
 final class LogRetention {
 
@@ -34,8 +35,9 @@ final class LogRetention {
     private final DiskRoom room;
     private final ReplicaTables tables;
     private final SnapshotSchedule schedule;
-    private final Map<String, Long> lastFetch = new ConcurrentHashMap<>();
+    private final Map<String, Long> lastFetch = new HashMap<>();
     private final Map<String, Lag> lags = new HashMap<>();
+    private SnapshotSchedule.Position transfersBegan;
     private long postponedAfter;
     private long tablesFetchedAt = System.nanoTime() - ACTIVE_NANOS;
 
@@ -52,25 +54,37 @@ final class LogRetention {
         this.tables = tables;
         this.peers = peers;
         this.schedule = schedule;
+        this.transfersBegan = schedule.position();
+    }
+
+    /** A snapshot that is being written may be finished before the peer asks for the first part of the one offered. */
+    void sending(String peer, PeerMessage request) {
+        if (request.kind() == PeerMessage.Kind.INSTALL_SNAPSHOT && peers.isConnected(peer)) {
+            retainFor(peer, false);
+        }
     }
 
     void received(String peer, PeerMessage request) {
         if (request.kind() == PeerMessage.Kind.SNAPSHOT_PART) {
-            lastFetch.put(peer, System.nanoTime());
-            retainForTransfer();
+            retainFor(peer, tables.storedBytes() > 0);
         }
     }
 
-    /** Checkpoints may come before the next check, and the peer's last report may be from before it lost its disk. */
-    private synchronized void retainForTransfer() {
-        if (tables.storedBytes() > 0) {
+    /** Snapshots may come before the next check, and the peer's last report may be from before it lost its disk. */
+    private synchronized void retainFor(String peer, boolean fetchesTables) {
+        if (lastFetch.isEmpty()) {
+            transfersBegan = schedule.position();
+        }
+        lastFetch.put(peer, System.nanoTime());
+        if (fetchesTables) {
             tablesFetchedAt = System.nanoTime();
-            consensus.retainLog(0);
         }
+        consensus.retainLog(0);
     }
 
-    /** To be called several times a second, by one thread. */
-    void check(boolean leading, Consensus.State own, long snapshotIndex) {
+    /** To be called several times a second. */
+    synchronized void check(boolean leading, Consensus.State own, long snapshotIndex) {
+        Set<String> receiving = new HashSet<>();
         Map<String, Long> waiting = new TreeMap<>(); // To the last index that each has.
         new TreeMap<>(lastFetch).forEach((peer, fetchedAt) -> {
             MemberReport report = peers.report(peer);
@@ -82,21 +96,22 @@ final class LogRetention {
                             .catchesUp(report.getLastIndex(), own.lastIndex())) {
                 lastFetch.remove(peer);
                 lags.remove(peer);
-            } else if (report.getLastIndex() < snapshotIndex
-                    && (peers.isHeard(peer) || System.nanoTime() - fetchedAt < ACTIVE_NANOS)) {
-                waiting.put(peer, report.getLastIndex());
+            } else if (peers.isHeard(peer) || System.nanoTime() - fetchedAt < ACTIVE_NANOS) {
+                receiving.add(peer);
+                if (report.getLastIndex() < snapshotIndex) {
+                    waiting.put(peer, report.getLastIndex());
+                }
             }
         });
         schedule.postpone(!waiting.isEmpty());
-        synchronized (this) {
-            consensus.retainLog(tables.storedBytes() == 0 ? Long.MAX_VALUE : oldestNeeded(own, waiting.keySet()));
-        }
+        long retained = oldestNeeded(own, receiving);
+        consensus.retainLog(retained);
         if (waiting.isEmpty()) {
             postponedAfter = 0;
         } else if (postponedAfter == 0) {
             postponedAfter = snapshotIndex;
         } else if (snapshotIndex > postponedAfter
-                && own.firstIndex() > Math.max(postponedAfter, Collections.min(waiting.values())) + 1) {
+                && isCompacted(Math.max(postponedAfter, Collections.min(waiting.values())), own, retained)) {
             postponedAfter = snapshotIndex;
             log.warn(
                     "The log was compacted before {} caught up, so another snapshot must be sent. The retained log reached its limit,"
@@ -105,14 +120,23 @@ final class LogRetention {
         }
     }
 
+    /** The engine needs the term of the peer's last entry. Just before the log, it has that only until it learns of a later snapshot. */
+    private static boolean isCompacted(long lastOfPeer, Consensus.State own, long retained) {
+        return own.firstIndex() > lastOfPeer + (retained <= lastOfPeer ? 1 : 0);
+    }
+
     /** The log is retained while it is cheaper to send than the tables, and longer for a peer that is already receiving them. */
     private long oldestNeeded(Consensus.State own, Set<String> receiving) {
-        long logBytes = store.status().sizeBytes();
         long oldest = Long.MAX_VALUE;
+        if (receiving.isEmpty() && tables.storedBytes() == 0) {
+            return oldest;
+        }
+        long logBytes = store.status().sizeBytes();
         if (logBytes > room.left()) {
             return oldest;
         }
-        boolean fitsTransfer = logBytes < Math.max(MIN_RETAINED_BYTES, 2 * tables.storedBytes());
+        boolean fitsTransfer = logBytes < Math.max(MIN_RETAINED_BYTES, 2 * tables.storedBytes())
+                || (!receiving.isEmpty() && schedule.isWorthRetaining(transfersBegan));
         if (fitsTransfer && System.nanoTime() - tablesFetchedAt < ACTIVE_NANOS) {
             return 0;
         }

@@ -166,6 +166,10 @@ final class PeerWatch {
         return nodeId.equals(self) ? diskIdentity.reentering() : report != null && report.getReentering();
     }
 
+    boolean isConnected(String peer) {
+        return transport.connected(peer);
+    }
+
     /** Whether it is this member, or another one that said lately how it is. */
     boolean isHeard(String nodeId) {
         return nodeId.equals(self) || (transport.connected(nodeId) && lately(reports.get(nodeId)));

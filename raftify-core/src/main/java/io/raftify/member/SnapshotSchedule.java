@@ -87,6 +87,13 @@ final class SnapshotSchedule {
         postponed = postpone;
     }
 
+    /** Whether the log since that position is within the limit for a peer that catches up. */
+    boolean isWorthRetaining(Position since) {
+        Position now = applied;
+        long cost = Math.max(now.bytes - since.bytes, (now.index - since.index) * LEAST_COST_OF_AN_ENTRY);
+        return cost < Math.max(RETAINED_BYTES, 2 * last.size);
+    }
+
     void failed() {
         notBefore = System.nanoTime() + PAUSE_AFTER_FAILURE_NANOS;
     }
@@ -102,8 +109,7 @@ final class SnapshotSchedule {
         boolean enough = leastEntries > 0 && entries >= leastEntries || leastBytes > 0 && bytes >= leastBytes;
         boolean asLarge = Math.max(bytes, entries * LEAST_COST_OF_AN_ENTRY) >= before.size;
         boolean old = intervalNanos > 0 && entries > 0 && System.nanoTime() - before.writtenAt >= intervalNanos;
-        boolean retained = postponed
-                && Math.max(bytes, entries * LEAST_COST_OF_AN_ENTRY) < Math.max(RETAINED_BYTES, 2 * before.size);
+        boolean retained = postponed && isWorthRetaining(before.upTo);
         return (!retained && ((enough && asLarge) || old)) || fillsTheDisk(bytes, before.size) || room.isTakenByLog();
     }
 
