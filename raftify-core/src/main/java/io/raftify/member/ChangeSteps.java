@@ -271,6 +271,16 @@ final class ChangeSteps {
     }
 
     private ChangeAnswer change(String nodeId, Part part) throws InterruptedException {
+        Membership now = consensus.state().members();
+        if (now.part(nodeId) != Part.NONE) {
+            // The next leader must know whether the member is to return, in case this one fails while it is outside.
+            members.decisions().recordDeparture(nodeId, part, peers.instance(nodeId), consensus.storedTerm());
+            Predicate<List<String>> quorum =
+                    passed -> now.isMajority(voter -> voter.equals(self) || passed.contains(voter));
+            if (!quorum.test(probe.answering(now.with(self, Part.NONE).voters(), quorum))) {
+                return answer(Progress.NOT_YET, "too few of the others answer");
+            }
+        }
         CompletableFuture<String> ended = new CompletableFuture<>();
         consensus.change(nodeId, part, refusal -> ended.complete(refusal == null ? "there is more to do" : refusal));
         while (true) {

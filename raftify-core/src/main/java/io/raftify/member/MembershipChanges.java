@@ -6,6 +6,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftify.member.ChangeMessages.Request;
 import io.raftify.member.wire.ChangeAnswer;
 import io.raftify.member.wire.ChangeAnswer.Progress;
+import io.raftify.member.wire.Decisions.Decision;
 import io.raftify.node.ClusterChange;
 import io.raftify.node.ClusterChange.Part;
 import io.raftify.node.ClusterChange.Target;
@@ -15,6 +16,7 @@ import io.raftify.node.PeerAddress;
 import io.raftify.node.ProposalRejectedException;
 import io.raftify.transport.MemberTransport;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -54,7 +56,7 @@ final class MembershipChanges implements AutoCloseable {
     private final Supplier<@Nullable String> leaderKnown;
     private final ChangeCoordinator coordinator;
 
-    /** New members that have asked this one, and are being added. */
+    /** Members that this one is adding without an operator's request. */
     private final Set<String> joining = ConcurrentHashMap.newKeySet();
 
     /** Waits for the leader; one change after another. */
@@ -65,6 +67,9 @@ final class MembershipChanges implements AutoCloseable {
 
     /** The operator's changes that wait for {@link #asking}. */
     private final Queue<ClusterChange> queued = new ConcurrentLinkedQueue<>();
+
+    /** Members that were outside with an unfinished role change at the last check. */
+    private Set<String> stranded = Set.of();
 
     /** A rejected member keeps asking to join. */
     private volatile long nextJoinWarning = System.nanoTime();
@@ -143,8 +148,7 @@ final class MembershipChanges implements AutoCloseable {
             begin(filling, new Request(ClusterChange.add(nodeId, PeerAddress.parse(address)), true, 0), JOIN_PATIENCE)
                     .whenComplete((done, notDone) -> {
                         joining.remove(nodeId);
-                        if (notDone != null && System.nanoTime() - nextJoinWarning >= 0) {
-                            nextJoinWarning = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
+                        if (notDone != null && isJoinWarningDue()) {
                             log.warn(
                                     "{} asked {} to join the cluster, and did not: {}",
                                     nodeId,
@@ -156,6 +160,58 @@ final class MembershipChanges implements AutoCloseable {
             joining.remove(nodeId);
             log.warn("{} asked {} to join the cluster, and cannot: {}", nodeId, self, malformed.getMessage());
         }
+    }
+
+    /**
+     * Finishes promotions and demotions whose leader failed while the member was outside the cluster. To be called once a second, by one
+     * thread. Does not block.
+     */
+    void resumeRoleChanges() {
+        Set<String> before = stranded;
+        stranded = new HashSet<>();
+        if (!self.equals(leaderKnown.get())) {
+            return;
+        }
+        members.decisions().all().getLatestMap().forEach((nodeId, decision) -> {
+            if (decision.getRoleChange()
+                    && members.now().part(nodeId) == Part.NONE
+                    && peers.isHeard(nodeId)
+                    && decision.getInstance().equals(peers.instance(nodeId))) {
+                stranded.add(nodeId);
+                // At the second check, when a later decision would have arrived from the other members.
+                if (before.contains(nodeId) && joining.add(nodeId)) {
+                    resume(nodeId, decision);
+                }
+            }
+        });
+    }
+
+    private void resume(String nodeId, Decision decision) {
+        boolean voter = decision.getWanted().equals(Part.VOTER.name());
+        String action = voter ? "promotion" : "demotion";
+        log.info("Member {} resumes the interrupted {} of {}", self, action, nodeId);
+        ClusterChange change = voter ? ClusterChange.promote(nodeId) : ClusterChange.demote(nodeId);
+        CompletableFuture<Boolean> unused = begin(
+                        filling, new Request(change, false, decision.getSequence()), JOIN_PATIENCE)
+                .whenComplete((done, notDone) -> {
+                    joining.remove(nodeId);
+                    if (notDone != null && isJoinWarningDue()) {
+                        log.warn(
+                                "Member {} could not finish the interrupted {} of {}. Check the members, and repeat the request. {}",
+                                self,
+                                action,
+                                nodeId,
+                                notDone.getMessage());
+                    }
+                });
+    }
+
+    private boolean isJoinWarningDue() {
+        boolean due = System.nanoTime() - nextJoinWarning >= 0;
+        if (due) {
+            nextJoinWarning = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
+        }
+        return due;
     }
 
     private boolean askUntilDone(Request first, long deadline) throws InterruptedException {

@@ -87,6 +87,20 @@ final class OperatorDecisions {
         merge(decided.build());
     }
 
+    /** Records what is to become of a member that the leader is about to take out of the cluster. May block on the disk. */
+    void recordDeparture(String nodeId, ClusterChange.Part wanted, String instance, long term) {
+        Decision.Builder decision = Decision.newBuilder()
+                .setWanted(wanted.name())
+                .setInstance(instance)
+                .setRoleChange(wanted != ClusterChange.Part.NONE);
+        Decision last = about(nodeId);
+        if (!decision.setSequence(last.getSequence()).build().equals(last)) {
+            merge(Decisions.newBuilder()
+                    .putLatest(nodeId, decision.setSequence(nextSequence(term)).build())
+                    .build());
+        }
+    }
+
     /** May block on the disk. */
     synchronized void merge(Decisions others) {
         Map<String, Decision> merged = new TreeMap<>(known.getLatestMap());

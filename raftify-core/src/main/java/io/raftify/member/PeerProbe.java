@@ -81,6 +81,11 @@ final class PeerProbe {
                 .passed();
     }
 
+    /** Waits briefly for enough of the peers to answer a new query, and returns those that do. */
+    List<String> answering(Collection<String> candidates, Predicate<List<String>> enough) throws InterruptedException {
+        return probe(candidates, report -> true, enough).passed();
+    }
+
     /** Null if the peer does not answer in time. */
     @Nullable MemberReport freshReport(String peer) throws InterruptedException {
         return probe(List.of(peer), report -> true, passed -> !passed.isEmpty()).answered() ? peers.report(peer) : null;
