@@ -309,7 +309,8 @@ final class DiskIdentity {
             toldOfRemoval = !toldOfRemoval;
             if (toldOfRemoval) {
                 log.warn(
-                        "Member {} was removed from the cluster, and serves nothing any more: stop it, and delete its data directory",
+                        "Member {} was removed from the cluster, and serves nothing any more: stop it, and delete its data directory."
+                                + " If it was being promoted or demoted, leave it running: the leader adds it again",
                         self);
             }
         }
@@ -447,6 +448,13 @@ final class DiskIdentity {
     /** Whether this member is about to join: it takes entries, which nobody counts before it belongs, and has nothing to do with elections. */
     boolean isJoining() {
         return reports.excludeVoter(self) && storedIndex.getAsLong() == 0;
+    }
+
+    /** Whether this member and all that it lists are empty. */
+    boolean findsNoCluster() {
+        return storedIndex.getAsLong() == 0
+                && !reports.showCluster()
+                && reports.confirming().keySet().containsAll(others());
     }
 
     private void advance() {

@@ -23,6 +23,7 @@ final class FounderGuard {
 
     private final String self;
     private final Set<String> listed;
+    private final boolean join;
     private final @Nullable String disk;
     private final DiskIdentity identity;
     private final NewCluster newCluster;
@@ -30,6 +31,7 @@ final class FounderGuard {
     private final FailStop failStop;
     private final CompletableFuture<String> claimant = new CompletableFuture<>();
     private final Reminder unlisted = new Reminder();
+    private final Reminder clusterless = new Reminder();
     private volatile boolean listening;
     private volatile boolean founding;
     private volatile boolean leading;
@@ -43,6 +45,7 @@ final class FounderGuard {
             FailStop failStop) {
         this.self = settings.nodeId();
         this.listed = settings.peers().keySet();
+        this.join = settings.join();
         this.disk = disk;
         this.identity = identity;
         this.newCluster = newCluster;
@@ -137,8 +140,20 @@ final class FounderGuard {
                 + " instead, stop the old members and restart this one.";
     }
 
+    /** For a member that is to join, and {@link DiskIdentity#findsNoCluster}. Its cluster may exist elsewhere, so it founds none. */
+    static String noCluster(String self) {
+        return self
+                + " has raftify.cluster.join=true and waits for a cluster, but no member in raftify.cluster.peers has data."
+                + " To create a new cluster, restart all initial members with raftify.cluster.join=false. To join an existing one,"
+                + " list one of its members and restart with an empty data directory. If the members should have data, check"
+                + " raftify.data-dir and their volumes";
+    }
+
     /** Warns while the settings would not lead this member back to its cluster. To be called once a second, by one thread. */
     void checkPeerList() {
+        if (clusterless.isDue(join && identity.findsNoCluster())) {
+            log.warn("Member {}", noCluster(self));
+        }
         Set<String> others = new TreeSet<>(members.get().voters());
         others.remove(self);
         if (unlisted.isDue(!others.isEmpty() && Collections.disjoint(others, listed))) {

@@ -115,6 +115,9 @@ final class StatusView {
                     settings.nodeId() + " is not a member of the running cluster. Run 'raftify add " + settings.nodeId()
                             + " HOST:PORT' on a member, or set raftify.cluster.join=true");
         }
+        if (settings.join() && diskIdentity.findsNoCluster()) {
+            warnings.put("noCluster", FounderGuard.noCluster(settings.nodeId()));
+        }
         for (String peer : members.met()) {
             PeerRefusal refusal = peers.refusal(peer);
             if (refusal != null && refusal.isOtherCluster()) {

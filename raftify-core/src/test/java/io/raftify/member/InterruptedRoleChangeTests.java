@@ -40,7 +40,9 @@ class InterruptedRoleChangeTests {
             interrupt(cluster, ClusterChange.demote(target.name));
 
             await().atMost(TestCluster.DEADLINE)
-                    .until(() -> peer(cluster, target.name).filter(peer -> !peer.voter()).isPresent());
+                    .until(() -> peer(cluster, target.name)
+                            .filter(peer -> !peer.voter())
+                            .isPresent());
             target.write("served again");
         }
     }
@@ -53,7 +55,8 @@ class InterruptedRoleChangeTests {
 
             String failed = interrupt(cluster, ClusterChange.promote(target.name));
 
-            await().atMost(TestCluster.DEADLINE).until(() -> peer(cluster, target.name).isPresent());
+            await().atMost(TestCluster.DEADLINE)
+                    .until(() -> peer(cluster, target.name).isPresent());
             target.write("served again");
             // No voter is added while another is down.
             cluster.start(failed);
