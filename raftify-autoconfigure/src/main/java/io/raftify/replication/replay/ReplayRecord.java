@@ -175,16 +175,20 @@ public final class ReplayRecord implements AutoCloseable {
             unsynced = true;
             failing = false;
         } catch (IOException failure) {
-            if (!failing) {
-                log.warn(
-                        "The replay record in {} cannot be written: {}. No data is lost, but a replay by edited code would go unchecked. Fix the cause, and take a snapshot before the next deployment.",
-                        directory,
-                        failure.toString());
-            }
-            failing = true;
-            retryAt = System.nanoTime() + RETRY_NANOS;
-            closeFile();
+            failed(failure);
         }
+    }
+
+    private void failed(IOException failure) {
+        if (!failing) {
+            log.warn(
+                    "The replay record in {} cannot be written: {}. No data is lost, but a replay by edited code would go unchecked. Fix the cause, and take a snapshot before the next deployment.",
+                    directory,
+                    failure.toString());
+        }
+        failing = true;
+        retryAt = System.nanoTime() + RETRY_NANOS;
+        closeFile();
     }
 
     private FileOutputStream nextFile() throws IOException {
@@ -221,7 +225,14 @@ public final class ReplayRecord implements AutoCloseable {
                 current.getFD().sync();
             }
         } catch (IOException closedOrFailed) {
-            log.debug("The replay record in {} was not synced", directory, closedOrFailed);
+            syncFailed(current, closedOrFailed);
+        }
+    }
+
+    /** A writer may have closed the file meanwhile, which is no failure. */
+    private synchronized void syncFailed(@Nullable FileOutputStream file, IOException failure) {
+        if (file != null && file.equals(out)) {
+            failed(failure);
         }
     }
 
