@@ -285,6 +285,7 @@ final class RunningMember implements Replica, PeerRules {
             clockWarnings.check();
             keys.check();
             founder.checkPeerList();
+            changes.resumeRoleChanges();
             if (caughtUp) {
                 format.logChanges();
             }
@@ -595,6 +596,7 @@ final class RunningMember implements Replica, PeerRules {
     @Override
     public @Nullable String refusalOfOutgoing(String peer, PeerMessage request) {
         renewal.sending(request);
+        retention.sending(peer, request);
         String refusal = refusalAfterRecovery(request);
         refusal = refusal != null ? refusal : incompatible.refusal(peer);
         refusal = refusal != null ? refusal : backlog.refusalOfOutgoing(request);
