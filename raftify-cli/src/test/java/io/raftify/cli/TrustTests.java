@@ -230,7 +230,7 @@ class TrustTests {
         PATIENTLY.untilAsserted(() -> {
             Run run = web("n1").run("trust", "--keep", "n1", "--timeout", "1");
             assertThat(run.exitCode()).as(run.toString()).isEqualTo(Failure.NOT_YET);
-            assertThat(run.err()).contains("Not reachable: n3");
+            assertThat(run.err()).contains("no answer from n3");
         });
 
         shop("n1").order("tea");
@@ -243,6 +243,28 @@ class TrustTests {
         awaitAllServe("[] [signed by n1, tea] of 2");
         assertThat(root.resolve("n2/repair/2")).doesNotExist();
         assertThat(root.resolve("n3/repair/1/cause.txt")).exists();
+    }
+
+    @Test
+    @Tag("slow")
+    void theChosenMemberIsNotStoppedAgainByTheDigestsOfOneThatAwaitsItsRepair() throws IOException {
+        startCluster(2);
+        shop("n1").sign();
+        awaitAllStopped();
+        stop("n1");
+        start(List.of("n1"));
+        awaitAllStopped();
+        Path obstacle = Files.createFile(root.resolve("n2/repair"));
+
+        assertRefused(web("n1").run("trust", "--keep", "n1"), "n2 was not repaired");
+
+        PATIENTLY.until(() -> node("n2").announced("n1", DivergenceWatch.PART) != null);
+        PATIENTLY
+                .during(Duration.ofSeconds(1))
+                .until(() -> health("n1").health().getStatus().equals(Status.UP));
+        Files.delete(obstacle);
+        trust("n1");
+        awaitAllServe("[] [signed by n1] of 1");
     }
 
     @Test

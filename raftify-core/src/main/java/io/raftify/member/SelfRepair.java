@@ -306,7 +306,8 @@ final class SelfRepair {
             }
             // If no member takes over, an election follows.
             boolean unused = member.handOverLeadership(LEADER_TIMEOUT);
-            stop("an operator chose the state of " + snapshot.peer() + ", because " + divergence);
+            stop("an operator chose the state of " + snapshot.peer() + ", because "
+                    + DamageText.withoutAdvice(divergence));
         }
         costlyTries++;
         Path own = SnapshotFile.newest(dataDir.resolve("snapshots"));

@@ -103,7 +103,7 @@ final class Trust {
             boolean resumed = run.member().divergence() != null;
             try {
                 requireUsable(run);
-                peers = survey(run);
+                peers = survey(run, resumed);
                 if (resumed) {
                     requireNoAlternative(run.member(), peers);
                     step = "is applying the rest of its log";
@@ -140,8 +140,9 @@ final class Trust {
         }
     }
 
-    /** The conditions of the peers that are reachable. */
-    private Map<String, Condition> survey(MemberRuns.Run run) throws RepairBlockedException, InterruptedException {
+    /** @param choosing whether this member has diverged, and so must know of every running peer whether that serves */
+    private Map<String, Condition> survey(MemberRuns.Run run, boolean choosing)
+            throws RepairBlockedException, InterruptedException {
         Map<String, Condition> found = new TreeMap<>();
         for (PeerStatus status : run.member().status().peers()) {
             String peer = status.nodeId();
@@ -149,8 +150,11 @@ final class Trust {
             try {
                 condition = ask(run, peer);
             } catch (RepairBlockedException rejected) {
-                throw new RepairBlockedException(
-                        rejected.getMessage() + ". Wait for " + peer + ", upgrade it or stop it", rejected);
+                if (choosing) {
+                    throw new RepairBlockedException(
+                            rejected.getMessage() + ". Wait for " + peer + ", upgrade it or stop it", rejected);
+                }
+                condition = Condition.UNREACHABLE;
             }
             if (condition == Condition.CHOSEN) {
                 throw new RepairBlockedException("'raftify trust' is in progress on " + peer + ". Wait for it");
@@ -205,9 +209,9 @@ final class Trust {
             throw incomplete(String.join("; ", failures));
         }
         if (!unreachable.isEmpty()) {
-            throw new OutcomeUnknownException(
-                    "The state of " + self + " counts, and the cluster serves. Not reachable: "
-                            + String.join(", ", unreachable) + ". Start each with its data and repeat the request.");
+            throw new OutcomeUnknownException("The state of " + self + " counts, but there is no answer from "
+                    + String.join(", ", unreachable)
+                    + ". Start each with its data and this raftify version, and repeat the request.");
         }
         if (repairs) {
             // A new member must get the chosen state, which a replay would not produce.
@@ -260,6 +264,8 @@ final class Trust {
                 if (System.nanoTime() - heard > STEP_TIMEOUT.toNanos()) {
                     return false;
                 }
+            } else if (now == Condition.DIVERGED) {
+                throw new RepairBlockedException("it was interrupted, or has diverged again");
             } else if (now != Condition.REPAIRING || System.nanoTime() - start > SNAPSHOT_TIMEOUT.toNanos()) {
                 throw new RepairBlockedException("it does not serve, and 'raftify status' on it shows why");
             } else {
