@@ -48,7 +48,7 @@
     <jraft.version>1.4.1</jraft.version>
     <bolt.version>1.6.12</bolt.version>
     <lmdbjava.version>0.9.3</lmdbjava.version>
-    <disruptor.version>3.4.4</disruptor.version>
+    <disruptor.version>4.0.0</disruptor.version>
     <jctools.version>4.0.5</jctools.version>
     <microraft.version>0.9</microraft.version>
     <shedlock.version>7.9.0</shedlock.version>

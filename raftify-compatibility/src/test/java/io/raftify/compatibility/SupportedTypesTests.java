@@ -55,8 +55,9 @@ class SupportedTypesTests {
         for (String row :
                 page.substring(page.indexOf("## Supported API")).lines().toList()) {
             if (row.startsWith("| `")) {
-                List<String> names =
-                        matches(CODE, row).map(code -> code.replace("`", "")).toList();
+                List<String> names = matches(CODE, row)
+                        .map(code -> code.replaceAll("[`@]", ""))
+                        .toList();
                 names.stream().skip(1).forEach(name -> listed.add(names.get(0) + "." + name));
             }
         }

@@ -1,0 +1,96 @@
+package io.raftify.storage.lmdb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.raftify.member.FreePorts;
+import io.raftify.node.PeerAddress;
+import io.raftify.node.RaftNode;
+import io.raftify.node.RaftNodeSettings;
+import io.raftify.node.StorageType;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs a member in a JVM that denies memory access through {@code sun.misc.Unsafe}, which JEP 498 plans as the default. */
+@NullMarked
+@Tag("extended")
+@EnabledForJreRange(minVersion = 23)
+class DeniedUnsafeTests {
+
+    private static final String WROTE = "The member has written its tables";
+
+    @TempDir
+    Path root;
+
+    @Test
+    void engineAndLmdbNeedNoUnsafe() throws Exception {
+        assertThat(run()).contains(WROTE);
+    }
+
+    @Test
+    void failureNamesTheFlagIfJffiIsToldToUseUnsafe() throws Exception {
+        assertThat(run("-Djffi.unsafe.disabled=false"))
+                .contains("--sun-misc-unsafe-memory-access=allow")
+                .doesNotContain(WROTE);
+    }
+
+    private String run(String... options) throws Exception {
+        Path output = root.resolve("output");
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "--sun-misc-unsafe-memory-access=deny"));
+        command.addAll(List.of(options));
+        command.addAll(List.of(
+                "-cp",
+                System.getProperty("java.class.path"),
+                Member.class.getName(),
+                root.resolve("n1").toString()));
+        Process jvm = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+        try {
+            assertThat(jvm.waitFor(3, TimeUnit.MINUTES)).isTrue();
+            return Files.readString(output);
+        } finally {
+            jvm.destroyForcibly();
+        }
+    }
+
+    static final class Member {
+        public static void main(String[] arguments) {
+            Duration deadline = Duration.ofMinutes(1);
+            Path directory = Path.of(arguments[0]);
+            RaftNodeSettings settings = RaftNodeSettings.builder()
+                    .nodeId("n1")
+                    .dataDir(directory)
+                    .peer("n1", new PeerAddress("127.0.0.1", FreePorts.one()))
+                    .storageType(StorageType.LMDB)
+                    .build();
+            try (RaftNode node = RaftNode.create(settings, new Counters(100))) {
+                node.start();
+                await().atMost(deadline).until(() -> {
+                    node.propose(ByteBuffer.allocate(Integer.BYTES).putInt(10).array(), deadline)
+                            .join();
+                    return node.formatLevel() > 1;
+                });
+                node.snapshot().join();
+                await().atMost(deadline)
+                        .untilAsserted(
+                                () -> assertThat(directory.resolve("tables")).isNotEmptyDirectory());
+                System.out.println(WROTE);
+            }
+        }
+    }
+}
