@@ -4,6 +4,8 @@ import io.raftify.replication.encoding.ArgumentBounds;
 import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.encoding.Redacted;
 import io.raftify.replication.encoding.SameValue;
+import io.raftify.replication.encoding.UnfitValueException;
+import io.raftify.replication.encoding.ValueChecks;
 import java.io.ByteArrayOutputStream;
 import java.lang.reflect.Type;
 import java.util.List;
@@ -101,6 +103,32 @@ final class CborCommandCodec implements CommandCodec {
                     failure);
         }
         return arguments;
+    }
+
+    /** @throws IllegalArgumentException if an argument was decoded as another value */
+    static void requireSameArguments(ReplicatedMethod method, @Nullable Object[] given, @Nullable Object[] decoded) {
+        for (int i = 0; i < decoded.length; i++) {
+            try {
+                ValueChecks.requireSame(given[i], decoded[i]);
+            } catch (UnfitValueException changed) {
+                throw new IllegalArgumentException(
+                        "Argument " + (i + 1) + " of " + method + " would not arrive as it is: " + changed.getMessage(),
+                        changed);
+            }
+        }
+    }
+
+    /** Why the encoded result would be decoded as another value, as a clause; empty if it would not. */
+    String problemWithResult(ReplicatedMethod method, @Nullable Object result, byte[] payload) {
+        if (ValueChecks.isAlwaysExact(result) || method.resultType() == void.class) {
+            return "";
+        }
+        try {
+            ValueChecks.requireRoundTrip(result, values(method.resultType()).reader(), payload);
+            return "";
+        } catch (UnfitValueException changed) {
+            return String.valueOf(changed.getMessage());
+        }
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.raftify.replication;
 
+import io.raftify.replication.encoding.Waiver;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +12,8 @@ final class Codecs {
 
     private final CommandCodec primary;
     private final Map<String, CommandCodec> byId = new LinkedHashMap<>();
+
+    private final Waiver waiver = new Waiver();
 
     /** @param primary writes; @param others read what they wrote before */
     Codecs(CommandCodec primary, List<CommandCodec> others) {
@@ -24,6 +27,11 @@ final class Codecs {
                         + other.getClass().getName());
             }
         }
+    }
+
+    /** For entries whose proposer did not ask for exact values. */
+    Waiver waiver() {
+        return waiver;
     }
 
     CommandCodec primary() {

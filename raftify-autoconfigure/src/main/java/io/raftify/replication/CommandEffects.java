@@ -14,6 +14,7 @@ final class CommandEffects {
 
     private @Nullable Running running;
     private @Nullable TimerChanges timers;
+    private String resultProblem = "";
 
     /**
      * Starts a command. The entry of a timer consumes its row.
@@ -68,6 +69,15 @@ final class CommandEffects {
 
     List<Object> events() {
         return events;
+    }
+
+    /** Why the result would reach its caller as another value; empty if it would not. */
+    String resultProblem() {
+        return resultProblem;
+    }
+
+    void resultProblem(String problem) {
+        resultProblem = problem;
     }
 
     void rollBack() {

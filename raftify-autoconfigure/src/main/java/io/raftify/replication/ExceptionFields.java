@@ -2,6 +2,7 @@ package io.raftify.replication;
 
 import com.google.protobuf.ByteString;
 import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.ValueChecks;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -60,13 +61,15 @@ final class ExceptionFields {
         return new Own(complete ? fields : Map.of(), complete);
     }
 
-    /** Empty also if they cannot be written, or are too large. */
+    /** Empty also if they cannot be written, would come back changed, or are too large. */
     static Map<String, ByteString> write(Throwable thrown) {
         Map<String, ByteString> written = new LinkedHashMap<>();
         int size = 0;
         for (Field field : OF.get(thrown.getClass()).fields().values()) {
             try {
-                byte[] value = FORMAT.writer(ResolvableType.forField(field)).writeValueAsBytes(field.get(thrown));
+                ResolvableType type = ResolvableType.forField(field);
+                byte[] value = FORMAT.writer(type).writeValueAsBytes(field.get(thrown));
+                ValueChecks.requireRoundTrip(field.get(thrown), FORMAT.reader(type), value);
                 size += value.length;
                 written.put(field.getName(), ByteString.copyFrom(value));
             } catch (IllegalAccessException | RuntimeException | StackOverflowError unwritable) {

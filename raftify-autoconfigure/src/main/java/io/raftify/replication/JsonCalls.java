@@ -1,5 +1,6 @@
 package io.raftify.replication;
 
+import io.raftify.replication.json.RemoteJson;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
@@ -33,7 +34,7 @@ public final class JsonCalls {
     public JsonCalls(ReplicatedBeans beans, BeanFactory beanFactory, JsonMapper json) {
         this.beans = beans;
         this.beanFactory = beanFactory;
-        this.json = json.rebuild().deactivateDefaultTyping().build();
+        this.json = RemoteJson.mapper(json);
         this.reader = new JsonArguments(this.json);
     }
 
@@ -125,7 +126,7 @@ public final class JsonCalls {
                     ? promise.toCompletableFuture().get()
                     : value;
             CallProgress.markSucceeded();
-            return json.writeValueAsString(result);
+            return RemoteJson.escapeSurrogates(json.writeValueAsString(result));
         } catch (InvocationTargetException | ExecutionException thrown) {
             ReflectionUtils.rethrowException(thrown.getCause());
             throw thrown;

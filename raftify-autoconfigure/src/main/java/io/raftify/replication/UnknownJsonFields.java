@@ -1,5 +1,7 @@
 package io.raftify.replication;
 
+import io.raftify.replication.encoding.WrittenField;
+import java.lang.reflect.Modifier;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -8,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.ResolvableType;
 import org.springframework.util.StringUtils;
 import tools.jackson.core.JsonParser;
 import tools.jackson.databind.DeserializationContext;
@@ -30,6 +33,14 @@ final class UnknownJsonFields extends DeserializationProblemHandler {
             String name) {
         Set<String> candidates = similar.computeIfAbsent(name, first -> new TreeSet<>());
         Collection<Object> declared = deserializer == null ? null : deserializer.getKnownPropertyNames();
+        Class<?> type = beanOrClass instanceof Class<?> itself ? itself : beanOrClass.getClass();
+        if (declared != null && isPrivateField(type, name, declared)) {
+            context.reportInputMismatch(
+                    type,
+                    "The field '%s' of %s cannot be set from JSON. Give it a setter or a constructor parameter, or mark it @JsonProperty",
+                    name,
+                    type.getSimpleName());
+        }
         if (declared != null) {
             declared.stream()
                     .map(Object::toString)
@@ -37,6 +48,15 @@ final class UnknownJsonFields extends DeserializationProblemHandler {
                     .forEach(candidates::add);
         }
         return false; // The mapper's own configuration still applies.
+    }
+
+    /** Whether the class has such a field, and Jackson does not know it under a similar name. */
+    private static boolean isPrivateField(Class<?> type, String name, Collection<Object> declared) {
+        return WrittenField.all(ResolvableType.forClass(type)).stream()
+                        .map(WrittenField::field)
+                        .anyMatch(field -> !Modifier.isTransient(field.getModifiers())
+                                && plain(field.getName()).equals(plain(name)))
+                && declared.stream().noneMatch(each -> plain(each.toString()).equals(plain(name)));
     }
 
     boolean isEmpty() {

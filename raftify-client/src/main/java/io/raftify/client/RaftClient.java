@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /**
  * Calls the commands and queries of an application's replicated beans. It asks one member after the other until one tells how the call
@@ -33,6 +34,8 @@ public final class RaftClient implements AutoCloseable {
     private static final String SHORT_LIVED_PREFIX = "raftify-retry:";
 
     private static final Duration SHORT_LIVED_TIMEOUT = Duration.ofMinutes(2);
+
+    private static final Pattern UNPAIRED_SURROGATE = Pattern.compile("\\p{Cs}");
 
     private final List<Connection> members;
     private final Duration timeout;
@@ -100,7 +103,7 @@ public final class RaftClient implements AutoCloseable {
     public String call(String command, String arguments, String key) {
         CallRequest request = CallRequest.newBuilder()
                 .setName(command)
-                .setArguments(arguments)
+                .setArguments(escapeSurrogates(arguments))
                 .setKey(key.isEmpty() ? newKey() : key) // Each retry without a key would apply.
                 .build();
         return send((member, nanosLeft) -> RaftServiceGrpc.newFutureStub(member)
@@ -118,12 +121,21 @@ public final class RaftClient implements AutoCloseable {
      * @throws CallFailedException if there is none
      */
     public String query(String query, String arguments) {
-        CallRequest request =
-                CallRequest.newBuilder().setName(query).setArguments(arguments).build();
+        CallRequest request = CallRequest.newBuilder()
+                .setName(query)
+                .setArguments(escapeSurrogates(arguments))
+                .build();
         return send((member, nanosLeft) -> RaftServiceGrpc.newFutureStub(member)
                         .withDeadlineAfter(nanosLeft, TimeUnit.NANOSECONDS)
                         .query(request))
                 .getResult();
+    }
+
+    /** Protobuf would replace an unpaired surrogate by a question mark. */
+    private static String escapeSurrogates(String json) {
+        return UNPAIRED_SURROGATE
+                .matcher(json)
+                .replaceAll(unit -> "\\\\u" + Integer.toHexString(unit.group().charAt(0)));
     }
 
     /**

@@ -125,6 +125,13 @@ class RaftClientTest {
     }
 
     /** Answers as it is told to, and after that with a result. */
+    @Test
+    void anUnpairedSurrogateIsSentAsAnEscape() {
+        client.call("a", "[\"😀" + "😀".charAt(0) + "\"]");
+
+        assertThat(first.asked.get(0).getArguments()).isEqualTo("[\"😀\\ud83d\"]");
+    }
+
     private static final class Member extends RaftServiceGrpc.RaftServiceImplBase {
 
         final Queue<Status> answers = new ArrayDeque<>();

@@ -12,7 +12,7 @@ import tools.jackson.core.util.JsonGeneratorDelegate;
  * state would refuse every snapshot from then on.
  *
  * <p>Such a half is written as if it were a character, in three bytes (WTF-8). No other text has these bytes, nothing
- * written before has them, and Jackson's parser reads them as the half that they were.
+ * written before has them, and {@link AnyTextParser} reads them as the half that they were.
  */
 final class AnyTextGenerator extends JsonGeneratorDelegate {
 

@@ -3,6 +3,7 @@ package io.raftify.replication.encoding;
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
 import java.util.LinkedHashSet;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import org.springframework.core.ResolvableType;
@@ -77,6 +78,8 @@ public final class CborFormat {
         return new CborFormat(createMapper(FROM_OUTSIDE, ArgumentBounds.LEVELS + 1)
                 .rebuild()
                 .addModule(ArgumentBounds.numbers())
+                .addModule(new SimpleModule("raftify-portable-locales")
+                        .addKeySerializer(Locale.class, Locales.portableKeyWriter()))
                 .build());
     }
 
@@ -91,6 +94,7 @@ public final class CborFormat {
                         .addModule(new SimpleModule("raftify-numbers").setDeserializerModifier(new ExactNumbers()))
                         .addModule(new SimpleModule("raftify-times").setDeserializerModifier(new ExactTimes()))
                         .addModule(new SimpleModule("raftify-absent").setDeserializerModifier(new AbsentPrimitives()))
+                        .addModule(RecordChecks.module())
                         .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
                         .enable(EnumFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
                         .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
@@ -188,6 +192,7 @@ public final class CborFormat {
                 .setDeserializerModifier(new WrittenTimes());
         return CBORMapper.builder(factory)
                 .addModule(module)
+                .addModule(Locales.storedForms())
                 .annotationIntrospector(new FieldsOnlyIntrospector())
                 .addHandler(new UnknownFields.Handler())
                 .changeDefaultVisibility(visibility -> visibility

@@ -2,11 +2,8 @@ package io.raftify.replication.encoding;
 
 import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.io.IOContext;
-import tools.jackson.core.sym.ByteQuadsCanonicalizer;
-import tools.jackson.core.sym.PropertyNameMatcher;
 import tools.jackson.dataformat.cbor.CBORFactory;
 import tools.jackson.dataformat.cbor.CBORFactoryBuilder;
 import tools.jackson.dataformat.cbor.CBORParser;
@@ -37,7 +34,7 @@ final class StatelessCborFactory extends CBORFactory {
 
     private CBORParser parser(
             ObjectReadContext reading, IOContext context, @Nullable InputStream in, byte[] buffer, int start, int end) {
-        return new Parser(
+        return new AnyTextParser(
                 reading,
                 context,
                 reading.getStreamReadFeatures(_streamReadFeatures),
@@ -46,36 +43,6 @@ final class StatelessCborFactory extends CBORFactory {
                 in,
                 buffer,
                 start,
-                end,
-                in != null);
-    }
-
-    private static final class Parser extends CBORParser {
-
-        Parser(
-                ObjectReadContext reading,
-                IOContext context,
-                int readFeatures,
-                int formatFeatures,
-                ByteQuadsCanonicalizer noTable,
-                @Nullable InputStream in,
-                byte[] buffer,
-                int start,
-                int end,
-                boolean recycled) {
-            super(reading, context, readFeatures, formatFeatures, noTable, in, buffer, start, end, recycled);
-        }
-
-        /** The inherited one puts a name that is not asked for into the table, and fails as there is none. */
-        @Override
-        public int nextNameMatch(PropertyNameMatcher matcher) {
-            String name = nextName();
-            if (name != null) {
-                return matcher.matchName(name);
-            }
-            return currentToken() == JsonToken.END_OBJECT
-                    ? PropertyNameMatcher.MATCH_END_OBJECT
-                    : PropertyNameMatcher.MATCH_ODD_TOKEN;
-        }
+                end);
     }
 }

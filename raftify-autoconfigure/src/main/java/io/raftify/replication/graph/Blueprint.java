@@ -1,5 +1,6 @@
 package io.raftify.replication.graph;
 
+import io.raftify.replication.encoding.RecordChecks;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.graph.Shape.Part;
 import java.lang.reflect.Constructor;
@@ -95,7 +96,9 @@ final class Blueprint {
                 values[i] = nothing(parts.get(i).shape().raw());
             }
         }
-        return create(Objects.requireNonNull(constructor, "every record has one"), values);
+        Object record = create(Objects.requireNonNull(constructor, "every record has one"), values);
+        RecordChecks.afterReading(record, values);
+        return record;
     }
 
     /** Stands for a value that was not written. */

@@ -181,7 +181,7 @@ public final class GraphWriter {
         Tape.Reader content = capture.content(node);
         out.writeNumber(shape.number());
         if (shape.kind() == Kind.VALUES) {
-            shapes.write(shape, Objects.requireNonNull(content.reference()), out);
+            shapes.writeExactly(shape, Objects.requireNonNull(content.reference()), out);
         } else {
             places(shape, head(shape, content), content);
         }
@@ -222,7 +222,7 @@ public final class GraphWriter {
         if (value == null) {
             NullValues.write(shape, out);
         } else if (shape.isValue()) {
-            shapes.write(shape, value, out);
+            shapes.writeExactly(shape, value, out);
         } else if (shape.isFlat()) {
             out.writeNumber(flat.get(value));
             shape.pass(at);

@@ -1,6 +1,11 @@
 package io.raftify.replication.graph;
 
 import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.Locales;
+import io.raftify.replication.encoding.RecordChecks;
+import io.raftify.replication.encoding.Redacted;
+import io.raftify.replication.encoding.UnfitValueException;
+import io.raftify.replication.encoding.ValueChecks;
 import io.raftify.replication.encoding.WrittenField;
 import io.raftify.replication.graph.Shape.Part;
 import io.raftify.replication.graph.Shape.Primitive;
@@ -20,6 +25,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
 import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.DatabindException;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
 
@@ -32,6 +38,7 @@ public final class Shapes {
 
     private final List<Shape> all = new ArrayList<>();
     private final Map<Shape, ObjectWriter> writers = new ConcurrentHashMap<>();
+    private final Map<Shape, ObjectWriter> exactWriters = new ConcurrentHashMap<>();
     private final Map<Shape, ObjectReader> readers = new ConcurrentHashMap<>();
 
     public Shapes(CborFormat format) {
@@ -158,6 +165,28 @@ public final class Shapes {
             out.writeNumber(number);
         } else {
             writers.computeIfAbsent(shape, each -> format.writer(each.type())).writeValue(out, value);
+        }
+    }
+
+    /**
+     * Writes a value that is to be restored, not only hashed.
+     *
+     * @throws UnfitValueException if it would be restored as another value
+     */
+    void writeExactly(Shape shape, Object value, JsonGenerator out) {
+        if (ValueChecks.isAlwaysExact(value)) {
+            write(shape, value, out);
+            return;
+        }
+        RecordChecks.beforeWriting(value);
+        try {
+            exactWriters
+                    .computeIfAbsent(shape, each -> Locales.withExactValues(format.writer(each.type())))
+                    .writeValue(out, value);
+        } catch (DatabindException wrapped) {
+            throw wrapped.getCause() instanceof UnfitValueException
+                    ? new UnfitValueException(Redacted.reason(wrapped))
+                    : wrapped;
         }
     }
 

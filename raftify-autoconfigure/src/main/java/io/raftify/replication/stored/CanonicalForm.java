@@ -1,6 +1,7 @@
 package io.raftify.replication.stored;
 
 import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.WrittenField;
 import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 import java.util.Collection;
@@ -53,6 +54,22 @@ final class CanonicalForm extends ValueSerializerModifier {
                 .addModule(canonical)
                 .build()
                 .writerFor(cbor.reader(type).getValueType());
+    }
+
+    /** Differs between Java versions that write other bytes for equal values of the type; empty on Java 17. */
+    static String variant(ResolvableType type) {
+        // Java 19 prints some floating-point numbers with fewer digits (JDK-4511638), and keys are text.
+        return Runtime.version().feature() >= 19 && hasFloatingPointKeys(type) ? " with shortest digits" : "";
+    }
+
+    static boolean hasFloatingPointKeys(ResolvableType type) {
+        if (type.toClass().isRecord()) {
+            return WrittenField.all(type).stream().anyMatch(field -> hasFloatingPointKeys(field.type()));
+        }
+        Class<?> key = type.asMap().getGeneric(0).toClass();
+        return key == Double.class
+                || key == Float.class
+                || Arrays.stream(type.getGenerics()).anyMatch(CanonicalForm::hasFloatingPointKeys);
     }
 
     private static void writeDouble(Double number, JsonGenerator out) {

@@ -93,12 +93,18 @@ final class Keys {
         if (!(key instanceof Record)) {
             return key;
         }
+        List<@Nullable Object> values = valuesOf(key);
+        values.replaceAll(value -> value == null ? null : asDecoded(value));
+        return values.equals(valuesOf(key)) ? key : create(constructor(key.getClass()), values);
+    }
+
+    /** The components of a record, in a new list. */
+    static List<@Nullable Object> valuesOf(Object record) {
         List<@Nullable Object> values = new ArrayList<>();
-        for (Field component : components(key.getClass())) {
-            Object value = ReflectionUtils.getField(component, key);
-            values.add(value == null ? null : asDecoded(value));
+        for (Field component : components(record.getClass())) {
+            values.add(ReflectionUtils.getField(component, record));
         }
-        return create(constructor(key.getClass()), values);
+        return values;
     }
 
     /** Encodes a key that is looked up or bounds a range, and so may have any length. */

@@ -3,6 +3,8 @@ package io.raftify.replication.stored;
 import io.raftify.node.StateTables;
 import io.raftify.node.StoredSnapshot;
 import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.UnfitValueException;
+import io.raftify.replication.encoding.Waiver;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -44,7 +46,12 @@ public final class StoredMaps {
         }
         RowFormat format = new RowFormat(keyType, valueType, cbor);
         MapTable table = MapTable.empty(initial, name);
-        table.load(map.entrySet().iterator(), map.size(), format);
+        try {
+            table.load(map.entrySet().iterator(), map.size(), format);
+        } catch (UnfitValueException unfit) {
+            throw new UnfitMapException(
+                    String.valueOf(unfit.getMessage()), "Change its initial entries or their type.");
+        }
         TableEntries entries = new TableEntries(name, format, changes, table);
         map.bind(entries);
         StoredField field = new StoredField(name, format, entries);
@@ -86,7 +93,8 @@ public final class StoredMaps {
     public void begin(boolean atomic) {
         for (StoredField field : fields) {
             if (!field.table().tables().equals(tables)) {
-                field.stage(field.toHeap(), tables).run();
+                // Existing entries must move whatever they are: a failure here would stop every member.
+                new Waiver().apply(() -> field.stage(field.toHeap(), tables)).run();
             }
             if (!warnedOfHeap && field.bytes() > SMALL_BYTES && !tables.isDurable() && !tables.equals(initial)) {
                 warnedOfHeap = true;

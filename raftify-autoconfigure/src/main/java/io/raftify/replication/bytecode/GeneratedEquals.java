@@ -1,0 +1,36 @@
+package io.raftify.replication.bytecode;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Arrays;
+import org.jspecify.annotations.NullMarked;
+import org.objectweb.asm.ClassReader;
+import org.objectweb.asm.Type;
+import org.objectweb.asm.tree.ClassNode;
+import org.objectweb.asm.tree.InvokeDynamicInsnNode;
+
+/**
+ * Tells the {@code equals} method that the compiler generates for a record from a handwritten one, which reflection cannot.
+ *
+ * @since 0.1.0
+ */
+@NullMarked
+public final class GeneratedEquals {
+
+    private GeneratedEquals() {}
+
+    /** False also if the class file cannot be read. */
+    public static boolean isIn(Class<?> record) {
+        ClassNode node = new ClassNode();
+        try (InputStream in = record.getResourceAsStream("/" + Type.getInternalName(record) + ".class")) {
+            new ClassReader(in).accept(node, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
+        } catch (IOException | IllegalArgumentException unreadable) {
+            return false;
+        }
+        return node.methods.stream()
+                .filter(method -> method.name.equals("equals"))
+                .flatMap(method -> Arrays.stream(method.instructions.toArray()))
+                .anyMatch(instruction -> instruction instanceof InvokeDynamicInsnNode call
+                        && call.bsm.getOwner().equals("java/lang/runtime/ObjectMethods"));
+    }
+}

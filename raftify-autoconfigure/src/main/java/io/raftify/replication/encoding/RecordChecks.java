@@ -1,0 +1,176 @@
+package io.raftify.replication.encoding;
+
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.InvocationTargetException;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.ReflectionUtils;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.DeserializationConfig;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.JacksonModule;
+import tools.jackson.databind.deser.BeanDeserializerBuilder;
+import tools.jackson.databind.deser.SettableBeanProperty;
+import tools.jackson.databind.deser.ValueDeserializerModifier;
+import tools.jackson.databind.deser.ValueInstantiator;
+import tools.jackson.databind.deser.bean.PropertyValueBuffer;
+import tools.jackson.databind.module.SimpleModule;
+
+/**
+ * Rejects records whose constructor changes its own output, as one does that escapes text or adds a fee. A record can only be
+ * deserialized through its constructor, so it would change each time. See {@link ValueChecks}.
+ *
+ * @since 0.1.0
+ */
+@NullMarked
+public final class RecordChecks {
+
+    @SuppressWarnings("ArrayRecordComponent")
+    private record Canonical(Constructor<?> constructor, Field[] fields) {
+
+        @Nullable Object[] components(Object record) {
+            @Nullable Object[] components = new Object[fields.length];
+            for (int i = 0; i < fields.length; i++) {
+                components[i] = ReflectionUtils.getField(fields[i], record);
+            }
+            return components;
+        }
+    }
+
+    private static final ClassValue<Canonical> CANONICAL = new ClassValue<>() {
+        @Override
+        protected Canonical computeValue(Class<?> type) {
+            Field[] fields = Arrays.stream(type.getRecordComponents())
+                    .map(component -> Objects.requireNonNull(ReflectionUtils.findField(type, component.getName())))
+                    .toArray(Field[]::new);
+            Field.setAccessible(fields, true);
+            try {
+                return new Canonical(
+                        ReflectionUtils.accessibleConstructor(
+                                type, Arrays.stream(fields).map(Field::getType).toArray(Class<?>[]::new)),
+                        fields);
+            } catch (NoSuchMethodException impossible) {
+                throw new IllegalStateException(impossible);
+            }
+        }
+    };
+
+    private RecordChecks() {}
+
+    /**
+     * Checks an immutable value, or an array of them, before it is serialized. This costs less than deserializing it.
+     *
+     * @throws UnfitValueException if it would be deserialized as another value
+     */
+    public static void beforeWriting(@Nullable Object value) {
+        if (value instanceof Record) {
+            Canonical canonical = CANONICAL.get(value.getClass());
+            @Nullable Object[] components = canonical.components(value);
+            beforeWriting(components);
+            requireUnchanged(canonical, components);
+        } else if (value instanceof Object[] elements) {
+            for (Object element : elements) {
+                beforeWriting(element);
+            }
+        } else if (value instanceof Optional<?> optional && optional.isPresent()) {
+            Object content = optional.get();
+            if (Differences.isEmptyOptional(content)) {
+                ValueChecks.requireSame(optional, Optional.empty());
+            }
+            beforeWriting(content);
+        }
+    }
+
+    /**
+     * Checks a record that was just deserialized. Its constructor may have changed the stored components, because it may have been
+     * edited since, but must then keep the result.
+     *
+     * @throws UnfitValueException if it does not
+     */
+    public static void afterReading(Object record, @Nullable Object[] stored) {
+        Canonical canonical = CANONICAL.get(record.getClass());
+        Field changed = firstChanged(canonical, stored, record);
+        if (changed != null && ValueChecks.isReadingBack()) {
+            ValueChecks.reject(Differences.changedByConstructor(changed));
+        } else if (changed != null) {
+            requireUnchanged(canonical, canonical.components(record));
+        }
+    }
+
+    /** Applies {@link #afterReading} to every record that a mapper deserializes. */
+    static JacksonModule module() {
+        return new SimpleModule("raftify-records").setDeserializerModifier(new CheckedRecords());
+    }
+
+    private static void requireUnchanged(Canonical canonical, @Nullable Object[] components) {
+        Object again;
+        try {
+            again = canonical.constructor.newInstance(components);
+        } catch (InvocationTargetException rejected) {
+            ValueChecks.rethrowIfOfThisMember(rejected.getTargetException());
+            ValueChecks.reject("the constructor of " + canonical.constructor.getName() + " rejects its own output with "
+                    + rejected.getTargetException().getClass().getName());
+            return;
+        } catch (ReflectiveOperationException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+        Field changed = firstChanged(canonical, components, again);
+        if (changed != null) {
+            ValueChecks.reject(Differences.changedByConstructor(changed));
+        }
+    }
+
+    private static @Nullable Field firstChanged(Canonical canonical, @Nullable Object[] components, Object record) {
+        for (int i = 0; i < components.length; i++) {
+            Object kept = ReflectionUtils.getField(canonical.fields[i], record);
+            if (kept != components[i] && Differences.between(components[i], kept) != null) {
+                return canonical.fields[i];
+            }
+        }
+        return null;
+    }
+
+    private static final class CheckedRecords extends ValueDeserializerModifier {
+
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        public BeanDeserializerBuilder updateBuilder(
+                DeserializationConfig config, BeanDescription.Supplier description, BeanDeserializerBuilder builder) {
+            if (description.getBeanClass().isRecord()) {
+                builder.setValueInstantiator(new Checked(builder.getValueInstantiator()));
+            }
+            return builder;
+        }
+    }
+
+    private static final class Checked extends ValueInstantiator.Delegating {
+
+        Checked(ValueInstantiator delegate) {
+            super(delegate);
+        }
+
+        @Override
+        public ValueInstantiator createContextual(
+                DeserializationContext context, BeanDescription.Supplier description) {
+            return new Checked(delegate().createContextual(context, description));
+        }
+
+        @Override
+        public Object createFromObjectWith(
+                DeserializationContext context, SettableBeanProperty[] properties, PropertyValueBuffer buffer) {
+            return createFromObjectWith(context, buffer.getParameters(context, properties));
+        }
+
+        @Override
+        public Object createFromObjectWith(DeserializationContext context, @Nullable Object[] stored) {
+            Object record = super.createFromObjectWith(context, stored);
+            afterReading(record, stored);
+            return record;
+        }
+    }
+}

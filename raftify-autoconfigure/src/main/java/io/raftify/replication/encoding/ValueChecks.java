@@ -1,0 +1,101 @@
+package io.raftify.replication.encoding;
+
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.NestedExceptionUtils;
+import tools.jackson.databind.ObjectReader;
+
+/**
+ * Rejects a value that serialization would change, unless a {@link Waiver} is active.
+ *
+ * @since 0.1.0
+ */
+@NullMarked
+public final class ValueChecks {
+
+    private static final ThreadLocal<Boolean> READING_BACK = ThreadLocal.withInitial(() -> false);
+
+    private ValueChecks() {}
+
+    /** Runs an action that deserializes what this process has just serialized, so that no constructor may change anything. */
+    public static <T> T readingBack(Supplier<T> action) {
+        boolean outer = READING_BACK.get();
+        READING_BACK.set(true);
+        try {
+            return action.get();
+        } finally {
+            READING_BACK.set(outer);
+        }
+    }
+
+    static boolean isReadingBack() {
+        return READING_BACK.get();
+    }
+
+    /**
+     * Compares a value with its deserialized copy.
+     *
+     * @throws UnfitValueException if they differ
+     */
+    public static void requireSame(@Nullable Object original, @Nullable Object copy) {
+        String difference = Differences.between(original, copy);
+        if (difference != null) {
+            reject(difference);
+        }
+    }
+
+    /**
+     * Deserializes a value that was just serialized, and compares the two.
+     *
+     * @throws UnfitValueException if that fails, or they differ
+     */
+    public static void requireRoundTrip(@Nullable Object original, ObjectReader reader, byte[] encoded) {
+        if (isAlwaysExact(original)) {
+            return;
+        }
+        Object copy;
+        try {
+            copy = reader.readValue(encoded);
+        } catch (RuntimeException | AssertionError unreadable) {
+            Throwable cause = NestedExceptionUtils.getMostSpecificCause(unreadable);
+            rethrowIfOfThisMember(cause);
+            reject(
+                    cause instanceof UnfitValueException
+                            ? String.valueOf(cause.getMessage())
+                            : "it cannot be deserialized: "
+                                    + Redacted.reason(unreadable).replaceAll("\\[\\d+]", "[]"));
+            return;
+        }
+        requireSame(original, copy);
+    }
+
+    /** Lack of memory or of a class says nothing about the value, and must not become a command's outcome. */
+    static void rethrowIfOfThisMember(Throwable failure) {
+        if (failure instanceof VirtualMachineError || failure instanceof LinkageError) {
+            throw (Error) failure;
+        }
+    }
+
+    /** The most common values, which need no round trip. */
+    public static boolean isAlwaysExact(@Nullable Object value) {
+        return value == null
+                || value instanceof String
+                || value instanceof Long
+                || value instanceof Integer
+                || value instanceof Boolean
+                || value instanceof byte[];
+    }
+
+    /**
+     * Rejects a value, or logs a warning and returns if the checks are waived.
+     *
+     * @param problem a clause without the value
+     * @throws UnfitValueException with that clause
+     */
+    public static void reject(String problem) {
+        if (!Waiver.covers(problem)) {
+            throw new UnfitValueException(problem);
+        }
+    }
+}

@@ -1,0 +1,47 @@
+package io.raftify.replication.json;
+
+import java.util.OptionalDouble;
+import java.util.regex.Pattern;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.databind.AnnotationIntrospector;
+import tools.jackson.databind.cfg.DateTimeFeature;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
+
+/**
+ * The JSON of remote calls.
+ *
+ * @since 0.1.0
+ */
+public final class RemoteJson {
+
+    private static final Pattern UNPAIRED_SURROGATE = Pattern.compile("\\p{Cs}");
+
+    private RemoteJson() {}
+
+    /** Derives the mapper for remote calls. It never creates types that the JSON names. */
+    public static JsonMapper mapper(JsonMapper application) {
+        JsonMapper plain = application.rebuild().deactivateDefaultTyping().build();
+        JsonMapper.Builder builder = plain.rebuild();
+        if (!plain.deserializationConfig().hasExplicitTimeZone()) {
+            builder.disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE);
+        }
+        return builder.enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+                .annotationIntrospector(
+                        AnnotationIntrospector.pair(builder.annotationIntrospector(), new FieldAccess(plain)))
+                .addModule(new SimpleModule("raftify-remote")
+                        .addDeserializer(OptionalDouble.class, ExactScalars.optionalDoubles())
+                        .setDeserializerModifier(new ExactScalars())
+                        .setSerializerModifier(new LossyResults()))
+                .addModule(new SimpleModule("raftify-unsettable")
+                        .setDeserializerModifier(new FieldAccess.UnsettableFields()))
+                .build();
+    }
+
+    /** Escapes unpaired surrogates, which protobuf would replace by question marks. */
+    public static String escapeSurrogates(String json) {
+        return UNPAIRED_SURROGATE
+                .matcher(json)
+                .replaceAll(unit -> "\\\\u" + Integer.toHexString(unit.group().charAt(0)));
+    }
+}
