@@ -1,4 +1,5 @@
 # Prometheus alert rules for raftify. The labels namespace (optional) and job identify a cluster.
+# With OTLP, set management.otlp.metrics.export.base-time-unit=seconds, or the rules on _seconds series never fire.
 # Prefix each runbook_url with the address of your copy of the manual.
 groups:
   - name: raftify

@@ -5,6 +5,7 @@ import io.raftify.node.RaftNode;
 import io.raftify.node.StateMachine;
 import io.raftify.replication.divergence.Divergence;
 import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.FinalFields;
 import io.raftify.replication.isolation.Copier;
 import io.raftify.replication.isolation.MethodIsolation;
 import io.raftify.replication.state.ApplicationState;
@@ -112,6 +113,7 @@ public final class ReplicatedBeans implements SmartInitializingSingleton {
         proxied.refuseAllBut(found.byTarget.keySet(), found.beans.keySet());
         OtherContexts.refuseAbove(beanFactory);
         found.beans.values().forEach(this::refuseBesideAnotherStateMachine);
+        checkFinalFields();
         beginState(found.beans);
         exits.begin(found.beans.values(), beanFactory);
         atomicScopes = new AtomicScopes(state, found.beans.values());
@@ -121,6 +123,14 @@ public final class ReplicatedBeans implements SmartInitializingSingleton {
         tasks.names().forEach(task -> build().names().put(TaskHandlers.announcedName(task), ""));
         catalogue = found;
         beanFactory.getBeanProvider(HoldBack.class).ifAvailable(HoldBack::announce);
+    }
+
+    private void checkFinalFields() {
+        String denied = FinalFields.warning();
+        if (denied != null) {
+            LoggerFactory.getLogger(ReplicatedBeans.class).warn("{}", denied);
+            addWarning("finalFieldsDenied", denied);
+        }
     }
 
     private BytecodeCheck bytecodeCheck() {

@@ -1,5 +1,6 @@
 package io.raftify.replication.graph;
 
+import io.raftify.replication.encoding.FinalFields;
 import io.raftify.replication.encoding.RecordChecks;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.graph.Shape.Part;
@@ -134,14 +135,10 @@ final class Blueprint {
     }
 
     void fill(Object object, @Nullable Object[] values) {
-        try {
-            for (int i = 0; i < values.length; i++) {
-                if (values[i] != NOT_WRITTEN) {
-                    parts.get(i).ofObject().set(object, values[i]);
-                }
+        for (int i = 0; i < values.length; i++) {
+            if (values[i] != NOT_WRITTEN) {
+                FinalFields.set(parts.get(i).ofObject(), object, values[i]);
             }
-        } catch (IllegalAccessException impossible) {
-            throw new IllegalStateException(impossible);
         }
     }
 }

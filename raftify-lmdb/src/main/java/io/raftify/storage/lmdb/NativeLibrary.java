@@ -95,6 +95,7 @@ final class NativeLibrary {
         ClassLoader original = thread.getContextClassLoader();
         thread.setContextClassLoader(NativeLibrary.class.getClassLoader());
         try {
+            UnsafeAccess.avoidIfDenied();
             org.lmdbjava.Meta.version();
             loaded = true;
         } catch (LinkageError e) {
@@ -105,7 +106,8 @@ final class NativeLibrary {
                             + " from "
                             + System.getProperty(EXTRACT_DIR, System.getProperty("java.io.tmpdir")) + ": "
                             + (e.getCause() == null ? e : e.getCause())
-                            + ". Set -Djava.io.tmpdir (and -Dlmdbjava.extract.dir, if used) to a writable directory"
+                            + ". " + UnsafeAccess.advice()
+                            + "Set -Djava.io.tmpdir (and -Dlmdbjava.extract.dir, if used) to a writable directory"
                             + " that is not mounted noexec. On a platform without a bundled library, install LMDB 0.9"
                             + " and set -Dlmdbjava.native.lib to its path.",
                     e);
