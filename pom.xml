@@ -533,6 +533,38 @@
       </build>
     </profile>
     <profile>
+      <!-- A newer Spring Boot brings a newer Jackson, which must read the stored data. An imported BOM would lose to Boot's. -->
+      <id>newest-jackson</id>
+      <properties>
+        <jackson.version>3.3.1</jackson.version>
+        <jackson-annotations.version>2.23</jackson-annotations.version>
+      </properties>
+      <dependencyManagement>
+        <dependencies>
+          <dependency>
+            <groupId>tools.jackson.core</groupId>
+            <artifactId>jackson-core</artifactId>
+            <version>${jackson.version}</version>
+          </dependency>
+          <dependency>
+            <groupId>tools.jackson.core</groupId>
+            <artifactId>jackson-databind</artifactId>
+            <version>${jackson.version}</version>
+          </dependency>
+          <dependency>
+            <groupId>tools.jackson.dataformat</groupId>
+            <artifactId>jackson-dataformat-cbor</artifactId>
+            <version>${jackson.version}</version>
+          </dependency>
+          <dependency>
+            <groupId>com.fasterxml.jackson.core</groupId>
+            <artifactId>jackson-annotations</artifactId>
+            <version>${jackson-annotations.version}</version>
+          </dependency>
+        </dependencies>
+      </dependencyManagement>
+    </profile>
+    <profile>
       <!-- Measurements take an hour and bring RocksDB, ZooKeeper and others along: never part of a build. -->
       <id>benchmarks</id>
       <modules>

@@ -47,6 +47,20 @@ jobs:
             raftify-compatibility/target/rolling-upgrade/*.log
             raftify-compatibility/target/publication/*.log
 
+  newest-jackson:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: >-
+          ./mvnw -B -Pnewest-jackson -pl raftify-compatibility -am package
+          -Dtest='io/raftify/replication/encoding/*Tests,io/raftify/replication/stored/*Tests,*Value*Tests,TextThatIsNotUnicodeTests,CborCommandCodecTests,StateEvolutionTests,*DataTests'
+
   platforms:
     runs-on: ${{ matrix.os }}
     timeout-minutes: 60

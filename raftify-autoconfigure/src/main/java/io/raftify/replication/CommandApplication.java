@@ -107,6 +107,7 @@ final class CommandApplication {
             });
             return outcome.setValue(UnsafeByteOperations.unsafeWrap(value))
                     .setResultForm(forms.of(method.resultType()))
+                    .setResultProblem(context.effects().resultProblem())
                     .build();
         } catch (ThrownException thrown) {
             return outcome.setException(BusinessExceptions.write(thrown.getCause()))
@@ -196,7 +197,12 @@ final class CommandApplication {
     }
 
     private byte[] call(Prepared command, AppliedContext context) throws ThrownException {
-        return encode(command, invoke(command, context));
+        Object result = invoke(command, context);
+        byte[] value = encode(command, result);
+        if (command.codec() instanceof CborCommandCodec cbor) {
+            context.effects().resultProblem(cbor.problemWithResult(command.method(), result, value));
+        }
+        return value;
     }
 
     private @Nullable Object invoke(Prepared command, AppliedContext context) throws ThrownException {

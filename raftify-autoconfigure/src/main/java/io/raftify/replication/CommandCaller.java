@@ -166,7 +166,10 @@ final class CommandCaller {
                 payload = codec.encodeCall(method, written);
                 // What cannot be read back would stop every member once it is in the log; here it only costs its
                 // caller.
-                codec.decodeCall(method, payload);
+                @Nullable Object[] decoded = codec.decodeCall(method, payload);
+                if (codec instanceof CborCommandCodec) {
+                    CborCommandCodec.requireSameArguments(method, written, decoded);
+                }
                 key = key(written, payload);
             } catch (IllegalArgumentException unwritable) {
                 throw new UnsupportedArgumentException(unwritable);
@@ -189,6 +192,7 @@ final class CommandCaller {
             if (!state.isBegun()) {
                 command.setBeginning(UnsafeByteOperations.unsafeWrap(state.beginning()));
             }
+            command.setExactValues(holdBack.allMembersCheckValues(node));
             CallerTrace.attach(command);
             command.setArgumentsForm(build.get().upcasters().form(method));
             observed.prepared();

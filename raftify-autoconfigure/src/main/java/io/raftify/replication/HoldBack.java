@@ -8,6 +8,7 @@ import io.raftify.replication.encoding.JavaNames;
 import io.raftify.replication.state.ApplicationState;
 import io.raftify.replication.state.StateDigests;
 import io.raftify.replication.upgrade.AppliedCommands.Applied;
+import io.raftify.replication.upgrade.PeerFeature;
 import io.raftify.replication.upgrade.PeerNames;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -57,6 +58,8 @@ public final class HoldBack implements RaftNodeListener {
     private final PeerNames runtimes = new PeerNames(JAVA, HoldBack::reportRuntime);
     private final PeerNames firstValues = new PeerNames(FIRST_VALUES, (peer, difference) -> {});
 
+    private final PeerFeature valueChecks = new PeerFeature("exact-values");
+
     /** @param node gives null if this application runs without a member */
     HoldBack(Supplier<@Nullable RaftNode> node, ReplicatedBeans beans) {
         this.node = node;
@@ -71,7 +74,14 @@ public final class HoldBack implements RaftNodeListener {
             runtimes.announce(member, javaNames());
             firstValues.announce(member, digests(beans.state()));
             member.addListener(this);
+            valueChecks.announce(member);
+            member.addWarning("alteredValues", beans.codecs().waiver()::warning);
         }
+    }
+
+    /** Whether every member is known to reject values that serialization would change, which release 6886a1ca does not. */
+    boolean allMembersCheckValues(RaftNode member) {
+        return valueChecks.isOnAllMembers(member);
     }
 
     /** Of the state as it is now, by field. */

@@ -46,6 +46,10 @@ final class OutcomeReader {
         if (outcome.hasException()) {
             throw BusinessExceptions.tell(method, outcome.getException(), thrown);
         }
+        if (!outcome.getResultProblem().isEmpty()) {
+            throw new OutcomeUnknownException("The " + method + " was applied, but its outcome cannot be read: "
+                    + outcome.getResultProblem() + ".");
+        }
         CommandCodec codec = codecs.find(outcome.getCodec());
         if (codec == null) {
             throw new OutcomeUnknownException(

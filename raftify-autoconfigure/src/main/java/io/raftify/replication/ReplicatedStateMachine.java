@@ -202,6 +202,12 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
 
     private CommandOutcome applyNow(CommittedCommand committed, CommandEffects effects) {
         CommandEnvelope envelope = read(committed);
+        return envelope.getExactValues()
+                ? applyNow(committed, envelope, effects)
+                : beans.codecs().waiver().apply(() -> applyNow(committed, envelope, effects));
+    }
+
+    private CommandOutcome applyNow(CommittedCommand committed, CommandEnvelope envelope, CommandEffects effects) {
         if (!beans.state().isBegun()) {
             begin(committed.index(), envelope.getBeginning());
         }

@@ -4,6 +4,7 @@ import io.raftify.node.StateSnapshot;
 import io.raftify.node.StateTables;
 import io.raftify.node.StoredSnapshot;
 import io.raftify.replication.encoding.UnfitValueException;
+import io.raftify.replication.encoding.ValueChecks;
 import io.raftify.replication.graph.Capture;
 import io.raftify.replication.graph.GraphWriter;
 import io.raftify.replication.state.ImageFormat.Content;
@@ -124,11 +125,13 @@ public final class StateImage {
     }
 
     private Replacement readBack(FastByteArrayOutputStream image, @Nullable StateTables tables) {
-        try {
-            return read(image::getInputStream, true, tables);
-        } catch (IOException unreadable) {
-            throw new UnwritableStateException(new UnfitValueException(String.valueOf(unreadable.getMessage())));
-        }
+        return ValueChecks.readingBack(() -> {
+            try {
+                return read(image::getInputStream, true, tables);
+            } catch (IOException unreadable) {
+                throw new UnwritableStateException(new UnfitValueException(String.valueOf(unreadable.getMessage())));
+            }
+        });
     }
 
     private void write(Capture graph, OutputStream out) throws IOException {

@@ -8,6 +8,7 @@ import io.raftify.replication.encoding.ImmutableTypes;
 import io.raftify.replication.encoding.Redacted;
 import io.raftify.replication.encoding.StateSchema;
 import io.raftify.replication.encoding.UnfitValueException;
+import io.raftify.replication.encoding.ValueChecks;
 import io.raftify.replication.encoding.WrittenField;
 import io.raftify.replication.encoding.WrittenForms;
 import java.util.Iterator;
@@ -42,8 +43,8 @@ final class RowFormat {
         reader = cbor.reader(valueType);
         // Another Jackson or constructor may give other bytes for the same entry, which would look like divergence.
         Version jackson = cbor.mapper().version();
-        fingerprint = WrittenForms.hash(
-                describe(keyType) + describe(valueType) + jackson.getMajorVersion() + "." + jackson.getMinorVersion());
+        fingerprint = WrittenForms.hash(describe(keyType) + describe(valueType) + jackson.getMajorVersion() + "."
+                + jackson.getMinorVersion() + CanonicalForm.variant(valueType));
     }
 
     private static KeyType keysOf(ResolvableType type, CborFormat cbor) {
@@ -117,6 +118,14 @@ final class RowFormat {
             throw new UnfitValueException(
                     "a key has " + key.length + " bytes, and a StoredMap allows " + StateTable.MAX_KEY_BYTES);
         }
-        return Map.entry(key, encode(entry.getValue()));
+        byte[] value = encode(entry.getValue());
+        check(entry.getKey(), entry.getValue(), value);
+        return Map.entry(key, value);
+    }
+
+    /** @throws UnfitValueException if the entry would come back as another one */
+    void check(Object key, Object value, byte[] encoded) {
+        keys.check(key);
+        ValueChecks.requireRoundTrip(value, reader, encoded);
     }
 }

@@ -1,6 +1,7 @@
 package io.raftify.replication.stored;
 
 import io.raftify.node.StateTable;
+import io.raftify.replication.encoding.UnfitValueException;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -88,7 +89,14 @@ final class TableEntries implements Entries {
 
     @Override
     public @Nullable Object put(byte[] position, Object key, Object value) {
-        return write(position, format.encode(value));
+        byte[] bytes = format.encode(value);
+        try {
+            format.check(key, value, bytes);
+        } catch (UnfitValueException unfit) {
+            throw new IllegalArgumentException(
+                    "The entry was not stored in '" + field + "': " + unfit.getMessage() + ".", unfit);
+        }
+        return write(position, bytes);
     }
 
     @Override
