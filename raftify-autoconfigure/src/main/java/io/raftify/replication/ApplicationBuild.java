@@ -17,7 +17,8 @@ import org.springframework.beans.factory.ListableBeanFactory;
  *     in, how its arguments are written
  * @param retired the commands that it lacks on purpose
  */
-record ApplicationBuild(SortedMap<String, String> names, Upcasters upcasters, Set<String> retired) {
+record ApplicationBuild(
+        SortedMap<String, String> names, Upcasters upcasters, Set<String> retired, KeyOrderCheck keyOrders) {
 
     /** @throws ReplicatedBeanException if an upcaster or a retired command contradicts the commands there are */
     static ApplicationBuild of(
@@ -43,7 +44,8 @@ record ApplicationBuild(SortedMap<String, String> names, Upcasters upcasters, Se
             }
             retired.add(declared.command());
         });
-        return new ApplicationBuild(names(commands.values(), upcasters, codecs, beans), upcasters, retired);
+        return new ApplicationBuild(
+                names(commands.values(), upcasters, codecs, beans), upcasters, retired, new KeyOrderCheck(beans));
     }
 
     private static SortedMap<String, String> names(

@@ -73,6 +73,7 @@ final class CommandApplication {
                     + "', which this application does not have: deploy here a version that has it.");
         }
         ReplicatedMethod method = target.method();
+        beans.build().keyOrders().check(index, proposer, method, envelope.getKeyOrders());
         // Constructors and upcasters are the application's code, and may hang like the method itself.
         watch.reads(method, index);
         try {

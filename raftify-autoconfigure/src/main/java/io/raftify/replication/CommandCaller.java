@@ -195,6 +195,7 @@ final class CommandCaller {
             command.setExactValues(holdBack.allMembersCheckValues(node));
             CallerTrace.attach(command);
             command.setArgumentsForm(build.get().upcasters().form(method));
+            command.setKeyOrders(build.get().keyOrders().recordedBy(method));
             observed.prepared();
             scopes.get().describe(method, command, node);
             thrownHere.await(seed);

@@ -7,6 +7,7 @@ import io.raftify.replication.bytecode.CodeFingerprint;
 import io.raftify.replication.divergence.Checkpoints;
 import io.raftify.replication.divergence.CpuBudget;
 import io.raftify.replication.divergence.DigestSampler;
+import io.raftify.replication.divergence.PeerVersions;
 import io.raftify.replication.replay.ReplayCheck;
 import io.raftify.replication.replay.ReplayRecord;
 import io.raftify.replication.state.CodeVersion;
@@ -75,6 +76,13 @@ final class History {
         node.addWarning("checkFailing", digests::warning);
     }
 
+    /** Lets members of other versions compare their state with this one's. */
+    void announce(PeerVersions versions) {
+        versions.announce(
+                version, digests.looseForms(), beans.build().keyOrders().all());
+        checkpoints.compareSizesFor(versions);
+    }
+
     /** Whether the state may still turn out to be wrong. Callable from any thread. */
     boolean isUnverified() {
         return check != null;
@@ -99,6 +107,7 @@ final class History {
             ReplayCheck replay = new ReplayCheck(opened, first.index(), version, digests, copies, settings.discard());
             if (replay.lastIndex() >= first.index()) {
                 check = replay;
+                beans.build().keyOrders().leaveToReplayCheck(replay.lastIndex());
                 beans.gate().holdStaleQueries();
             } else if (opened.isEmpty() && first.time() < startedAt) {
                 log.info(
@@ -181,6 +190,7 @@ final class History {
 
     private void endReplay() {
         check = null;
+        beans.build().keyOrders().leaveToReplayCheck(0);
         beans.gate().releaseStaleQueries();
     }
 

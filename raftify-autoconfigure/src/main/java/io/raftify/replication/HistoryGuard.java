@@ -60,8 +60,7 @@ public final class HistoryGuard implements AutoCloseable {
                 record.close();
             });
         };
-        context.getBeanProvider(DivergenceWatch.class)
-                .ifAvailable(watch -> watch.versions().announce(started.version()));
+        context.getBeanProvider(DivergenceWatch.class).ifAvailable(watch -> started.announce(watch.versions()));
         context.getBeanProvider(RaftNode.class).ifAvailable(node -> {
             started.addWarningsTo(node);
             node.addWarning(

@@ -9,11 +9,14 @@ import io.raftify.replication.state.ApplicationState;
 import io.raftify.replication.state.StateDigests;
 import io.raftify.replication.upgrade.AppliedCommands.Applied;
 import io.raftify.replication.upgrade.PeerFeature;
+import io.raftify.replication.upgrade.PeerKeyOrders;
 import io.raftify.replication.upgrade.PeerNames;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -34,7 +37,7 @@ import tools.jackson.databind.JsonNode;
  *
  * <p>A command that takes other arguments in another build, though both call it the same version, is held back on either
  * side, also if it was applied before: members would misread each other's entries. So is a call with a time zone or currency
- * that another member's Java runtime does not know.
+ * that another member's Java runtime does not know, and a command that can reach a collection that another member sorts differently.
  *
  * <p>Thread-safe.
  */
@@ -60,6 +63,9 @@ public final class HoldBack implements RaftNodeListener {
 
     private final PeerFeature valueChecks = new PeerFeature("exact-values");
 
+    /** Null until this member has announced its own. */
+    private volatile @Nullable PeerKeyOrders keyOrders;
+
     /** @param node gives null if this application runs without a member */
     HoldBack(Supplier<@Nullable RaftNode> node, ReplicatedBeans beans) {
         this.node = node;
@@ -70,6 +76,7 @@ public final class HoldBack implements RaftNodeListener {
     void announce() {
         RaftNode member = node.get();
         if (member != null) {
+            keyOrders = new PeerKeyOrders(member, beans.build().keyOrders().all());
             builds.announce(member, beans.build().names());
             runtimes.announce(member, javaNames());
             firstValues.announce(member, digests(beans.state()));
@@ -130,6 +137,7 @@ public final class HoldBack implements RaftNodeListener {
             builds.hear(member, nodeId);
             runtimes.hear(member, nodeId);
             firstValues.hear(member, nodeId);
+            Objects.requireNonNull(keyOrders).hear(nodeId);
         }
     }
 
@@ -222,7 +230,49 @@ public final class HoldBack implements RaftNodeListener {
         if (!differing.isEmpty()) {
             return refused(method, "the " + otherArguments(command, differing), differing, List.of());
         }
-        return wasApplied(method) ? null : refusalOfNew(member, method, command);
+        boolean isNew = !wasApplied(method);
+        UnsupportedCommandException refusal = isNew ? refusalOfNew(member, method, command) : null;
+        return refusal != null ? refusal : refusalOfKeyOrder(member, method, command, isNew);
+    }
+
+    private @Nullable UnsupportedCommandException refusalOfKeyOrder(
+            RaftNode member, ReplicatedMethod method, String command, boolean isNew) {
+        PeerKeyOrders peers = keyOrders;
+        KeyOrderCheck check = beans.build().keyOrders();
+        if (peers == null || check.recordedBy(method).isEmpty()) {
+            return null;
+        }
+        // A member that has just changed the order must not make the others park, so it hears them first.
+        List<String> unheard = new ArrayList<>();
+        boolean reordered = beans.state().isReordered();
+        if (reordered || isNew) {
+            for (PeerStatus peer : member.status().peers()) {
+                if (member.announced(peer.nodeId(), BUILD) == null) {
+                    unheard.add(peer.nodeId());
+                }
+                peers.hear(peer.nodeId());
+            }
+        }
+        Map<String, Set<String>> conflicts = new TreeMap<>(peers.conflicts());
+        conflicts.values().removeIf(fields -> !check.reaches(method, fields));
+        if (!conflicts.isEmpty()) {
+            String why = "the " + command + " is held back, since " + PeerKeyOrders.describe(conflicts);
+            return refused(method, why, List.copyOf(conflicts.keySet()), List.of());
+        }
+        if (!reordered) {
+            return null;
+        }
+        if (unheard.isEmpty()) {
+            beans.state().reordered(false);
+            return null;
+        }
+        String members = String.join(", ", unheard);
+        return refused(
+                method,
+                "the " + command + " is held back, since this version has changed the order of some keys, and the"
+                        + " order on " + members + " is not known yet. Start " + members + " with this version.",
+                List.of(),
+                unheard);
     }
 
     private @Nullable UnsupportedCommandException refusalOfNew(

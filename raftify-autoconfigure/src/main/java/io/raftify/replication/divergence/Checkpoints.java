@@ -9,9 +9,11 @@ import io.raftify.replication.wire.FieldDigest;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -45,6 +47,7 @@ public final class Checkpoints implements LibraryState {
     private final Deque<Checkpoint> samples = new ArrayDeque<>();
 
     private volatile boolean sampling;
+    private volatile Supplier<Set<String>> bySize = Set::of;
 
     /** How often the state was replaced by another one. Guarded by this. */
     private long replaced;
@@ -60,6 +63,11 @@ public final class Checkpoints implements LibraryState {
         this.digests = digests;
         this.divergence = divergence;
         this.hashing = hashing;
+    }
+
+    /** From now on, also announces the sizes of the fields whose digests some member cannot compare. */
+    public void compareSizesFor(PeerVersions versions) {
+        bySize = versions::uncompared;
     }
 
     /** An entry was applied. */
@@ -82,13 +90,14 @@ public final class Checkpoints implements LibraryState {
         StateDigests.Captured state = digests.capture();
         next = following(index, state.size());
         long of = replacements();
+        Map<String, Long> sizes = digests.sizes(bySize.get());
         // Members compare what they have in common, so one that is behind leaves one out.
         if (underWay.compareAndSet(false, true)) {
             hashing.execute(() -> {
                 try {
                     Map<String, byte[]> fields = state.digests();
                     recorder.accept(index, fields);
-                    add(of, index, fields, newest, KEPT);
+                    add(of, index, fields, sizes, newest, KEPT);
                 } finally {
                     underWay.set(false);
                 }
@@ -103,10 +112,11 @@ public final class Checkpoints implements LibraryState {
     /** Computes digests outside the schedule on the hashing thread, and announces them. */
     void sample(long index, Supplier<Map<String, byte[]>> fields) {
         long of = replacements();
+        Map<String, Long> sizes = digests.sizes(bySize.get());
         sampling = true;
         hashing.execute(() -> {
             try {
-                add(of, index, fields.get(), samples, KEPT_SAMPLES);
+                add(of, index, fields.get(), sizes, samples, KEPT_SAMPLES);
             } finally {
                 sampling = false;
             }
@@ -117,13 +127,22 @@ public final class Checkpoints implements LibraryState {
         return replaced;
     }
 
-    private synchronized void add(long of, long index, Map<String, byte[]> fields, Deque<Checkpoint> to, int kept) {
+    private synchronized void add(
+            long of, long index, Map<String, byte[]> fields, Map<String, Long> sizes, Deque<Checkpoint> to, int kept) {
         if (of != replaced) {
             return;
         }
         Checkpoint.Builder taken = Checkpoint.newBuilder().setIndex(index);
         fields.forEach((field, digest) ->
                 taken.addFields(FieldDigest.newBuilder().setField(field).setDigest(ByteString.copyFrom(digest))));
+        sizes.forEach((field, size) -> {
+            if (fields.containsKey(field)) {
+                byte[] bytes = ByteBuffer.allocate(Long.BYTES).putLong(size).array();
+                taken.addFields(FieldDigest.newBuilder()
+                        .setField(field + PeerVersions.SIZE)
+                        .setDigest(ByteString.copyFrom(bytes)));
+            }
+        });
         to.add(taken.build());
         if (to.size() > kept) {
             to.remove();

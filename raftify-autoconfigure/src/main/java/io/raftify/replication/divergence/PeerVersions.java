@@ -1,50 +1,134 @@
 package io.raftify.replication.divergence;
 
+import io.raftify.node.PeerStatus;
 import io.raftify.node.RaftNode;
+import io.raftify.node.RaftNodeListener;
 import io.raftify.replication.state.CodeVersion;
 import io.raftify.replication.state.FieldForm;
+import io.raftify.replication.state.KeyOrders;
 import io.raftify.replication.wire.Checkpoint;
 import io.raftify.replication.wire.DigestReport;
 import io.raftify.replication.wire.FieldDigest;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The {@link CodeVersion} that each member announces, which lets members of different versions compare their digests. */
+/**
+ * The {@link CodeVersion} that each member announces, which lets members of different versions compare their digests. Where they
+ * cannot, they compare sizes, and show a warning.
+ */
 public final class PeerVersions {
+
+    /** Follows a field's name in place of a digest that holds its size. */
+    static final String SIZE = " (size)";
 
     private static final Logger log = LoggerFactory.getLogger(PeerVersions.class);
     private static final String PART = "code-version";
+    private static final String LOOSE_PART = "loose-layouts";
+
+    private record Own(CodeVersion version, CodeVersion loose, KeyOrders keyOrders) {}
 
     private final RaftNode member;
-    private volatile @Nullable CodeVersion own;
+    private volatile @Nullable Own own;
+
+    /** By peer, the fields that both have and whose digests are not comparable. */
+    private final Map<String, Set<String>> uncompared = new ConcurrentHashMap<>();
 
     PeerVersions(RaftNode member) {
         this.member = member;
     }
 
-    /** Tells the other members which version runs here. */
-    public void announce(CodeVersion version) {
-        own = version;
+    /** Tells the other members which version runs here. To be called once, before the member starts. */
+    public void announce(CodeVersion version, List<FieldForm> looseForms, KeyOrders keyOrders) {
+        CodeVersion loose = new CodeVersion(version.fingerprint(), looseForms);
+        own = new Own(version, loose, keyOrders);
         try {
             member.announce(PART, version.toBytes());
+            member.announce(LOOSE_PART, loose.toBytes());
         } catch (IllegalArgumentException tooLarge) {
-            String warning = "This member's state is not compared with that of other application versions: "
+            String message = "This member's state is not compared with that of other application versions: "
                     + tooLarge.getMessage() + " Announce less.";
-            log.warn("{}", warning);
-            member.addWarning("checkSkipped", () -> warning);
+            log.warn("{}", message);
+            member.addWarning("checkSkipped", () -> message);
+        }
+        member.addWarning("partialDigests", this::warning);
+        member.addListener(new RaftNodeListener() {
+            @Override
+            public void announced(String peer) {
+                hear(peer);
+            }
+        });
+    }
+
+    private void hear(String peer) {
+        Set<String> fields = uncomparedWith(peer);
+        if (fields.isEmpty()) {
+            uncompared.remove(peer);
+        } else if (!fields.equals(uncompared.put(peer, fields))) {
+            log.warn("{}", describe(Map.of(peer, fields)));
         }
     }
 
+    private Set<String> uncomparedWith(String peer) {
+        Own mine = own;
+        CodeVersion theirs = of(peer, PART);
+        Set<String> fields = new TreeSet<>();
+        if (mine != null && theirs == null && member.announced(peer, DivergenceWatch.PART) != null) {
+            mine.version.fields().forEach(field -> fields.add(field.name()));
+        } else if (mine != null && theirs != null && runsOtherCode(peer)) {
+            Set<String> comparable = comparable(peer, mine, theirs).keySet();
+            theirs.fields().stream()
+                    .filter(field -> !comparable.contains(field.name()))
+                    .forEach(field -> mine.version.successorOf(field).ifPresent(here -> fields.add(here.name())));
+        }
+        return fields;
+    }
+
+    /** The fields whose digests some peer cannot compare. */
+    Set<String> uncompared() {
+        Set<String> fields = new HashSet<>();
+        uncompared.values().forEach(fields::addAll);
+        return fields;
+    }
+
+    private @Nullable String warning() {
+        SortedMap<String, Set<String>> current = new TreeMap<>(uncompared);
+        if (!current.isEmpty()) {
+            current.keySet()
+                    .retainAll(member.status().peers().stream()
+                            .map(PeerStatus::nodeId)
+                            .toList());
+        }
+        return current.isEmpty() ? null : describe(current);
+    }
+
+    private static String describe(Map<String, Set<String>> byPeer) {
+        Set<String> fields = new TreeSet<>();
+        byPeer.values().forEach(fields::addAll);
+        return "Divergence from " + String.join(", ", byPeer.keySet()) + " in " + fields
+                + " may go unnoticed: the version there has other types or code for this state, so"
+                + " at most the number of entries is compared. Finish the deployment, or roll it back.";
+    }
+
     boolean runsOtherCode(String peer) {
-        CodeVersion mine = own;
-        CodeVersion theirs = of(peer);
+        Own mine = own;
+        CodeVersion theirs = of(peer, PART);
         return mine != null
                 && theirs != null
-                && (mine.fingerprint() != theirs.fingerprint() || differInLayout(mine, theirs));
+                && (mine.version.fingerprint() != theirs.fingerprint()
+                        || differInLayout(mine.version, theirs)
+                        || !mine.keyOrders.conflictsWith(keyOrders(peer)).isEmpty());
     }
 
     /** A library, which the fingerprint leaves out, can change how values are serialized. */
@@ -55,18 +139,45 @@ public final class PeerVersions {
                         .isPresent());
     }
 
-    /** The digests of a peer that are comparable with those here, under the names here; null if its version is unknown. */
-    @Nullable DigestReport translate(String peer, DigestReport report) {
-        CodeVersion mine = own;
-        CodeVersion theirs = of(peer);
-        if (mine == null || theirs == null) {
-            return null;
+    /** The names here of the peer's fields whose digests are comparable, by their names there. */
+    private Map<String, String> comparable(String peer, Own mine, CodeVersion theirs) {
+        Map<String, String> names = new HashMap<>();
+        CodeVersion loose = of(peer, LOOSE_PART);
+        byte[] orders = keyOrders(peer);
+        if (loose != null) {
+            names.putAll(sameLayouts(mine.loose, loose));
+            names.values().removeAll(mine.keyOrders.shiftedIn(orders));
         }
+        names.putAll(sameLayouts(mine.version, theirs));
+        // The digest of a sorted collection includes its order.
+        names.values().removeAll(mine.keyOrders.conflictsWith(orders));
+        return names;
+    }
+
+    private byte[] keyOrders(String peer) {
+        return Objects.requireNonNullElse(member.announced(peer, KeyOrders.PART), new byte[0]);
+    }
+
+    private static Map<String, String> sameLayouts(CodeVersion mine, CodeVersion theirs) {
         Map<String, String> names = new HashMap<>();
         for (FieldForm field : theirs.fields()) {
             mine.successorOf(field)
                     .filter(here -> here.layout() == field.layout() && here.layout() != FieldForm.STREAMED)
                     .ifPresent(here -> names.put(field.name(), here.name()));
+        }
+        return names;
+    }
+
+    /** The digests of a peer that are comparable with those here, under the names here; null if its version is unknown. */
+    @Nullable DigestReport translate(String peer, DigestReport report) {
+        Own mine = own;
+        CodeVersion theirs = of(peer, PART);
+        if (mine == null || theirs == null) {
+            return null;
+        }
+        Map<String, String> names = comparable(peer, mine, theirs);
+        for (FieldForm field : theirs.fields()) {
+            mine.version.successorOf(field).ifPresent(here -> names.put(field.name() + SIZE, here.name() + SIZE));
         }
         DigestReport.Builder translated = DigestReport.newBuilder();
         for (Checkpoint checkpoint : report.getCheckpointsList()) {
@@ -81,8 +192,8 @@ public final class PeerVersions {
         return translated.build();
     }
 
-    private @Nullable CodeVersion of(String peer) {
-        byte[] announced = member.announced(peer, PART);
+    private @Nullable CodeVersion of(String peer, String part) {
+        byte[] announced = member.announced(peer, part);
         try {
             return announced == null ? null : CodeVersion.parse(announced);
         } catch (IOException malformed) {

@@ -49,6 +49,11 @@ public final class StateSchema {
         return words.toString();
     }
 
+    /** The layout without the difference between {@code int} and {@code long}, which the heap's digests do not have. */
+    public static String looseLayout(ResolvableType type) {
+        return layout(type).replaceAll("\\((int|long|java\\.lang\\.(Integer|Long))\\)", "(long)");
+    }
+
     private static void appendLayout(ResolvableType type, StringBuilder words, Set<String> seen) {
         Class<?> raw = type.toClass();
         words.append('(');

@@ -27,6 +27,8 @@ public final class ApplicationState {
     /** Null as long as the state is what the beans begin with. */
     private volatile @Nullable Set<String> added;
 
+    private volatile boolean reordered;
+
     public ApplicationState(CborFormat format) {
         this(format, StateAccess.UNSHARED);
     }
@@ -146,6 +148,15 @@ public final class ApplicationState {
     /** The name under which members compare a field's initial value. A heap map and a stored map have different digests. */
     public String comparableName(String field) {
         return storedMaps.contains(field) ? field + STORED : field;
+    }
+
+    /** Whether the last snapshot had other {@link KeyOrders}, and the other members are not yet known to have the new ones. */
+    public boolean isReordered() {
+        return reordered;
+    }
+
+    public void reordered(boolean now) {
+        reordered = now;
     }
 
     /** Whether some field may have its first value. */

@@ -17,6 +17,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -72,10 +73,27 @@ final class ImageReader implements GraphReader.Roots {
                 BeanState bean = plan.stream(i);
                 noteSize(bean != null ? bean.streamed() : null, bytes);
             }
+            if (roots.stream().anyMatch(this::isReordered)) {
+                // First, because callers may go ahead as soon as the applied commands are in place.
+                others.add(0, () -> state.reordered(true));
+            }
             unclaimed.addAll(plan.unclaimed());
             unknown.lost(plan::wasNullable)
                     .forEach(name -> unclaimed.add(new UnclaimedData(UnclaimedData.Kind.VALUE_FIELD, name)));
         }
+    }
+
+    private boolean isReordered(int section) {
+        Entry entry = plan.entry(section);
+        StateField field = plan.field(section);
+        return !own
+                && field != null
+                && entry.formerly().stream()
+                        .filter(name -> name.startsWith(Entry.KEY_ORDERS))
+                        .map(name -> HexFormat.of().parseHex(name.substring(Entry.KEY_ORDERS.length())))
+                        .anyMatch(written -> !KeyOrders.of(entry.owner(), field)
+                                .conflictsWith(written)
+                                .isEmpty());
     }
 
     private void read(ApplicationState state, int section, ContentStream content) throws IOException {

@@ -33,6 +33,8 @@ public final class StateDigests {
     /** In the place of a digest. */
     private static final byte[] UNHASHED = "cannot be hashed".getBytes(StandardCharsets.US_ASCII);
 
+    private static final long TIMERS_LAYOUT = 1;
+
     private final ApplicationState state;
 
     /** What was reported. */
@@ -110,6 +112,36 @@ public final class StateDigests {
             }
         }
         return forms;
+    }
+
+    /**
+     * As {@link #forms()}, with layouts that are equal in more versions. The others remain, because release 6886a1ca announces and
+     * records them.
+     */
+    public List<FieldForm> looseForms() {
+        List<FieldForm> forms = new ArrayList<>();
+        for (BeanState bean : state.beans()) {
+            bean.fields().forEach(field -> forms.add(field.looseForm(bean.name())));
+            if (bean.streamed() != null && bean.streamed().isBounded()) {
+                // The timer table's digest is the library's own.
+                forms.add(new FieldForm(bean.name(), List.of(), TIMERS_LAYOUT, 0));
+            }
+        }
+        return forms;
+    }
+
+    /** The sizes of those of these fields that are maps or collections, which no layout affects. To be called while no command runs. */
+    public Map<String, Long> sizes(Set<String> fields) {
+        Map<String, Long> sizes = new LinkedHashMap<>();
+        for (BeanState bean : fields.isEmpty() ? List.<BeanState>of() : state.beans()) {
+            for (StateField field : bean.fields()) {
+                String name = bean.name() + "." + field.name();
+                if (fields.contains(name) && (field.isMap() || field.isCollection())) {
+                    sizes.put(name, field.size());
+                }
+            }
+        }
+        return sizes;
     }
 
     /** The first 64 bits of a digest; 0 if the part has none. */

@@ -27,6 +27,7 @@ import org.springframework.core.CollectionFactory;
 import org.springframework.core.GenericTypeResolver;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.function.SingletonSupplier;
 
 /** One field marked {@link ReplicatedState}, of one bean. */
 final class StateField {
@@ -37,6 +38,7 @@ final class StateField {
     private final @Nullable AtomicHolder holder;
     private final @Nullable Object first;
     private final String schema;
+    private final SingletonSupplier<Map<String, List<String>>> sortedKeys;
     private final Shapes shapes;
     private @Nullable Shape shape;
     private @Nullable StoredField stored;
@@ -62,6 +64,8 @@ final class StateField {
                 || !isStored && (isMap() || isCollection()) && found != null && ContainerKind.isChangeable(found);
         this.first = kept ? found : null;
         this.schema = (isStored ? "stored " : "") + StateSchema.of(type);
+        Class<?> initial = found != null && (isMap() || isCollection()) ? found.getClass() : type.toClass();
+        this.sortedKeys = SingletonSupplier.of(() -> SortedKeys.of(type, initial, isStored));
     }
 
     /** Makes the stored map in this field part of the state. */
@@ -127,12 +131,41 @@ final class StateField {
     }
 
     FieldForm form(String bean) {
-        boolean ordered = first != null && holder == null && ContainerKind.isOrdered(first);
+        return form(bean, stored != null ? stored.layout() : heapLayout(StateSchema.layout(type)));
+    }
+
+    /** See {@link StateDigests#looseForms()}. */
+    FieldForm looseForm(String bean) {
+        return form(bean, stored != null ? stored.looseLayout() : heapLayout(StateSchema.looseLayout(type)));
+    }
+
+    private long heapLayout(String words) {
+        return WrittenForms.hash(words + (first != null && holder == null && ContainerKind.isOrdered(first)));
+    }
+
+    private FieldForm form(String bean, long layout) {
         return new FieldForm(
                 bean + "." + name(),
                 formerly().stream().map(former -> bean + "." + former).toList(),
-                stored != null ? stored.layout() : WrittenForms.hash(StateSchema.layout(type) + ordered),
+                layout,
                 StateDigests.shortened(initialDigest));
+    }
+
+    /** The number of entries or elements; negative unless the field holds a map or collection. */
+    long size() {
+        if (stored != null) {
+            return stored.size();
+        }
+        Object value = get();
+        if (value instanceof Map<?, ?> map) {
+            return map.size();
+        }
+        return value instanceof Collection<?> elements ? elements.size() : -1;
+    }
+
+    /** See {@link SortedKeys#of}; to be asked for once the type is known to be supported. */
+    Map<String, List<String>> sortedKeys() {
+        return sortedKeys.obtain();
     }
 
     /** @param size of the current value in a capture, which saves hashing a field that has grown */

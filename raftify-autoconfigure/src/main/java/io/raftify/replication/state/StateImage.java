@@ -21,6 +21,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -90,6 +91,10 @@ public final class StateImage {
                 // Only snapshots have library parts; a copy for a rollback never meets another version.
                 if (!own.isEmpty() && field.hasInitialValue(graph.sizeOf(root))) {
                     formerly.add(Entry.INITIAL);
+                }
+                if (!own.isEmpty() && !field.sortedKeys().isEmpty()) {
+                    byte[] orders = KeyOrders.of(bean.name(), field).toBytes();
+                    formerly.add(Entry.KEY_ORDERS + HexFormat.of().formatHex(orders));
                 }
                 root++;
                 Entry entry = new Entry(SectionType.FIELD, bean.name(), field.name(), field.schema(), formerly);

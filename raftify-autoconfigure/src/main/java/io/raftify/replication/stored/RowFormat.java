@@ -84,6 +84,16 @@ final class RowFormat {
         return fingerprint;
     }
 
+    /** The fingerprint without the constants of enums, which are serialized by name. */
+    long looseFingerprint() {
+        Version jackson = cbor.mapper().version();
+        return WrittenForms.hash(Stream.of(keyType, valueType)
+                        .map(type -> StateSchema.layout(type)
+                                + records(type).map(ConstructorFingerprint::of).toList())
+                        .toList()
+                + "," + jackson.getMajorVersion() + "." + jackson.getMinorVersion());
+    }
+
     KeyType keys() {
         return keys;
     }

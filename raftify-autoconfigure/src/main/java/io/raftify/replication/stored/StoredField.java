@@ -34,6 +34,16 @@ public final class StoredField {
         return format.fingerprint();
     }
 
+    /** As {@link #layout()}, provided that the enum constants in the keys have the same positions. */
+    public long looseLayout() {
+        return format.looseFingerprint();
+    }
+
+    /** The number of entries. */
+    public long size() {
+        return table().totals().rows();
+    }
+
     /** The serialized size of the entries that images do not contain. Callable from any thread. */
     public long bytesOnDisk() {
         return table().tables().isDurable() ? bytes() : 0;

@@ -6,6 +6,7 @@ import static org.mockito.Mockito.mock;
 import io.raftify.node.StateMachine;
 import io.raftify.replication.state.CodeVersion;
 import io.raftify.replication.state.FieldForm;
+import io.raftify.replication.state.KeyOrders;
 import io.raftify.testnode.SingleMemberNode;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -16,7 +17,7 @@ class PeerVersionsTests {
     void sameBeansWithAnotherSerializationAreAnotherVersion() {
         try (SingleMemberNode member = new SingleMemberNode("n1", mock(StateMachine.class))) {
             PeerVersions versions = new PeerVersions(member);
-            versions.announce(version(1));
+            versions.announce(version(1), List.of(), KeyOrders.of(List.of()));
             member.announcedBy("same", "code-version", version(1).toBytes());
             member.announcedBy("other", "code-version", version(2).toBytes());
 

@@ -1,0 +1,298 @@
+package io.raftify.autoconfigure;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
+
+import io.raftify.annotation.ReplicatedCommand;
+import io.raftify.annotation.ReplicatedState;
+import io.raftify.node.RaftNode;
+import io.raftify.replication.StoredMap;
+import io.raftify.replication.UnsupportedCommandException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.SpringBootConfiguration;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.context.annotation.Bean;
+import org.springframework.util.FileSystemUtils;
+
+/** Three real members whose stored queue is keyed by an enum, while versions with other constants are rolled out. */
+@NullMarked
+@Tag("slow")
+@SuppressWarnings("SameNameButDifferent") // Each version has its own Level and Queue.
+class KeyOrderRolloutTests {
+
+    private static final Duration DEADLINE = Duration.ofSeconds(60);
+    private static final int JOBS = 6;
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void pollingDuringTheRolloutDeliversNoJobTwice() throws IOException {
+        try (Members members = new Members(3, directory, Before.class).start()) {
+            List<String> delivered = new ArrayList<>();
+            fill(members);
+            members.stop("n3");
+            delivered.add(poll(members, "n1"));
+
+            members.runs("n3", Reordered.class).start("n3");
+
+            await().atMost(DEADLINE).until(() -> members.status("n3").parked() != null);
+            assertThat(members.status("n3").parked()).contains("queue.jobs", "sorts");
+            assertHeldBack(members, "n1", "n3");
+            deploy(members, "n2", Reordered.class);
+            assertHeldBack(members, "n2", "n1");
+            deploy(members, "n1", Reordered.class);
+            await().atMost(DEADLINE)
+                    .until(() -> members.status("n1").firstIndex() > 1
+                            && members.status("n2").firstIndex() > 1);
+            members.stop("n3");
+            FileSystemUtils.deleteRecursively(directory.resolve("n3"));
+            deploy(members, "n3", Reordered.class);
+            for (int i = 1; i < JOBS; i++) {
+                delivered.add(poll(members, "n" + (i % 3 + 1)));
+            }
+            assertThat(delivered).containsExactly("job0", "job1", "job3", "job5", "job2", "job4");
+        }
+    }
+
+    @Test
+    void rolloutWithoutCallsNeedsNoRepair() {
+        try (Members members = new Members(3, directory, Before.class).start()) {
+            fill(members);
+
+            deploy(members, "n3", Reordered.class);
+            assertHeldBack(members, "n3", "n1");
+            assertThat(warnings(members, "n3")).containsKey("keyOrder");
+            await().atMost(DEADLINE)
+                    .untilAsserted(() -> assertThat(warnings(members, "n3").get("partialDigests"))
+                            .contains("queue.added", "queue.jobs", "n1"));
+            deploy(members, "n2", Reordered.class);
+            deploy(members, "n1", Reordered.class);
+
+            for (String id : members.ids()) {
+                await().atMost(DEADLINE)
+                        .untilAsserted(() ->
+                                assertThat(warnings(members, id)).doesNotContainKeys("keyOrder", "partialDigests"));
+            }
+            assertThat(members.ids().stream().map(id -> poll(members, id))).containsExactly("job1", "job3", "job5");
+        }
+    }
+
+    @Test
+    void appendedConstantHoldsNothingBackAndKeepsTheDigestsOn() {
+        try (Members members = new Members(3, directory, Before.class).start()) {
+            fill(members);
+            deploy(members, "n3", AppendedButWrong.class);
+            assertThat(warnings(members, "n3")).doesNotContainKeys("keyOrder", "partialDigests");
+
+            assertThat(poll(members, "n1")).isEqualTo("job0");
+
+            await().atMost(DEADLINE)
+                    .untilAsserted(() ->
+                            assertThat(warnings(members, "n3").get("diverged")).contains("[queue.jobs]"));
+        }
+    }
+
+    @Test
+    void sizesAreComparedWhereDigestsCannotBe() {
+        try (Members members = new Members(3, directory, Before.class).start()) {
+            fill(members);
+            deploy(members, "n3", InsertedButWrong.class);
+            for (String id : members.ids()) {
+                await().atMost(DEADLINE).until(() -> warnings(members, id).containsKey("partialDigests"));
+            }
+
+            assertThat(poll(members, "n1")).isEqualTo("job0");
+
+            await().atMost(DEADLINE)
+                    .untilAsserted(() ->
+                            assertThat(warnings(members, "n3").get("diverged")).contains("queue.jobs (size)"));
+        }
+    }
+
+    private static void fill(Members members) {
+        await().atMost(DEADLINE)
+                .ignoreException(UnsupportedCommandException.class)
+                .until(() -> members.bean("n1", Jobs.class).fill());
+        members.ids().forEach(id -> catchUp(members, id));
+    }
+
+    private static String poll(Members members, String id) {
+        return await().atMost(DEADLINE)
+                .ignoreException(UnsupportedCommandException.class)
+                .until(() -> members.bean(id, Jobs.class).poll(), Objects::nonNull);
+    }
+
+    private static void assertHeldBack(Members members, String caller, String other) {
+        await().atMost(DEADLINE)
+                .untilAsserted(() ->
+                        assertThat(warnings(members, caller).get("keyOrder")).contains(other));
+        assertThatExceptionOfType(UnsupportedCommandException.class)
+                .isThrownBy(() -> members.bean(caller, Jobs.class).poll())
+                .withMessageContaining("queue.jobs");
+    }
+
+    private static Map<String, String> warnings(Members members, String id) {
+        return members.bean(id, RaftNode.class).warnings();
+    }
+
+    private static void deploy(Members members, String id, Class<?> version) {
+        members.stop(id);
+        members.runs(id, version).start(id);
+        catchUp(members, id);
+    }
+
+    private static void catchUp(Members members, String id) {
+        await().atMost(DEADLINE)
+                .ignoreExceptions()
+                .until(() ->
+                        members.bean(id, RaftNode.class).readIndex(DEADLINE).get() > 0);
+    }
+
+    record Key<L>(L level, long id) {}
+
+    abstract static class Jobs<L> {
+
+        @ReplicatedState
+        final StoredMap<Key<L>, String> jobs = StoredMap.create();
+
+        @ReplicatedState
+        final Map<L, Integer> added = new TreeMap<>();
+
+        abstract L level(String name);
+
+        @ReplicatedCommand("queue.fill")
+        public boolean fill() {
+            for (int id = 0; id < JOBS; id++) {
+                L level = level(id % 2 == 0 ? "HIGH" : "LOW");
+                jobs.put(new Key<>(level, id), "job" + id);
+                added.merge(level, 1, Integer::sum);
+            }
+            return true;
+        }
+
+        @ReplicatedCommand("queue.poll")
+        public String poll() {
+            return take(jobs);
+        }
+
+        String take(NavigableMap<?, String> waiting) {
+            return waiting.pollFirstEntry().getValue();
+        }
+    }
+
+    @SpringBootConfiguration
+    @EnableAutoConfiguration
+    static class Before {
+
+        enum Level {
+            HIGH,
+            LOW
+        }
+
+        static class Queue extends Jobs<Level> {
+            @Override
+            Level level(String name) {
+                return Level.valueOf(name);
+            }
+        }
+
+        @Bean
+        Queue queue() {
+            return new Queue();
+        }
+    }
+
+    @SpringBootConfiguration
+    @EnableAutoConfiguration
+    static class Reordered {
+
+        enum Level {
+            LOW,
+            HIGH
+        }
+
+        static class Queue extends Jobs<Level> {
+            @Override
+            Level level(String name) {
+                return Level.valueOf(name);
+            }
+        }
+
+        @Bean
+        Queue queue() {
+            return new Queue();
+        }
+    }
+
+    /** Takes from the wrong end, which leaves as many jobs. */
+    @SpringBootConfiguration
+    @EnableAutoConfiguration
+    static class AppendedButWrong {
+
+        enum Level {
+            HIGH,
+            LOW,
+            IDLE
+        }
+
+        static class Queue extends Jobs<Level> {
+            @Override
+            Level level(String name) {
+                return Level.valueOf(name);
+            }
+
+            @Override
+            String take(NavigableMap<?, String> waiting) {
+                return waiting.pollLastEntry().getValue();
+            }
+        }
+
+        @Bean
+        Queue queue() {
+            return new Queue();
+        }
+    }
+
+    /** Leaves the job in the queue. */
+    @SpringBootConfiguration
+    @EnableAutoConfiguration
+    static class InsertedButWrong {
+
+        enum Level {
+            HIGH,
+            MEDIUM,
+            LOW
+        }
+
+        static class Queue extends Jobs<Level> {
+            @Override
+            Level level(String name) {
+                return Level.valueOf(name);
+            }
+
+            @Override
+            String take(NavigableMap<?, String> waiting) {
+                return waiting.firstEntry().getValue();
+            }
+        }
+
+        @Bean
+        Queue queue() {
+            return new Queue();
+        }
+    }
+}
