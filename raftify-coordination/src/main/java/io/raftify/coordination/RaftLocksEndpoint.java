@@ -64,18 +64,19 @@ public final class RaftLocksEndpoint {
 
     /** Lists the first 1,000 held locks whose names start with the prefix. */
     public WebEndpointResponse<Object> locks(@Nullable String prefix) {
-        return locks(SecurityContext.NONE, prefix);
+        return locks(null, prefix);
     }
 
     /**
      * Lists the locks for a caller. Names are application data: with Spring Security, an anonymous caller neither sees them nor can
      * search for them.
      *
+     * @param caller null for the application itself
      * @since 0.1.0
      */
     @ReadOperation
-    public WebEndpointResponse<Object> locks(SecurityContext caller, @Nullable String prefix) {
-        String rejection = operators.rejection(caller);
+    public WebEndpointResponse<Object> locks(@Nullable SecurityContext caller, @Nullable String prefix) {
+        String rejection = caller == null ? null : operators.rejection(caller);
         if (rejection != null && prefix != null && !prefix.isEmpty()) {
             return problem(403, "Locks cannot be filtered by name. " + rejection);
         }
