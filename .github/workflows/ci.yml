@@ -35,6 +35,7 @@ jobs:
         run: |
           sudo apt-get update -qq && sudo apt-get install -y -qq iproute2 nftables e2fsprogs gcc python3-grpcio python3-grpc-tools prometheus
           sudo --preserve-env=JAVA_HOME,PATH .ci/run -Pfull -T1 \
+            -Dchaos.strict=true -Dchaos.operator.rounds=30 -Dchaos.clusters=2 \
             -Dchaos.simulated.rounds=40000 -Dchaos.seed="$(date +%Y%m%d)00000" -Draftify.test.seed="$(date +%Y%m%d)"
       - if: failure()
         uses: actions/upload-artifact@v4
