@@ -123,6 +123,8 @@ class ValuePositionsTests {
                                 beans.loadClass("generated.Beans$" + position + i),
                                 (context, bean) -> cells.state(position, context, bean));
                     }
+                    // Surefire cuts a message off at an unpaired surrogate.
+                    cells.wrong.replaceAll(cell -> cell.replaceAll("\\p{Cs}", "?"));
                     assertThat(cells.wrong).as("%s", types.get(i)).isEmpty();
                 }));
     }
@@ -316,6 +318,9 @@ class ValuePositionsTests {
             }
             if (part instanceof BigInteger number) {
                 return position.matches("JSON.*|StoredKey") && number.bitLength() > 3_000;
+            }
+            if (textKey && position.startsWith("JSON") && part.toString().matches("(?s).*\\p{Cs}.*")) {
+                return true; // Jackson 3.3 rejects an unpaired surrogate in a JSON name.
             }
             if (part instanceof String text) {
                 return position.equals("StoredKey") && text.length() > 1_000;
