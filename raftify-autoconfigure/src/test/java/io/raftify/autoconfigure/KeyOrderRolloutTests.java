@@ -10,6 +10,8 @@ import io.raftify.node.RaftNode;
 import io.raftify.replication.StoredMap;
 import io.raftify.replication.UnsupportedCommandException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,12 +24,14 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.annotation.Bean;
 import org.springframework.util.FileSystemUtils;
 
-/** Three real members whose stored queue is keyed by an enum, while versions with other constants are rolled out. */
+/** Real members whose stored queue is keyed by an enum, while versions with other constants are rolled out. */
 @NullMarked
 @Tag("slow")
 @SuppressWarnings("SameNameButDifferent") // Each version has its own Level and Queue.
@@ -123,6 +127,39 @@ class KeyOrderRolloutTests {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void replayInAnotherOrderParksOnlyIfTheOrderMattered(boolean polled) {
+        try (Members members = new Members(1, directory, Before.class, "raftify.snapshot.shutdown-timeout=0").start()) {
+            members.bean("n1", Jobs.class).offer("HIGH", 0);
+            members.bean("n1", Jobs.class).offer("LOW", 1);
+            if (polled) {
+                assertThat(poll(members, "n1")).isEqualTo("job0");
+            }
+            awaitCopyOfTheState(members);
+            members.stop("n1");
+
+            members.runs("n1", Reordered.class).start("n1");
+
+            if (polled) {
+                await().atMost(DEADLINE)
+                        .untilAsserted(() ->
+                                assertThat(members.status("n1").parked()).contains("would change acknowledged data"));
+            } else {
+                assertThat(poll(members, "n1")).isEqualTo("job1");
+            }
+        }
+    }
+
+    /** An idle member writes it, with its log index after the frame's length and checksum. */
+    private void awaitCopyOfTheState(Members members) {
+        Path copy = directory.resolve("n1/replay/state.v1");
+        await().atMost(DEADLINE)
+                .ignoreExceptions()
+                .until(() -> ByteBuffer.wrap(Files.readAllBytes(copy)).getLong(2 * Integer.BYTES)
+                        == members.status("n1").appliedIndex());
+    }
+
     private static void fill(Members members) {
         await().atMost(DEADLINE)
                 .ignoreException(UnsupportedCommandException.class)
@@ -182,6 +219,11 @@ class KeyOrderRolloutTests {
                 added.merge(level, 1, Integer::sum);
             }
             return true;
+        }
+
+        @ReplicatedCommand("queue.offer")
+        public void offer(String level, long id) {
+            jobs.put(new Key<>(level(level), id), "job" + id);
         }
 
         @ReplicatedCommand("queue.poll")

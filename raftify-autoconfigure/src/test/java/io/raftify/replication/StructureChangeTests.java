@@ -13,6 +13,10 @@ import io.raftify.replication.TypePositions.Cell;
 import io.raftify.replication.TypePositions.Position;
 import io.raftify.replication.TypePositions.Refused;
 import io.raftify.replication.TypePositions.TransientCell;
+import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.ContainerKind;
+import io.raftify.replication.encoding.Conversions;
+import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.testnode.SingleMemberNode;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -24,6 +28,7 @@ import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -129,6 +134,30 @@ class StructureChangeTests {
     void zonedTimeSurvivesAChangeOfItsZonesRules() throws Refused {
         assertThat(convert("2026-07-01T12:00:00+05:00[Asia/Tokyo]", type(String.class), type(ZonedDateTime.class)))
                 .isEqualTo(Instant.parse("2026-07-01T07:00:00Z").atZone(ZoneId.of("Asia/Tokyo")));
+    }
+
+    @Test
+    void containersOfTheFirstSnapshotFormatAreCheckedToo() {
+        CborFormat format = new CborFormat();
+        Conversions conversions = Conversions.ofFormerState(format.forFormerState());
+        byte[] list = format.mapper().writeValueAsBytes(List.of(ContainerKind.ARRAY_LIST.number(), List.of(ID, ID)));
+        byte[] pairs = format.mapper().writeValueAsBytes(List.of(ContainerKind.HASH_MAP.number(), List.of(ID, 7)));
+        byte[] named = format.mapper().writeValueAsBytes(List.of(ContainerKind.HASH_MAP.number(), Map.of("07", 7)));
+
+        assertThat(conversions.to(type(List.class, UUID.class)).read(list)).isEqualTo(List.of(ID, ID));
+        assertThat(conversions.to(mapFrom(UUID.class)).read(pairs)).isEqualTo(Map.of(ID, 7L));
+        assertThat(conversions.to(mapFrom(String.class)).read(named)).isEqualTo(Map.of("07", 7L));
+        Map.of(
+                        type(List.class, String.class), list,
+                        type(Set.class, UUID.class), list,
+                        mapFrom(String.class), pairs,
+                        mapFrom(Long.class), named)
+                .forEach((type, stored) -> assertThatExceptionOfType(UnfitValueException.class)
+                        .isThrownBy(() -> conversions.to(type).read(stored)));
+    }
+
+    private static ResolvableType mapFrom(Class<?> key) {
+        return ResolvableType.forClassWithGenerics(Map.class, key, Long.class);
     }
 
     static final class Two<A, B> {

@@ -178,13 +178,7 @@ public final class Conversions {
         private boolean keeps(JsonNode stored) {
             try {
                 Object value = convert(stored);
-                if (value == null) {
-                    return false;
-                }
-                JsonNode again = serialize(value);
-                // Text in another notation can yield a value that the next snapshot would not keep.
-                return SameScalar.holds(stored, value, again)
-                        && (!stored.isString() || stored.equals(again) || value.equals(convert(again)));
+                return value != null && SameScalar.holds(stored, value, serialize(value));
             } catch (JacksonException unreadable) {
                 return false;
             }
