@@ -2,6 +2,7 @@ package io.raftify.replication;
 
 import com.google.protobuf.ByteString;
 import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.Conversions;
 import io.raftify.replication.encoding.ValueChecks;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
@@ -23,6 +24,7 @@ final class ExceptionFields {
     private static final int LARGEST = 64 << 10;
 
     private static final CborFormat FORMAT = new CborFormat();
+    private static final Conversions CONVERSIONS = new Conversions(FORMAT);
 
     /** Asking what can be written costs more than writing it. */
     private static final ClassValue<Own> OF = new ClassValue<>() {
@@ -117,7 +119,7 @@ final class ExceptionFields {
         byte[] value = written.toByteArray();
         try {
             CborFormat.check(value);
-            field.set(into, FORMAT.reader(ResolvableType.forField(field)).readValue(value));
+            field.set(into, CONVERSIONS.to(ResolvableType.forField(field)).read(value));
             return true;
         } catch (IllegalAccessException | RuntimeException ofAnotherBuild) {
             return false;

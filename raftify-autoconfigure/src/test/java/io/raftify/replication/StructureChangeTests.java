@@ -5,6 +5,7 @@ import static io.raftify.replication.ReplicationTestSupport.context;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import com.google.protobuf.ByteString;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.node.UnsupportedEntryException;
@@ -257,6 +258,28 @@ class StructureChangeTests {
                         .containsExactly(BigDecimal.TEN);
             });
         });
+    }
+
+    static final class UnknownUuid extends Exception {
+
+        private static final long serialVersionUID = 1L;
+        final UUID id = UUID.fromString(ID.toString());
+    }
+
+    static final class UnknownText extends Exception {
+
+        private static final long serialVersionUID = 1L;
+        final String id = ID.toString();
+    }
+
+    @Test
+    void recordedExceptionIsNotRebuiltWithAChangedField() {
+        Map<String, ByteString> recorded = ExceptionFields.write(new UnknownUuid());
+
+        assertThat(ExceptionFields.create(UnknownUuid.class, null, null, recorded))
+                .hasFieldOrPropertyWithValue("id", ID);
+        assertThat(ExceptionFields.create(UnknownText.class, null, null, recorded))
+                .isNull();
     }
 
     static class ByUuid {

@@ -84,30 +84,19 @@ public final class CborFormat {
     }
 
     /**
-     * The form of values in snapshots: one that was written by another type is read by the present one whole or not at all.
-     * However large it is: it is our own, and has a digest.
+     * The form of values in snapshots, which are read however large they are: they are our own, and have a digest.
+     * {@link Conversions} reads those that another type may have written.
      */
     public CborFormat forState() {
         return new CborFormat(
                 createMapper(OWN, MAX_DEPTH)
                         .rebuild()
-                        .addModule(new SimpleModule("raftify-numbers").setDeserializerModifier(new ExactNumbers()))
-                        .addModule(new SimpleModule("raftify-times").setDeserializerModifier(new ExactTimes()))
                         .addModule(new SimpleModule("raftify-absent").setDeserializerModifier(new AbsentPrimitives()))
                         .addModule(RecordChecks.module())
                         .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
                         .enable(EnumFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
                         .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
                         .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
-                        .build(),
-                true);
-    }
-
-    /** Also checks, at some cost, that the sets and maps within a value keep all elements that another type wrote. */
-    public CborFormat forConversion() {
-        return new CborFormat(
-                mapper.rebuild()
-                        .addModule(new SimpleModule("raftify-distinct").setDeserializerModifier(new DistinctElements()))
                         .build(),
                 true);
     }
