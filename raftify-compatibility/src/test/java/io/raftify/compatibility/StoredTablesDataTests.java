@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.raftify.coordination.Lease;
+import io.raftify.replication.UnsupportedCommandException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -116,6 +117,11 @@ class StoredTablesDataTests {
                         .map(order -> order.getKey() + " "
                                 + String.join(",", order.getValue().deliveryIds()))
                         .isEqualTo(effects));
+        await("a command that the release never ran is held back until all members are heard")
+                .atMost(LocalCluster.TIMEOUT)
+                .pollDelay(Duration.ZERO)
+                .ignoreExceptionsInstanceOf(UnsupportedCommandException.class)
+                .until(() -> !orders.cancelExpiry("absent", null));
         for (String key : DataRecorder.FEATURE_KEYS) {
             orders.place("order-" + key, key, Features.FOREVER, null);
             assertThat(orders.all().get(key).placed()).as(key).isOne();
