@@ -6,6 +6,7 @@ import io.raftify.chaos.round.Leaders;
 import io.raftify.chaos.round.MemberFaults;
 import io.raftify.chaos.round.ObjectStore;
 import io.raftify.chaos.round.OperatorRound;
+import io.raftify.chaos.round.OverlappingJoins;
 import io.raftify.chaos.round.Reply;
 import io.raftify.member.FreePorts;
 import io.raftify.node.ClusterChange;
@@ -33,7 +34,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Rig (a): real members in this JVM, with real files and real gRPC, and a network and disks that can be made worse. */
-public final class JvmCluster implements OperatorRound.Cluster, AutoCloseable {
+public final class JvmCluster implements OperatorRound.Cluster, OverlappingJoins.Guests, AutoCloseable {
 
     private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(400);
     private static final int SNAPSHOT_ENTRIES = 300;
@@ -49,6 +50,9 @@ public final class JvmCluster implements OperatorRound.Cluster, AutoCloseable {
     private volatile boolean localReads;
     private final Map<String, JvmMember> running = new ConcurrentHashMap<>();
     private final Set<String> replaced = ConcurrentHashMap.newKeySet();
+    private final Map<String, PeerAddress> guestAddresses = new TreeMap<>();
+    private final Map<String, JvmMember> guests = new ConcurrentHashMap<>();
+    private int guestsListed;
 
     public JvmCluster(int size, Path directory, long seed, Leaders leaders) {
         this(size, directory, seed, leaders, ELECTION_TIMEOUT);
@@ -80,17 +84,49 @@ public final class JvmCluster implements OperatorRound.Cluster, AutoCloseable {
     @Override
     public synchronized void start(String name) {
         if (!running.containsKey(name)) {
-            RaftNodeSettings settings = RaftNodeSettings.builder()
-                    .nodeId(name)
-                    .clusterName("chaos")
-                    .dataDir(directory.resolve(name))
-                    .peers(peers)
-                    .join(replaced.contains(name))
-                    .electionTimeout(electionTimeout)
-                    .snapshotEntries(SNAPSHOT_ENTRIES)
-                    .build();
-            running.put(name, new JvmMember(settings, seed, leaders));
+            running.put(name, launch(name, peers, replaced.contains(name)));
         }
+    }
+
+    private JvmMember launch(String name, Map<String, PeerAddress> listed, boolean join) {
+        RaftNodeSettings settings = RaftNodeSettings.builder()
+                .nodeId(name)
+                .clusterName("chaos")
+                .dataDir(dataDirectory(name))
+                .peers(listed)
+                .join(join)
+                .electionTimeout(electionTimeout)
+                .snapshotEntries(SNAPSHOT_ENTRIES)
+                .build();
+        return new JvmMember(settings, seed, leaders);
+    }
+
+    @Override
+    public Path dataDirectory(String name) {
+        return directory.resolve(name);
+    }
+
+    @Override
+    public synchronized Map<String, PeerAddress> listGuests(int count) {
+        for (int port : FreePorts.find(count)) {
+            guestsListed++;
+            guestAddresses.put("g" + guestsListed, new PeerAddress("127.0.0.1", port));
+        }
+        return new TreeMap<>(guestAddresses);
+    }
+
+    @Override
+    public synchronized void startGuest(String name, boolean join) {
+        Map<String, PeerAddress> listed = new TreeMap<>(peers);
+        listed.putAll(guestAddresses);
+        guests.put(name, launch(name, listed, join));
+    }
+
+    @Override
+    public synchronized void stopGuests() {
+        guests.values().forEach(JvmMember::stop);
+        guests.clear();
+        guestAddresses.clear();
     }
 
     synchronized void stop(String name) {
@@ -206,7 +242,7 @@ public final class JvmCluster implements OperatorRound.Cluster, AutoCloseable {
 
     @Override
     public @Nullable Sight look(String member) {
-        JvmMember looked = running.get(member);
+        JvmMember looked = running.containsKey(member) ? running.get(member) : guests.get(member);
         if (looked == null) {
             return null;
         }
@@ -276,6 +312,7 @@ public final class JvmCluster implements OperatorRound.Cluster, AutoCloseable {
 
     @Override
     public void close() {
+        stopGuests();
         members().forEach(this::stop);
     }
 }

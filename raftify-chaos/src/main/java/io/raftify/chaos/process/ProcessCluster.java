@@ -12,6 +12,7 @@ import io.raftify.chaos.round.MemberFaults;
 import io.raftify.chaos.round.OperatorRound;
 import io.raftify.chaos.round.Reply;
 import io.raftify.node.ClusterChange;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -141,6 +142,11 @@ public final class ProcessCluster implements OperatorRound.Cluster, AutoCloseabl
     @Override
     public Duration electionTimeout() {
         return Duration.ofSeconds(1);
+    }
+
+    @Override
+    public Path dataDirectory(String member) {
+        return process(member).data();
     }
 
     @Override

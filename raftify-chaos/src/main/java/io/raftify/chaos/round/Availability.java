@@ -7,6 +7,7 @@ final class Availability {
 
     private static final Hiccups HICCUPS = new Hiccups();
 
+    private long writes;
     private long lastWrite = System.nanoTime();
     private Duration longest = Duration.ZERO;
     private Duration longestWhileRunning = Duration.ZERO;
@@ -18,6 +19,11 @@ final class Availability {
         longest = max(longest, outage);
         longestWhileRunning = max(longestWhileRunning, outage.minus(HICCUPS.since(lastWrite)));
         lastWrite = now;
+        writes++;
+    }
+
+    synchronized long writes() {
+        return writes;
     }
 
     synchronized Duration longestOutage() {

@@ -2,6 +2,7 @@ package io.raftify.chaos.round;
 
 import io.raftify.chaos.history.History;
 import io.raftify.node.ClusterChange;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A round of random operator actions, mistaken ones included, under load. At most one member is stopped, so that only the cluster's own
- * decisions can cost it the quorum. Checks availability as well as safety.
+ * decisions can cost it the quorum. Checks availability as well as safety. Some rounds then stop all members, to check the
+ * return of a former disk for safety alone.
  */
 public final class OperatorRound {
 
@@ -22,7 +24,7 @@ public final class OperatorRound {
     private static final int CALLS_PER_SECOND = 120;
     private static final int ACTIONS_PER_PHASE = 2;
     /** Includes the start of a process, which can take minutes on a busy machine. */
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    static final Duration PATIENCE = Duration.ofMinutes(5);
 
     private static final String UNKNOWN = "typo";
 
@@ -36,6 +38,8 @@ public final class OperatorRound {
         List<String> members();
 
         Duration electionTimeout();
+
+        Path dataDirectory(String member);
 
         /** Stops a member gracefully. */
         void shutDown(String member);
@@ -69,11 +73,15 @@ public final class OperatorRound {
         History history;
         try {
             operate();
+            FormerDisks disks = cluster.members().size() > 2 && random.nextBoolean() ? switchDisks() : null;
             availability.endOutage();
             Duration outage = availability.longestOutageWhileRunning();
             actions.add("longest outage " + availability.longestOutage().toMillis() + " ms");
             if (outage.compareTo(cluster.electionTimeout().multipliedBy(ELECTION_TIMEOUTS)) > 0) {
                 offences.add(OUTAGE + " " + outage.toMillis() + " ms");
+            }
+            if (disks != null) {
+                offences.addAll(disks.returnWithoutTheMajority(availability));
             }
         } finally {
             history = clients.stop();
@@ -109,7 +117,21 @@ public final class OperatorRound {
         restore();
     }
 
+    private FormerDisks switchDisks() {
+        FormerDisks disks = new FormerDisks(cluster, anyMember(), random, actions);
+        for (int left = random.nextInt(3); left >= 0; left--) {
+            disks.switchDisk();
+            if (left == 0 || random.nextInt(3) > 0) {
+                restore();
+            }
+        }
+        return disks;
+    }
+
     private void act() {
+        if (cluster instanceof OverlappingJoins.Guests guests && random.nextInt(3) == 0) {
+            new OverlappingJoins(cluster, guests, running(), actions).play(random);
+        }
         for (int i = 0; i < ACTIONS_PER_PHASE; i++) {
             String target = random.nextInt(8) == 0 ? UNKNOWN : anyMember();
             boolean absent = target.equals(UNKNOWN) || target.equals(stopped);
@@ -135,9 +157,7 @@ public final class OperatorRound {
     }
 
     private void change(String description, ClusterChange change, boolean impossible) {
-        List<String> running = cluster.members().stream()
-                .filter(member -> !member.equals(stopped))
-                .toList();
+        List<String> running = running();
         String asked = running.get(random.nextInt(running.size()));
         boolean done = cluster.change(asked, change);
         actions.add(description + " via " + asked + (done ? "" : " (not done)"));
@@ -162,6 +182,12 @@ public final class OperatorRound {
             }
             return voting ? null : "not all were promoted";
         });
+    }
+
+    private List<String> running() {
+        return cluster.members().stream()
+                .filter(member -> !member.equals(stopped))
+                .toList();
     }
 
     private String anyMember() {
