@@ -21,6 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -80,6 +81,12 @@ final class DiskIdentity {
 
     /** As it is on stable storage. Changed by {@code writing} alone. */
     private volatile KnownDisks disks;
+
+    /**
+     * The earliest end of each peer's log that was reported since all have answered. It covers all that the lost disk acknowledged, and
+     * a member under load might never reach the latest. Used by {@code writing} alone.
+     */
+    private final Map<String, LogPosition> targets = new HashMap<>();
 
     /** Members that were removed, and since when, by {@link System#nanoTime()}. */
     private final Map<String, Long> left = new ConcurrentHashMap<>();
@@ -431,6 +438,7 @@ final class DiskIdentity {
                     String.join(", ", others()));
             // Only terms that are reported from now on cover all promises of the other disk.
             reports.clear();
+            targets.clear();
         }
     }
 
@@ -462,6 +470,8 @@ final class DiskIdentity {
         if (!heard.keySet().containsAll(others())) {
             return;
         }
+        heard.forEach((peer, report) ->
+                targets.merge(peer, PeerReports.position(report), BinaryOperator.minBy(LogPosition::compareTo)));
         if (disks.getRecovery() == Recovery.ASKING) {
             long floor = Math.max(Math.max(disks.getFloor(), storedTerm.getAsLong()), highestTerm(heard.values()));
             KnownDisks.Builder next =
@@ -475,17 +485,16 @@ final class DiskIdentity {
                 log.info("Member {} has heard from all others and catches up, from term {} on", self, floor);
             }
         } else if (disks.getRecovery() == Recovery.CATCHING_UP
-                && isAsUpToDateAs(heard.values())
+                && isAsUpToDateAs(targets.values())
                 && keep(disks.toBuilder().setRecovery(Recovery.DONE))) {
             log.info("Member {} has caught up after the loss of its disk, and votes again", self);
         }
     }
 
     /** Length alone would count uncommitted entries, of a former disk or of a dead leader. A snapshot has none. */
-    private boolean isAsUpToDateAs(Collection<MemberReport> peers) {
+    private boolean isAsUpToDateAs(Collection<LogPosition> peers) {
         LogPosition own = LogPosition.endOf(store);
         return peers.stream()
-                .map(PeerReports::position)
                 .allMatch(peer -> own == null ? storedIndex.getAsLong() >= peer.index() : own.compareTo(peer) >= 0);
     }
 

@@ -97,6 +97,20 @@ class RejoinRulesTests {
     }
 
     @Test
+    void entriesWrittenWhileItCatchesUpDoNotKeepItFromVoting() {
+        start(Recovery.ASKING);
+        hearTwice("n2", report("n2", 4, 10), "n3", report("n3", 4, 10));
+        append(4, 9);
+        hearTwice("n2", report("n2", 4, 20), "n3", report("n3", 4, 20));
+        assertThat(stage()).isEqualTo(Recovery.CATCHING_UP);
+
+        append(4, 19);
+        hearTwice("n2", report("n2", 4, 30), "n3", report("n3", 4, 30));
+
+        assertThat(stage()).isEqualTo(Recovery.DONE);
+    }
+
+    @Test
     void aFormerDiskAsksTheCurrentMembersInsteadOfThoseInItsLog() {
         append(2, 5);
         start(Recovery.ASKING);

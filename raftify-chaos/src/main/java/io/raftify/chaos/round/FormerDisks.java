@@ -66,7 +66,8 @@ final class FormerDisks {
                 "the start of " + behind,
                 OperatorRound.PATIENCE,
                 () -> behind.stream().allMatch(name -> cluster.look(name) != null) ? null : "not all answer");
-        long end = System.nanoTime() + ELECTION_TIMEOUTS * cluster.electionTimeout().toNanos();
+        long end = System.nanoTime()
+                + ELECTION_TIMEOUTS * cluster.electionTimeout().toNanos();
         Await.until(
                 "an election among " + behind,
                 OperatorRound.PATIENCE,
