@@ -45,7 +45,7 @@ final class CommandReach {
     }
 
     /** The names of the beans, sorted. */
-    record Result(List<String> beans, List<Assumption> assumptions) {}
+    record Result(List<String> beans, List<Assumption> assumptions, boolean mayUseOrder) {}
 
     private final IdentityHashMap<Object, BeanFootprint> byTarget = new IdentityHashMap<>();
     private final CallGraph code;
@@ -86,7 +86,7 @@ final class CommandReach {
                 }
             }
         } while (reach.reached.size() > before);
-        return new Result(List.copyOf(reach.reached), List.copyOf(reach.assumptions));
+        return new Result(List.copyOf(reach.reached), List.copyOf(reach.assumptions), reach.code.mayUseOrder());
     }
 
     private boolean mayShareWith(BeanFootprint bean) {

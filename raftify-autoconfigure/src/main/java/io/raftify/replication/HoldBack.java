@@ -37,7 +37,7 @@ import tools.jackson.databind.JsonNode;
  *
  * <p>A command that takes other arguments in another build, though both call it the same version, is held back on either
  * side, also if it was applied before: members would misread each other's entries. So is a call with a time zone or currency
- * that another member's Java runtime does not know, and a command that can reach a collection that another member sorts differently.
+ * that another member's Java runtime does not know, and a command that may use the order of a collection that another member sorts differently.
  *
  * <p>Thread-safe.
  */

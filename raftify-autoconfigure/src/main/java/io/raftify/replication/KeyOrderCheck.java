@@ -51,11 +51,9 @@ final class KeyOrderCheck {
                 .map(BeanFootprint::of)
                 .toList());
         for (ReplicatedBean bean : application) {
-            boolean nothingElse =
-                    sorted.beans().stream().allMatch(each -> each.name().equals(bean.name()));
             for (ReplicatedMethod command : bean.commands().values()) {
                 byCommand.put(
-                        command.command(), nothingElse ? sorted : narrow(sorted, bean, command, footprints, files));
+                        command.command(), all.isEmpty() ? NONE : narrow(sorted, bean, command, footprints, files));
             }
         }
     }
@@ -71,10 +69,9 @@ final class KeyOrderCheck {
             SingletonSupplier<List<BeanFootprint>> footprints,
             CallGraph.ClassFiles files) {
         try {
-            List<String> reached = CommandReach.of(bean.target(), command, footprints.obtain(), files)
-                    .beans();
+            CommandReach.Result reach = CommandReach.of(bean.target(), command, footprints.obtain(), files);
             return new Scope(sorted.beans().stream()
-                    .filter(each -> reached.contains(each.name()))
+                    .filter(each -> reach.mayUseOrder() && reach.beans().contains(each.name()))
                     .toList());
         } catch (RuntimeException | LinkageError unknown) {
             log.debug("The {} counts as reaching every sorted collection", command, unknown);
@@ -87,7 +84,7 @@ final class KeyOrderCheck {
         return all;
     }
 
-    /** What an entry of the command records; empty if it reaches no sorted collection. */
+    /** What an entry of the command records; empty if it cannot depend on the order of a sorted collection. */
     ByteString recordedBy(ReplicatedMethod command) {
         return byCommand.getOrDefault(command.command(), NONE).orders();
     }

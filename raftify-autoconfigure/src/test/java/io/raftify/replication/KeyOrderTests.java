@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
@@ -199,6 +200,12 @@ class KeyOrderTests {
 
         @ReplicatedCommand("jobs.poll")
         public int poll() {
+            return jobs.values().stream().findFirst().map(String::length).orElse(0);
+        }
+
+        @ReplicatedCommand("jobs.cancel")
+        public int cancel() {
+            jobs.clear();
             return jobs.size();
         }
     }
@@ -259,7 +266,7 @@ class KeyOrderTests {
     }
 
     @Test
-    void commandsThatReachTheFieldAreHeldBackUntilAllMembersSortAlike() {
+    void commandsThatUseTheOrderAreHeldBackUntilAllMembersSortAlike() {
         version(Before.class)
                 .run(before -> version(After.class).run(after -> {
                     before.getBean(Jobs.class).poll();
@@ -273,6 +280,7 @@ class KeyOrderTests {
                             .isThrownBy(() -> before.getBean(Dispatcher.class).next());
                     assertThat(before.getBean(Counter.class).add()).isEqualTo(1);
                     assertThat(commands(node(before)).get(1).getKeyOrders()).isEmpty();
+                    assertThat(before.getBean(Before.class).cancel()).isZero();
                     assertThat(node(before).warnings().get("keyOrder")).contains("n2", "[jobs.jobs]");
 
                     hear(before, before);
@@ -280,6 +288,70 @@ class KeyOrderTests {
                     assertThat(before.getBean(Jobs.class).poll()).isZero();
                     assertThat(node(before).warnings()).isEmpty();
                 }));
+    }
+
+    static class Usages {
+
+        @ReplicatedState
+        final TreeMap<Level, Long> counts = new TreeMap<>();
+
+        @ReplicatedState
+        final Set<Level> seen = EnumSet.noneOf(Level.class);
+
+        @ReplicatedState
+        final Queue<Level> waiting = new PriorityQueue<>();
+
+        @ReplicatedState
+        final List<Level> history = new ArrayList<>();
+
+        @ReplicatedCommand("byKey")
+        public void byKey() {
+            counts.merge(Level.LOW, 1L, Long::sum);
+            seen.add(Level.LOW);
+            history.forEach(seen::remove);
+        }
+
+        @ReplicatedCommand("first")
+        public void first() {
+            history.add(counts.firstKey());
+        }
+
+        @ReplicatedCommand("loop")
+        public void loop() {
+            for (Level level : seen) {
+                history.add(level);
+            }
+        }
+
+        @ReplicatedCommand("copy")
+        public void copy() {
+            history.addAll(seen);
+        }
+
+        @ReplicatedCommand("reference")
+        public void reference() {
+            Supplier<Level> last = counts::lastKey;
+            history.add(last.get());
+        }
+
+        @ReplicatedCommand("enqueue")
+        public void enqueue() {
+            waiting.add(Level.LOW);
+        }
+    }
+
+    @Test
+    void onlyCommandsThatUseCollectionsByKeyAreExempt() {
+        context(Usages.class).run(context -> {
+            ReplicatedBeans beans = context.getBean(ReplicatedBeans.class);
+
+            assertThat(beans.commands())
+                    .hasSize(6)
+                    .filteredOn(command ->
+                            beans.build().keyOrders().recordedBy(command).isEmpty())
+                    .extracting(ReplicatedMethod::command)
+                    .containsExactly("byKey");
+        });
     }
 
     @Test

@@ -79,6 +79,7 @@ public final class CallGraph {
     private final Set<Signature> virtualCalls = new LinkedHashSet<>();
     private final Set<Body> found = new HashSet<>();
     private final Deque<Body> unread = new ArrayDeque<>();
+    private boolean mayUseOrder;
 
     /** @param listener must {@link #instantiate} the class of every existing object that a field can yield */
     public CallGraph(ClassFiles files, Consumer<Access> listener) {
@@ -129,10 +130,16 @@ public final class CallGraph {
         }
     }
 
+    /** Whether the code that was read may depend on the order of a sorted collection, as iterating does and {@code put} does not. */
+    public boolean mayUseOrder() {
+        return mayUseOrder;
+    }
+
     private void visit(Class<?> from, AbstractInsnNode instruction) {
         int opcode = instruction.getOpcode();
         if (instruction instanceof MethodInsnNode call) {
             invoke(
+                    from,
                     new Signature(load(from, call.owner), call.name, call.desc),
                     opcode == Opcodes.INVOKEVIRTUAL || opcode == Opcodes.INVOKEINTERFACE);
         } else if (instruction instanceof FieldInsnNode field) {
@@ -172,6 +179,7 @@ public final class CallGraph {
                 instantiate(owner);
             }
             invoke(
+                    from,
                     new Signature(owner, handle.getName(), handle.getDesc()),
                     tag == Opcodes.H_INVOKEVIRTUAL || tag == Opcodes.H_INVOKEINTERFACE);
         }
@@ -185,7 +193,8 @@ public final class CallGraph {
                 .forEach(field -> listener.accept(new Access(field, write)));
     }
 
-    private void invoke(Signature call, boolean virtual) {
+    private void invoke(Class<?> from, Signature call, boolean virtual) {
+        mayUseOrder |= OrderedAccess.isPossible(from, call.owner(), call.name(), call.descriptor());
         Class<?> library = call.owner();
         while (library != null && !LibraryCode.contains(library)) {
             library = library.getSuperclass();

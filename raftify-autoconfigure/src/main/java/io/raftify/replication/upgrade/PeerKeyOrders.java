@@ -43,7 +43,7 @@ public final class PeerKeyOrders {
         if (fields.isEmpty()) {
             conflicts.remove(peer);
         } else if (!fields.equals(conflicts.put(peer, fields))) {
-            log.warn("Commands are held back: {}", describe(Map.of(peer, fields)));
+            log.warn("Key orders differ: {}", describe(Map.of(peer, fields)));
         }
     }
 
@@ -61,7 +61,7 @@ public final class PeerKeyOrders {
 
     private @Nullable String warning() {
         Map<String, Set<String>> current = conflicts();
-        return current.isEmpty() ? null : "Commands are held back: " + describe(current);
+        return current.isEmpty() ? null : "Key orders differ: " + describe(current);
     }
 
     /** The cause and the action, starting in lower case. */
@@ -70,7 +70,7 @@ public final class PeerKeyOrders {
         conflicts.values().forEach(fields::addAll);
         return "the version on " + String.join(", ", conflicts.keySet()) + " sorts the keys of " + fields
                 + " differently, because enum constants or key components were reordered, or a key's type changed."
-                + " Commands that can reach these fields are rejected until all members sort alike."
+                + " Commands that may depend on that order are rejected until all members sort alike."
                 + " Finish the deployment, or roll it back.";
     }
 }
