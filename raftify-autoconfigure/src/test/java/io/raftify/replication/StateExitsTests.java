@@ -124,6 +124,12 @@ class StateExitsTests {
             visits.incrementAndGet();
         }
 
+        @ReplicatedCommand("clinic.save")
+        public Owner save(int id, Owner owner) {
+            owners.put(id, owner);
+            return owner;
+        }
+
         @ReplicatedCommand("clinic.announce")
         public void announce(@Nullable CommandContext context) {
             context.publish(new Card("card", owners.get(1)));
@@ -298,6 +304,21 @@ class StateExitsTests {
     @MethodSource("exits")
     void changingWhatACallHandsOutLeavesTheStateUnchanged(Function<Clinic, Owner> exit) {
         withClinic(context -> edit(exit.apply(context.getBean(Clinic.class))));
+    }
+
+    @Test
+    void anEditedCopyWithAFinalCollectionCanBeSaved() {
+        context(Clinic.class).run(context -> {
+            Clinic clinic = context.getBean(Clinic.class);
+            clinic.register(1, "Ada", "Rex");
+            Owner owner = clinic.find(1);
+            owner.pets.add("Tom");
+
+            assertThat(clinic.save(1, owner)).hasToString("Ada[Rex, Tom]");
+            owner.pets.clear();
+
+            assertThat(clinic.find(1)).hasToString("Ada[Rex, Tom]");
+        });
     }
 
     @Test

@@ -197,7 +197,8 @@ public final class CborFormat {
                 .disable(SerializationFeature.FLUSH_AFTER_WRITE_VALUE)
                 // By declared types alone, in both directions.
                 .enable(MapperFeature.USE_STATIC_TYPING)
-                .disable(MapperFeature.ALLOW_FINAL_FIELDS_AS_MUTATORS)
+                // Entities commonly initialize a final collection.
+                .enable(MapperFeature.ALLOW_FINAL_FIELDS_AS_MUTATORS)
                 // An enum's toString is for people and changes; its name is its identity.
                 .disable(EnumFeature.WRITE_ENUMS_USING_TO_STRING, EnumFeature.READ_ENUMS_USING_TO_STRING)
                 // A date keeps the zone it was given in, on members in whichever zone.

@@ -1,5 +1,7 @@
 package io.raftify.replication.encoding;
 
+import java.util.Calendar;
+import java.util.Date;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.WildcardType;
 import java.math.BigDecimal;
@@ -220,7 +222,9 @@ final class EncodableTypes {
                 || raw.getName().startsWith("javax.")
                 || raw.getName().startsWith("jdk.")
                 || raw.getName().startsWith("sun.")) {
-            return name(type) + " has no form in which it could be sent; use a value that says the same";
+            boolean time = Date.class.isAssignableFrom(raw) || Calendar.class.isAssignableFrom(raw);
+            return name(type) + " has no form in which it could be sent; use "
+                    + (time ? "Instant or LocalDate" : "a value that says the same");
         }
         return null;
     }
@@ -261,8 +265,8 @@ final class EncodableTypes {
             List<String> lost = new ArrayList<>(fields);
             lost.removeAll(reader.getKnownPropertyNames());
             if (!lost.isEmpty()) {
-                return name(type) + " would lose " + lost + " when it is read back: make the class a record, the fields"
-                        + " not final, or give it a constructor with a parameter for each";
+                return name(type) + " would lose " + lost + " when it is read back: make the class a record,"
+                        + " or give it a constructor with a parameter for each";
             }
             return null;
         } catch (JacksonException refused) {

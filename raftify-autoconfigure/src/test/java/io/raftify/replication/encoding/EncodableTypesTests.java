@@ -134,9 +134,6 @@ class EncodableTypesTests {
         @Says("its field Deep.inside: its field Deeper.file: Path is an interface")
         Deep deep();
 
-        @Says("would lose [list]")
-        FinalField finalField();
-
         @Says("cannot be created again")
         NoConstructor noConstructor();
 
@@ -167,10 +164,6 @@ class EncodableTypesTests {
     record Deep(Deeper inside) {}
 
     record Deeper(Path file) {}
-
-    static class FinalField {
-        final List<String> list = new ArrayList<>();
-    }
 
     static class NoConstructor {
         NoConstructor(int other) {}
