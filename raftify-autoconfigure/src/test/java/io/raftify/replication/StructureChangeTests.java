@@ -83,6 +83,12 @@ class StructureChangeTests {
     }
 
     @Test
+    void refusalNamesTheFieldOfAClass() {
+        assertRefused(cell(ID), type(Cell.class, UUID.class), type(Cell.class, String.class), "Cell.value does not fit");
+        assertRefused(cell(1L << 40), type(Cell.class, Long.class), type(Cell.class, Integer.class), "Cell.value does not fit");
+    }
+
+    @Test
     void optionalKeepsAClassThatBecomesARecord() throws Refused {
         assertThat(convert(
                         Optional.of(cell("tea")),
@@ -110,12 +116,13 @@ class StructureChangeTests {
     }
 
     @Test
-    void recordDoesNotBecomeAClassThatCannotTakeItsComponents() {
-        for (ResolvableType target : List.of(type(Fixed.class), type(TransientCell.class, String.class))) {
-            assertThatExceptionOfType(Refused.class)
-                    .isThrownBy(() -> convert(new Box<>("tea"), type(Box.class, String.class), target))
-                    .withMessageContaining("loses a field");
-        }
+    void recordBecomesAClassOnlyIfThatTakesItsComponents() throws Refused {
+        ResolvableType box = type(Box.class, String.class);
+
+        assertThat(convert(new Box<>("tea"), box, type(Fixed.class))).hasFieldOrPropertyWithValue("value", "tea");
+        assertThatExceptionOfType(Refused.class)
+                .isThrownBy(() -> convert(new Box<>("tea"), box, type(TransientCell.class, String.class)))
+                .withMessageContaining("loses a field");
     }
 
     record Rounded(BigDecimal value, String currency) {

@@ -1,5 +1,7 @@
 package io.raftify.replication.graph;
 
+import tools.jackson.databind.exc.MismatchedInputException;
+import tools.jackson.core.exc.InputCoercionException;
 import io.raftify.replication.encoding.ContainerKind;
 import io.raftify.replication.encoding.Conversions;
 import io.raftify.replication.encoding.Redacted;
@@ -388,7 +390,7 @@ public final class GraphReader {
         for (int i = 0; i < written.parts.length; i++) {
             int place = written.places[i];
             if (place >= 0) {
-                values[place] = place(written.parts[i], blueprint.part(place).shape());
+                values[place] = field(written, i, blueprint.part(place));
             } else {
                 skipField(written, i);
             }
@@ -398,6 +400,15 @@ public final class GraphReader {
         }
         blueprint.fill(shell, values);
         return shell;
+    }
+
+    private @Nullable Object field(Written owner, int field, Shape.Part now) {
+        try {
+            return place(owner.parts[field], now.shape());
+        } catch (UnfitValueException | InputCoercionException | MismatchedInputException unfit) {
+            throw new UnfitValueException(owner.now().raw().getSimpleName() + "." + now.ofObject().getName()
+                    + " does not fit: " + Redacted.reason(unfit));
+        }
     }
 
     /** Skips the value of a field that the class no longer has, and reports it unless it is empty. */
