@@ -90,10 +90,19 @@ final class ImageReader implements GraphReader.Roots {
                 && field != null
                 && entry.formerly().stream()
                         .filter(name -> name.startsWith(Entry.KEY_ORDERS))
-                        .map(name -> HexFormat.of().parseHex(name.substring(Entry.KEY_ORDERS.length())))
+                        .map(name -> keyOrders(name.substring(Entry.KEY_ORDERS.length())))
                         .anyMatch(written -> !KeyOrders.of(entry.owner(), field)
                                 .conflictsWith(written)
                                 .isEmpty());
+    }
+
+    /** A malformed marker becomes a truncated one, which conflicts with every order. */
+    private static byte[] keyOrders(String hex) {
+        try {
+            return HexFormat.of().parseHex(hex);
+        } catch (IllegalArgumentException malformed) {
+            return new byte[1];
+        }
     }
 
     private void read(ApplicationState state, int section, ContentStream content) throws IOException {
