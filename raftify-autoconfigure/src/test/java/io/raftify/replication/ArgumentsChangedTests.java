@@ -52,7 +52,10 @@ class ArgumentsChangedTests {
             assertThat(tickets.count()).as("a command that did not change").isEqualTo(1);
             assertThat(output).contains("The command 'tickets.sell' version 1 takes other arguments on n2 than here");
 
+            assertThat(node(context).warnings().get("argumentsDiffer")).contains("'tickets.sell'", "n2");
+
             node(context).announcedBy("n2", HoldBack.BUILD, changed);
+            assertThat(node(context).warnings()).doesNotContainKey("argumentsDiffer");
             assertThat(tickets.sell(new ChangedOrder(2, "bob", "web"))).isEqualTo(2);
         });
         context(Former.class).run(context -> {
