@@ -88,13 +88,16 @@ public final class HoldBack implements RaftNodeListener {
     }
 
     private @Nullable String argumentsWarning() {
-        return new TreeMap<>(builds.differences()).entrySet().stream()
-                .filter(peer -> !peer.getValue().differs().isEmpty())
-                .findFirst()
-                .map(peer -> "Every member rejects the " + String.join(", the ", peer.getValue().differs())
-                        + ", because " + peer.getKey()
-                        + " declares other argument types under the same version. Increment the command's version and add a CommandUpcaster, or roll back the deployment.")
-                .orElse(null);
+        return new TreeMap<>(builds.differences())
+                .entrySet().stream()
+                        .filter(peer -> !peer.getValue().differs().isEmpty())
+                        .findFirst()
+                        .map(
+                                peer -> "Every member rejects the "
+                                        + String.join(", the ", peer.getValue().differs())
+                                        + ", because " + peer.getKey()
+                                        + " declares other argument types under the same version. Increment the command's version and add a CommandUpcaster, or roll back the deployment.")
+                        .orElse(null);
     }
 
     /** Whether every member is known to reject values that serialization would change, which release 6886a1ca does not. */

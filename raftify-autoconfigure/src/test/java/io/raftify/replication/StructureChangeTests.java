@@ -84,8 +84,13 @@ class StructureChangeTests {
 
     @Test
     void refusalNamesTheFieldOfAClass() {
-        assertRefused(cell(ID), type(Cell.class, UUID.class), type(Cell.class, String.class), "Cell.value does not fit");
-        assertRefused(cell(1L << 40), type(Cell.class, Long.class), type(Cell.class, Integer.class), "Cell.value does not fit");
+        assertRefused(
+                cell(ID), type(Cell.class, UUID.class), type(Cell.class, String.class), "Cell.value does not fit");
+        assertRefused(
+                cell(1L << 40),
+                type(Cell.class, Long.class),
+                type(Cell.class, Integer.class),
+                "Cell.value does not fit");
     }
 
     @Test

@@ -1,7 +1,5 @@
 package io.raftify.replication.encoding;
 
-import java.util.Calendar;
-import java.util.Date;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.WildcardType;
 import java.math.BigDecimal;
@@ -23,8 +21,10 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
+import java.util.Calendar;
 import java.util.Collection;
 import java.util.Currency;
+import java.util.Date;
 import java.util.Deque;
 import java.util.EnumMap;
 import java.util.EnumSet;

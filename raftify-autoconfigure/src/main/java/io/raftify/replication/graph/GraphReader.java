@@ -1,7 +1,5 @@
 package io.raftify.replication.graph;
 
-import tools.jackson.databind.exc.MismatchedInputException;
-import tools.jackson.core.exc.InputCoercionException;
 import io.raftify.replication.encoding.ContainerKind;
 import io.raftify.replication.encoding.Conversions;
 import io.raftify.replication.encoding.Redacted;
@@ -27,6 +25,8 @@ import org.slf4j.LoggerFactory;
 import org.springframework.core.CollectionFactory;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
+import tools.jackson.core.exc.InputCoercionException;
+import tools.jackson.databind.exc.MismatchedInputException;
 
 /** Reads what {@link GraphWriter} wrote, into new objects; what a root began with is not touched. */
 public final class GraphReader {
@@ -406,8 +406,8 @@ public final class GraphReader {
         try {
             return place(owner.parts[field], now.shape());
         } catch (UnfitValueException | InputCoercionException | MismatchedInputException unfit) {
-            throw new UnfitValueException(owner.now().raw().getSimpleName() + "." + now.ofObject().getName()
-                    + " does not fit: " + Redacted.reason(unfit));
+            throw new UnfitValueException(owner.now().raw().getSimpleName() + "."
+                    + now.ofObject().getName() + " does not fit: " + Redacted.reason(unfit));
         }
     }
 
