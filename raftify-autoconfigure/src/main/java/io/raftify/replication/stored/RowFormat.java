@@ -91,7 +91,7 @@ final class RowFormat {
                         .map(type -> StateSchema.layout(type)
                                 + records(type).map(ConstructorFingerprint::of).toList())
                         .toList()
-                + "," + jackson.getMajorVersion() + "." + jackson.getMinorVersion());
+                + "," + jackson.getMajorVersion() + "." + jackson.getMinorVersion() + CanonicalForm.variant(valueType));
     }
 
     KeyType keys() {
