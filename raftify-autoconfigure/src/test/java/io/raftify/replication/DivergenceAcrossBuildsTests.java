@@ -74,7 +74,8 @@ class DivergenceAcrossBuildsTests {
             node.announce(DivergenceWatch.PART, new byte[0]);
             int ofTheLibrary = own(context).length
                     + node.announced("n1", HoldBack.JAVA).length
-                    + node.announced("n1", HoldBack.FIRST_VALUES).length;
+                    + node.announced("n1", HoldBack.FIRST_VALUES).length
+                    + node.announced("n1", "exact-values").length;
             node.announce("of the application", new byte[RaftNode.MAX_ANNOUNCEMENT_BYTES - 10_000]);
             node.announce("of the application, too", new byte[10_000 - ofTheLibrary]);
 

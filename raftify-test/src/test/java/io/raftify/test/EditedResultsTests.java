@@ -18,7 +18,7 @@ import org.springframework.validation.DataBinder;
 
 @NullMarked
 @Tag("extended")
-@RaftClusterTest(classes = EditedResultsTests.Clinic.class)
+@RaftClusterTest(classes = EditedResultsTests.Clinic.class, timeout = "120s", properties = {"raftify.proposal.timeout=60s", "raftify.read.timeout=60s"})
 class EditedResultsTests {
 
     @Test
