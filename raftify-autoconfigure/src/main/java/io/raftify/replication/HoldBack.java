@@ -61,7 +61,7 @@ public final class HoldBack implements RaftNodeListener {
     private final PeerNames runtimes = new PeerNames(JAVA, HoldBack::reportRuntime);
     private final PeerNames firstValues = new PeerNames(FIRST_VALUES, (peer, difference) -> {});
 
-    private final PeerFeature valueChecks = new PeerFeature("exact-values");
+    private final PeerFeature valueChecks = new PeerFeature("exact-values", BUILD);
 
     /** Null until this member has announced its own. */
     private volatile @Nullable PeerKeyOrders keyOrders;
@@ -100,7 +100,7 @@ public final class HoldBack implements RaftNodeListener {
                         .orElse(null);
     }
 
-    /** Whether every member is known to reject values that serialization would change, which release 6886a1ca does not. */
+    /** Whether the members reject values that serialization would change, which release 6886a1ca does not. */
     boolean allMembersCheckValues(RaftNode member) {
         return valueChecks.isOnAllMembers(member);
     }

@@ -390,7 +390,7 @@ class AlteredValuesTests {
             SingleMemberNode node = node(context);
             site.page("ab");
             node.seenAs(HoldBackTests.with(true, List.of(HoldBackTests.peer("n2", true))));
-            node.announcedBy("n2", "exact-values", null);
+            node.announcedBy("n2", HoldBack.BUILD, node.announced("n1", HoldBack.BUILD));
 
             site.page("a&b");
 
@@ -408,6 +408,22 @@ class AlteredValuesTests {
             assertThatThrownBy(context.getBean(Site.class)::stored)
                     .as("a query gives no wrong answer")
                     .hasMessageContaining(ESCAPES);
+        });
+    }
+
+    @Test
+    void aMemberThatHasBeenDownSinceTheStartDoesNotSwitchTheChecksOff() {
+        context(Site.class).run(context -> {
+            Site site = context.getBean(Site.class);
+            SingleMemberNode node = node(context);
+            site.page("ab");
+            node.seenAs(
+                    HoldBackTests.with(true, List.of(HoldBackTests.peer("n2", true), HoldBackTests.peer("n3", true))));
+            for (String part : List.of(HoldBack.BUILD, "exact-values")) {
+                node.announcedBy("n2", part, node.announced("n1", part));
+            }
+
+            assertThatIllegalArgumentException().isThrownBy(() -> site.page("a&b"));
         });
     }
 

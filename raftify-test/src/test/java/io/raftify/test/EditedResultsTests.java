@@ -18,7 +18,10 @@ import org.springframework.validation.DataBinder;
 
 @NullMarked
 @Tag("extended")
-@RaftClusterTest(classes = EditedResultsTests.Clinic.class, timeout = "120s", properties = {"raftify.proposal.timeout=60s", "raftify.read.timeout=60s"})
+@RaftClusterTest(
+        classes = EditedResultsTests.Clinic.class,
+        timeout = "120s",
+        properties = {"raftify.proposal.timeout=60s", "raftify.read.timeout=60s"})
 class EditedResultsTests {
 
     @Test

@@ -50,6 +50,6 @@ public final class Waiver {
 
     private static String describe(String problem) {
         return "A command used a value that serialization changes: " + problem
-                + ". It was applied unchecked, because an older version of raftify may apply it too. Commands are checked once every member is known to run this version.";
+                + ". It was applied unchecked, because an older version of raftify may apply it too. Commands are checked once no member runs an older version.";
     }
 }

@@ -19,12 +19,15 @@ public final class PeerFeature implements RaftNodeListener {
     private static final byte[] PRESENT = {1};
 
     private final String name;
+    private final String always;
 
     /** Cached, because the member's status is too expensive for every command. */
     private volatile @Nullable List<String> peers;
 
-    public PeerFeature(String name) {
+    /** @param always a part that every version announces, which shows that a member was heard */
+    public PeerFeature(String name, String always) {
         this.name = name;
+        this.always = always;
     }
 
     /** To be called before the member starts. */
@@ -33,15 +36,23 @@ public final class PeerFeature implements RaftNodeListener {
         node.addListener(this);
     }
 
-    /** False also while a member has not been heard from since this one started. */
+    /**
+     * True if a majority of the members has the feature, and none is known to lack it. A member that has been down since this one
+     * started must not switch the feature off.
+     */
     public boolean isOnAllMembers(RaftNode node) {
         List<String> known = peers;
-        for (String peer : known != null ? known : findPeers(node)) {
+        List<String> others = known != null ? known : findPeers(node);
+        int unheard = 0;
+        for (String peer : others) {
             if (node.announced(peer, name) == null) {
-                return false;
+                if (node.announced(peer, always) != null) {
+                    return false;
+                }
+                unheard++;
             }
         }
-        return true;
+        return 2 * unheard <= others.size();
     }
 
     private synchronized List<String> findPeers(RaftNode node) {
