@@ -70,6 +70,15 @@ class JsonValuesTests {
         }
     }
 
+    static class Account {
+        public String name = "";
+        private boolean isActive;
+
+        public boolean isActive() {
+            return isActive;
+        }
+    }
+
     static class Tip {
         private long cents;
 
@@ -129,6 +138,11 @@ class JsonValuesTests {
         }
 
         @ReplicatedQuery
+        public Account account(Account account) {
+            return account;
+        }
+
+        @ReplicatedQuery
         public long tip(Tip tip) {
             return tip.cents;
         }
@@ -160,6 +174,16 @@ class JsonValuesTests {
                 snakeCase,
                 calls -> assertThat(calls.query(query("echo"), "[" + payments + "]"))
                         .isEqualTo(payments));
+    }
+
+    @Test
+    void aBooleanFieldThatIsNamedLikeItsGetterIsSentAndNotDropped(CapturedOutput output) {
+        call(new JsonMapper(), calls -> {
+            assertThat(calls.query(query("account"), "[{\"name\":\"ann\"}]")).contains("\"active\":false");
+            assertThat(output).doesNotContain("omit the fields");
+            assertThatThrownBy(() -> calls.query(query("account"), "[{\"active\":true}]"))
+                    .hasMessageContaining("'active' of Account cannot be set");
+        });
     }
 
     @Test

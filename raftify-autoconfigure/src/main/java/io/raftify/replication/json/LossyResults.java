@@ -62,7 +62,8 @@ final class LossyResults extends ValueSerializerModifier {
     private static boolean hasGetter(Class<?> type, String field) {
         String name = StringUtils.capitalize(field);
         return ReflectionUtils.findMethod(type, "get" + name) != null
-                || ReflectionUtils.findMethod(type, "is" + name) != null;
+                || ReflectionUtils.findMethod(type, "is" + name) != null
+                || (field.startsWith("is") && ReflectionUtils.findMethod(type, field) != null);
     }
 
     @Override
