@@ -411,6 +411,59 @@ class AlteredValuesTests {
         });
     }
 
+    static final class Sku {
+        String code = "a";
+        int hash;
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Sku sku && sku.code.equals(code);
+        }
+
+        @Override
+        public int hashCode() {
+            if (hash == 0) {
+                hash = code.hashCode();
+            }
+            return hash;
+        }
+    }
+
+    static class Catalog {
+
+        @ReplicatedState
+        int calls;
+
+        @ReplicatedCommand("skus")
+        public Set<Sku> skus(Set<Sku> skus) {
+            calls++;
+            return Set.of(new Sku());
+        }
+
+        @ReplicatedCommand("names")
+        public void names(SortedSet<String> names) {
+            calls++;
+        }
+    }
+
+    @Test
+    void aCachedHashCodeIsNoChange() {
+        context(Catalog.class)
+                .run(context -> assertThat(context.getBean(Catalog.class).skus(Set.of(new Sku()))).containsExactly(new Sku()));
+    }
+
+    @Test
+    void aComparatorThatWouldBeLostIsRejectedEvenIfTheOrderIsTheSame() {
+        context(Catalog.class).run(context -> {
+            Catalog catalog = context.getBean(Catalog.class);
+            catalog.names(new TreeSet<>(Comparator.<String>naturalOrder()));
+
+            for (SortedSet<String> names : List.of(reversed("a"), new TreeSet<>(String.CASE_INSENSITIVE_ORDER))) {
+                assertThatThrownBy(() -> catalog.names(names)).isInstanceOf(UnsupportedArgumentException.class);
+            }
+        });
+    }
+
     @Test
     void aMemberThatHasBeenDownSinceTheStartDoesNotSwitchTheChecksOff() {
         context(Site.class).run(context -> {

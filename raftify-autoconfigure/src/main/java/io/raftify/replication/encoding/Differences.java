@@ -1,5 +1,7 @@
 package io.raftify.replication.encoding;
 
+import java.text.Collator;
+import java.util.Comparator;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.math.BigDecimal;
@@ -36,7 +38,7 @@ import org.springframework.util.ReflectionUtils;
  * absent or lenient. A collection may change its class, and an optional value may be empty where it was {@code null}.
  */
 @NullMarked
-final class Differences {
+public final class Differences {
 
     private static final Set<Object> EMPTY =
             Set.of(Optional.empty(), OptionalInt.empty(), OptionalLong.empty(), OptionalDouble.empty());
@@ -60,7 +62,7 @@ final class Differences {
     private Differences() {}
 
     /** The first difference as a clause that names the field and contains no value; null if there is none. */
-    static @Nullable String between(@Nullable Object original, @Nullable Object copy) {
+    public static @Nullable String between(@Nullable Object original, @Nullable Object copy) {
         return new Differences().compare(original, copy, null);
     }
 
@@ -88,6 +90,9 @@ final class Differences {
         if (original instanceof Object[] one && copy instanceof Object[] other) {
             return compareElements(Arrays.asList(one), Arrays.asList(other), in);
         }
+        if (losesComparator(original, copy)) {
+            return reordered(original instanceof Map<?, ?> ? "a map" : "a collection", in);
+        }
         if (original instanceof Collection<?> one && copy instanceof Collection<?> other) {
             return compareElements(one, other, in);
         }
@@ -104,15 +109,40 @@ final class Differences {
         }
         String difference = null;
         for (Field field : FIELDS.get(original.getClass())) {
-            if (difference == null) {
-                difference = compare(
-                        ReflectionUtils.getField(field, original), ReflectionUtils.getField(field, copy), field);
+            Object before = ReflectionUtils.getField(field, original);
+            Object after = ReflectionUtils.getField(field, copy);
+            if (difference == null && !cachesHashCode(field, before, after, copy)) {
+                difference = compare(before, after, field);
             }
         }
         if (mayBeInCycle) {
             enclosing().remove(original);
         }
         return difference;
+    }
+
+    /** Adding the copy to a set may have computed a hash code that the original has not cached yet. */
+    private static boolean cachesHashCode(Field field, @Nullable Object before, @Nullable Object after, Object copy) {
+        return !Modifier.isFinal(field.getModifiers())
+                && (before == null || before.equals(0))
+                && after instanceof Integer hash
+                && hash != 0
+                && hash == copy.hashCode();
+    }
+
+    /** Whether a sorted copy would lack a comparator that is known to differ from the natural order, whatever the elements are now. */
+    private static boolean losesComparator(Object original, Object copy) {
+        Comparator<?> comparator = null;
+        if (original instanceof SortedMap<?, ?> map && copy instanceof SortedMap<?, ?> other && other.comparator() == null) {
+            comparator = map.comparator();
+        } else if (original instanceof SortedSet<?> set && copy instanceof SortedSet<?> other && other.comparator() == null) {
+            comparator = set.comparator();
+        } else if (original instanceof PriorityQueue<?> queue && copy instanceof PriorityQueue<?> other && other.comparator() == null) {
+            comparator = queue.comparator();
+        }
+        return comparator instanceof Collator
+                || String.CASE_INSENSITIVE_ORDER.equals(comparator)
+                || Comparator.reverseOrder().equals(comparator);
     }
 
     private Set<Object> enclosing() {
