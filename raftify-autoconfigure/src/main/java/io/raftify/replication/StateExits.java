@@ -10,7 +10,9 @@ import io.raftify.replication.state.StreamedPart;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -44,10 +46,13 @@ final class StateExits {
 
     /** Called once all beans are known. Warns about the queries whose results cannot be copied. */
     void begin(Collection<ReplicatedBean> beans, ConfigurableListableBeanFactory beanFactory) {
+        Set<@Nullable Object> inFields = Collections.newSetFromMap(new IdentityHashMap<>());
+        beans.forEach(bean -> inFields.addAll(bean.state().values().values()));
         Isolation isolation = new Isolation(
                 stateTypes(beans),
                 Stream.of(beanFactory.getSingletonNames())
                         .map(beanFactory::getSingleton)
+                        .filter(singleton -> !inFields.contains(singleton))
                         .toList(),
                 beans.stream().map(ReplicatedBean::target).toList());
         beanFactory

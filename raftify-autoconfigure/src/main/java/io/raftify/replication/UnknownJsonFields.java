@@ -55,7 +55,8 @@ final class UnknownJsonFields extends DeserializationProblemHandler {
         return WrittenField.all(ResolvableType.forClass(type)).stream()
                         .map(WrittenField::field)
                         .anyMatch(field -> !Modifier.isTransient(field.getModifiers())
-                                && (plain(field.getName()).equals(plain(name)) || plain(field.getName()).equals("is" + plain(name))))
+                                && (plain(field.getName()).equals(plain(name))
+                                        || plain(field.getName()).equals("is" + plain(name))))
                 && declared.stream().noneMatch(each -> plain(each.toString()).equals(plain(name)));
     }
 

@@ -449,7 +449,8 @@ class AlteredValuesTests {
     @Test
     void aCachedHashCodeIsNoChange() {
         context(Catalog.class)
-                .run(context -> assertThat(context.getBean(Catalog.class).skus(Set.of(new Sku()))).containsExactly(new Sku()));
+                .run(context -> assertThat(context.getBean(Catalog.class).skus(Set.of(new Sku())))
+                        .containsExactly(new Sku()));
     }
 
     @Test

@@ -24,9 +24,11 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -40,6 +42,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
@@ -112,6 +116,8 @@ class StateExitsTests {
         @ReplicatedState
         private List<String> offers = List.of("check-up");
 
+        private final Map<Integer, Owner> readOnly = Collections.unmodifiableMap(owners);
+        private final Logger log = LoggerFactory.getLogger(Clinic.class);
         private final List<String> localNotes = new ArrayList<>();
         private final List<Object> subscribers = new CopyOnWriteArrayList<>();
 
@@ -217,14 +223,38 @@ class StateExitsTests {
         }
 
         @ReplicatedQuery
-        public SseEmitter subscribe() {
+        public SseEmitter subscribe() throws IOException {
             SseEmitter emitter = new SseEmitter();
+            emitter.send(offers);
             subscribers.add(emitter);
             return emitter;
         }
 
         public Map<Integer, Owner> getOwners() {
             return owners;
+        }
+
+        public Map<Integer, Owner> getReadOnly() {
+            return readOnly;
+        }
+
+        @ReplicatedQuery
+        public Queue<String> queue() {
+            Queue<String> queue = new LinkedBlockingQueue<>(offers);
+            subscribers.add(queue);
+            return queue;
+        }
+
+        public List<String> follow() {
+            List<String> feed = new CopyOnWriteArrayList<>(offers);
+            subscribers.add(feed);
+            return feed;
+        }
+
+        public List<Owner> logged() {
+            List<Owner> all = new ArrayList<>(owners.values());
+            log.trace("Returning {}", all);
+            return all;
         }
 
         public Owner first() {
@@ -280,6 +310,8 @@ class StateExitsTests {
                 Named.of("interface", clinic -> clinic.page().content().get(0)),
                 Named.of("object", clinic -> ((Card) clinic.untyped()).owner()),
                 Named.of("getter", clinic -> clinic.getOwners().remove(1)),
+                Named.of("getter of a view", clinic -> clinic.getReadOnly().get(1)),
+                Named.of("logged list", clinic -> clinic.logged().get(0)),
                 Named.of("plain method", Clinic::first),
                 Named.of(
                         "query exception",
@@ -357,7 +389,10 @@ class StateExitsTests {
             Clinic clinic = context.getBean(Clinic.class);
             clinic.getLocalNotes().add("note");
 
-            assertThat(List.of(clinic.subscribe(), clinic.poll())).isEqualTo(clinic.getSubscribers());
+            assertThat(List.of(clinic.subscribe(), clinic.poll(), clinic.queue(), clinic.follow()))
+                    .zipSatisfy(
+                            clinic.getSubscribers(),
+                            (returned, kept) -> assertThat(returned).isSameAs(kept));
             assertThat(clinic.getLocalNotes()).containsExactly("note");
         });
     }
@@ -430,6 +465,35 @@ class StateExitsTests {
             assertThat(lazy.iterable()).hasSize(1);
             assertThat(context.getBean(RaftNode.class).warnings().get("uncopiedState"))
                     .contains("Lazy.iterator()", "Lazy.suppliers()", "Lazy.iterable() cannot be copied: a lambda");
+        });
+    }
+
+    static class Configured {
+
+        @ReplicatedState
+        private Owner settings;
+
+        Configured(Owner settings) {
+            this.settings = settings;
+        }
+
+        @ReplicatedCommand("configured.set")
+        public void set(Owner next) {
+            settings = next;
+        }
+
+        @ReplicatedQuery
+        public Owner settings() {
+            return settings;
+        }
+    }
+
+    @Test
+    void aBeanThatIsTheInitialStateIsCopied() {
+        context(Owner.class, Configured.class).run(context -> {
+            context.getBean(Configured.class).settings().name = "unsaved";
+
+            assertThat(context.getBean(Configured.class).settings().name).isEmpty();
         });
     }
 

@@ -6,12 +6,18 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.objectweb.asm.Opcodes;
+import org.objectweb.asm.tree.AbstractInsnNode;
 import org.objectweb.asm.tree.FieldNode;
+import org.objectweb.asm.tree.analysis.SourceValue;
 
 /** Finds the methods that read a bean's replicated state although they are neither commands nor queries, such as getters. */
 public final class StateAccessors {
+
+    private static final Pattern ADD = Pattern.compile("java/util/\\S+ (add|put|offer|push)");
 
     private StateAccessors() {}
 
@@ -30,17 +36,56 @@ public final class StateAccessors {
 
     private static Set<Method> find(Program program) {
         List<Entry> entries = Entry.of(program);
-        Set<FieldNode> streamed = new HashSet<>();
-        entries.stream()
-                .filter(entry -> program.classes().isOfOwnForm(entry.code()))
-                .forEach(entry -> fieldsUsedBy(entry, program).forEach(streamed::add));
+        Set<FieldNode> state = stateFields(entries, program);
         return entries.stream()
                 .filter(entry -> entry.kind() == Kind.PLAIN)
-                .filter(entry -> fieldsUsedBy(entry, program)
-                        .anyMatch(field -> BeanClasses.isState(field) || streamed.contains(field)))
+                .filter(entry -> fieldsUsedBy(entry, program).anyMatch(state::contains))
+                .filter(entry -> !keepsItsResult(entry.code(), program, state))
                 .map(entry -> program.classes().method(entry.code()))
                 .filter(Objects::nonNull)
                 .collect(Collectors.toSet());
+    }
+
+    /** The fields that can hold mutable state, including those that hold a view of it. */
+    private static Set<FieldNode> stateFields(List<Entry> entries, Program program) {
+        Set<FieldNode> state = new HashSet<>();
+        for (Entry entry : entries) {
+            boolean streamed = program.classes().isOfOwnForm(entry.code());
+            fieldsUsedBy(entry, program)
+                    .filter(field -> (streamed || BeanClasses.isState(field)) && !isScalar(field))
+                    .forEach(state::add);
+        }
+        List<FieldNode> views = program.codes().stream()
+                .flatMap(code -> code.sites().stream())
+                .filter(site -> site.opcode() == Opcodes.PUTFIELD && program.ownField(site) != null)
+                .filter(site -> fieldsBehind(site.operand(0), program).anyMatch(state::contains))
+                .map(program::ownField)
+                .toList();
+        state.addAll(views);
+        return state;
+    }
+
+    private static boolean isScalar(FieldNode field) {
+        return field.desc.length() == 1 || field.desc.equals("Ljava/lang/String;");
+    }
+
+    /** Whether it returns a new object that it also puts into an unreplicated collection, as a method that registers a subscriber does. */
+    private static boolean keepsItsResult(Code code, Program program, Set<FieldNode> state) {
+        List<AbstractInsnNode> results = code.sites().stream()
+                .filter(site -> site.opcode() == Opcodes.ARETURN)
+                .flatMap(site -> site.operand(0).insns.stream())
+                .toList();
+        return results.stream()
+                .allMatch(result -> result.getOpcode() == Opcodes.NEW
+                        && code.calls()
+                                .filter(call -> call.is(ADD)
+                                        && call.passed().stream().anyMatch(passed -> passed.insns.contains(result)))
+                                .anyMatch(call -> fieldsBehind(call.receiver(), program)
+                                        .anyMatch(field -> !state.contains(field))));
+    }
+
+    private static Stream<FieldNode> fieldsBehind(SourceValue value, Program program) {
+        return program.ownFields(program.origins(value, site -> site instanceof Call call ? call.arguments() : null));
     }
 
     private static Stream<FieldNode> fieldsUsedBy(Entry entry, Program program) {

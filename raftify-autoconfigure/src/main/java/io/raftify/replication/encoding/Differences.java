@@ -1,16 +1,16 @@
 package io.raftify.replication.encoding;
 
-import java.text.Collator;
-import java.util.Comparator;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.text.Collator;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
@@ -133,11 +133,17 @@ public final class Differences {
     /** Whether a sorted copy would lack a comparator that is known to differ from the natural order, whatever the elements are now. */
     private static boolean losesComparator(Object original, Object copy) {
         Comparator<?> comparator = null;
-        if (original instanceof SortedMap<?, ?> map && copy instanceof SortedMap<?, ?> other && other.comparator() == null) {
+        if (original instanceof SortedMap<?, ?> map
+                && copy instanceof SortedMap<?, ?> other
+                && other.comparator() == null) {
             comparator = map.comparator();
-        } else if (original instanceof SortedSet<?> set && copy instanceof SortedSet<?> other && other.comparator() == null) {
+        } else if (original instanceof SortedSet<?> set
+                && copy instanceof SortedSet<?> other
+                && other.comparator() == null) {
             comparator = set.comparator();
-        } else if (original instanceof PriorityQueue<?> queue && copy instanceof PriorityQueue<?> other && other.comparator() == null) {
+        } else if (original instanceof PriorityQueue<?> queue
+                && copy instanceof PriorityQueue<?> other
+                && other.comparator() == null) {
             comparator = queue.comparator();
         }
         return comparator instanceof Collator

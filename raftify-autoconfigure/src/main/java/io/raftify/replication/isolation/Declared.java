@@ -17,15 +17,16 @@ import org.springframework.core.ResolvableType;
 /**
  * What a declared type guarantees about its values, which saves inspecting them.
  *
+ * @param raw a class that every value is an instance of
  * @param immutable whether every value is deeply immutable
  * @param mayBeState false for a container whose element type does not occur in the state
  * @param elements of a container, with the keys of a map before its values; empty if unknown
  */
-record Declared(boolean immutable, boolean mayBeState, List<Declared> elements) {
+record Declared(Class<?> raw, boolean immutable, boolean mayBeState, List<Declared> elements) {
 
-    static final Declared UNKNOWN = new Declared(false, true, List.of());
+    static final Declared UNKNOWN = new Declared(Object.class, false, true, List.of());
 
-    private static final Declared IMMUTABLE = new Declared(true, false, List.of());
+    private static final Declared IMMUTABLE = new Declared(Object.class, true, false, List.of());
 
     private static final List<Class<?>> CONTAINERS = List.of(
             Map.class,
@@ -49,6 +50,7 @@ record Declared(boolean immutable, boolean mayBeState, List<Declared> elements) 
         }
         List<ResolvableType> elements = depth < MAX_DEPTH ? elementsOf(type) : List.of();
         return new Declared(
+                type.toClass(),
                 false,
                 elements.stream().allMatch(element -> state.overlaps(element.toClass())),
                 elements.stream().map(element -> of(element, state, depth + 1)).toList());

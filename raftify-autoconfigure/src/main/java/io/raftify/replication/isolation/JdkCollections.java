@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.LinkedList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
@@ -26,6 +27,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.regex.Pattern;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.LinkedCaseInsensitiveMap;
 
 /** Finds the collection that behaves like another one or like a view. It never calls a mutator of the original. */
 final class JdkCollections {
@@ -91,7 +93,10 @@ final class JdkCollections {
             return known.getConstructor().newInstance();
         } else if (container instanceof Map<?, ?> map) {
             Spliterator<?> keys = map.keySet().spliterator();
-            return isSorted(keys) ? new TreeMap<>(keys.getComparator()) : new LinkedHashMap<>();
+            if (isSorted(keys)) {
+                return new TreeMap<>(keys.getComparator());
+            }
+            return ignoresCase(map) ? new LinkedCaseInsensitiveMap<>(Locale.ROOT) : new LinkedHashMap<>();
         } else if (container instanceof Set<?> set) {
             Spliterator<?> elements = set.spliterator();
             return isSorted(elements) ? new TreeSet<>(elements.getComparator()) : new LinkedHashSet<>();
@@ -102,6 +107,21 @@ final class JdkCollections {
     /** A wrapper hides that its collection is sorted, but lookups still depend on the comparator. */
     private static boolean isSorted(Spliterator<?> elements) {
         return elements.hasCharacteristics(Spliterator.SORTED) && elements.getComparator() != null;
+    }
+
+    /** A wrapper also hides a map such as Spring's for headers and result rows. One lookup shows it. */
+    private static boolean ignoresCase(Map<?, ?> map) {
+        for (Object key : map.keySet()) {
+            if (!(key instanceof String text)) {
+                return false;
+            }
+            String upper = text.toUpperCase(Locale.ROOT);
+            String other = upper.equals(text) ? text.toLowerCase(Locale.ROOT) : upper;
+            if (!other.equals(text)) {
+                return map.containsKey(other) && map.keySet().stream().noneMatch(other::equals);
+            }
+        }
+        return false;
     }
 
     static Object unmodifiable(Object copy, Object original) {

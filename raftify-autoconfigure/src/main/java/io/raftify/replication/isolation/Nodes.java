@@ -1,6 +1,7 @@
 package io.raftify.replication.isolation;
 
 import io.raftify.replication.encoding.ImmutableTypes;
+import io.raftify.replication.graph.Contents;
 import io.raftify.replication.stored.RangeMap;
 import java.io.InputStream;
 import java.lang.reflect.Modifier;
@@ -34,6 +35,7 @@ final class Nodes {
         COLLECTION,
         JDK,
         THROWABLE,
+        HANDLE,
         OBJECT
     }
 
@@ -87,6 +89,7 @@ final class Nodes {
             case COLLECTION -> RangeMap.isView(value) ? null : CollectionNode.of(value, type);
             case JDK -> ofJdk(value, type);
             case THROWABLE -> new ThrowableNode((Throwable) value, layoutOf(actual));
+            case HANDLE -> ofHandle(value);
             case OBJECT -> RangeMap.isView(value) ? null : ofObject(value, type);
         };
     }
@@ -98,13 +101,30 @@ final class Nodes {
             return Kind.SHARED;
         } else if (Throwable.class.isAssignableFrom(type)) {
             return Kind.THROWABLE;
+        } else if (Handles.isHandle(type) && !state.declares(type) && (!isJdk(type) || isContainer(type))) {
+            return Kind.HANDLE;
         } else if (isContainer(type) && (isJdk(type) || isUnnamedView(type))) {
             return Kind.COLLECTION;
-        } else if (isJdk(type)) {
-            return Kind.JDK;
         }
-        boolean resource = AutoCloseable.class.isAssignableFrom(type) && !state.includes(type);
-        return resource ? Kind.SHARED : Kind.OBJECT;
+        return isJdk(type) ? Kind.JDK : Kind.OBJECT;
+    }
+
+    private @Nullable Node ofHandle(Object handle) throws IllegalAccessException {
+        if (!services.contains(handle) && !replicatedBeans.contains(handle)) {
+            Class<?> actual = handle.getClass();
+            if (Handles.holds(
+                    isJdk(actual) ? Contents.of(handle) : layoutOf(actual).read(handle), this::isEntity)) {
+                throw new NotCopyableException(
+                        actual.getName()
+                                + " is a resource or is shared between threads, and holds a part of the state; fill it with the result of a query");
+            }
+        }
+        return null;
+    }
+
+    private boolean isEntity(Object value) {
+        Class<?> actual = value.getClass();
+        return state.declares(actual) && !isJdk(actual) && !(value instanceof Enum<?>) && layoutOf(actual).mutableState;
     }
 
     /** No caller can depend on such a class, and it often holds the bean that created it. */
@@ -140,7 +160,7 @@ final class Nodes {
         if (layout.closedSuperclass != null && isContainer(actual)) {
             return CollectionNode.ofSubclass(value, type, layout);
         }
-        Node node = new ObjectNode(value, layout);
+        Node node = new ObjectNode(value, type, layout);
         for (int i = 0; i < node.parts.length; i++) {
             boolean captured = actual.isHidden() || layout.slots.get(i).field().isSynthetic();
             if (captured && replicatedBeans.contains(node.parts[i])) {

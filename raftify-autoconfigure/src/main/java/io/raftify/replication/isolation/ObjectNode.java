@@ -1,9 +1,14 @@
 package io.raftify.replication.isolation;
 
+import io.raftify.replication.encoding.Differences;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.objenesis.Objenesis;
 import org.springframework.objenesis.SpringObjenesis;
@@ -28,10 +33,13 @@ final class ObjectNode extends Node {
         }
     };
 
+    private final Declared declared;
     private final Layout layout;
+    private @Nullable Object allocated;
 
-    ObjectNode(Object original, Layout layout) throws IllegalAccessException {
+    ObjectNode(Object original, Declared declared, Layout layout) throws IllegalAccessException {
         super(original, layout.mutableState, layout.read(original));
+        this.declared = declared;
         this.layout = layout;
     }
 
@@ -53,7 +61,7 @@ final class ObjectNode extends Node {
         if (type.isRecord()) {
             return null;
         }
-        Object allocated = OBJENESIS.newInstance(type);
+        allocated = OBJENESIS.newInstance(type);
         // In a cycle, a hash code may be computed before the parts are copied.
         layout.write(allocated, parts);
         return allocated;
@@ -64,19 +72,37 @@ final class ObjectNode extends Node {
         if (original instanceof Record) {
             return buildRecord(copiedParts);
         }
-        Object allocated = Objects.requireNonNull(copy);
-        if (replaced) {
-            layout.write(allocated, copiedParts);
+        Object target = Objects.requireNonNull(allocated);
+        if (!replaced) {
+            return target;
         }
-        return allocated;
+        layout.write(target, copiedParts);
+        return findsItsKeys(target) ? target : rehashed(target);
+    }
+
+    /** The hash table of another library is outdated if its keys were copied and hash by identity. */
+    private static boolean findsItsKeys(Object copy) {
+        if (copy instanceof Map<?, ?> map) {
+            return map.keySet().stream().allMatch(map::containsKey);
+        }
+        return !(copy instanceof Set<?> set) || set.stream().allMatch(set::contains);
+    }
+
+    private Object rehashed(Object table) {
+        Object rehashed =
+                table instanceof Map<?, ?> map ? new LinkedHashMap<>(map) : new LinkedHashSet<>((Set<?>) table);
+        if (declared.raw() == Object.class || !declared.raw().isInstance(rehashed)) {
+            throw new NotCopyableException("a copy of " + table.getClass().getName()
+                    + " would not find its keys; declare it as a Set or Map, or give the keys equals and hashCode");
+        }
+        return rehashed;
     }
 
     private Object buildRecord(@Nullable Object[] components) throws ReflectiveOperationException {
         Object record = CANONICAL.get(original.getClass()).newInstance(components);
         @Nullable Object[] stored = layout.read(record);
         for (int i = 0; i < stored.length; i++) {
-            // A component that is not even equal to its copy has no equals to check a defensive copy with.
-            if (!Objects.deepEquals(stored[i], components[i]) && Objects.deepEquals(components[i], parts[i])) {
+            if (Differences.between(components[i], stored[i]) != null) {
                 throw new NotCopyableException("the constructor of "
                         + original.getClass().getName() + " changes the component '"
                         + layout.slots.get(i).field().getName() + "' each time; move that step to a factory method");

@@ -22,9 +22,13 @@ public final class StateTypes {
 
     /** Whether an object of exactly this class can be part of the state. */
     boolean includes(Class<?> type) {
-        return open
-                || included.computeIfAbsent(
-                        type, key -> declared.stream().anyMatch(each -> each.isAssignableFrom(key)));
+        return open || declares(type);
+    }
+
+    /** Whether the state names this class or a supertype other than {@code Object}. */
+    boolean declares(Class<?> type) {
+        return included.computeIfAbsent(
+                type, key -> declared.stream().anyMatch(each -> each != Object.class && each.isAssignableFrom(key)));
     }
 
     /** Whether a variable of this type can refer to a part of the state. */

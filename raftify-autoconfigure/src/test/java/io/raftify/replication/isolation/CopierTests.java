@@ -3,9 +3,13 @@ package io.raftify.replication.isolation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Multimap;
 import io.raftify.replication.encoding.ContainerKind;
 import io.raftify.replication.graph.Contents;
 import java.util.AbstractList;
@@ -23,6 +27,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -46,6 +51,7 @@ import org.springframework.core.ResolvableType;
 import org.springframework.http.ResponseEntity;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.LinkedCaseInsensitiveMap;
+import org.springframework.web.context.request.async.DeferredResult;
 
 @NullMarked
 class CopierTests {
@@ -75,7 +81,7 @@ class CopierTests {
     private final Object service = new Report(new ArrayList<>());
 
     private final Isolation isolation = new Isolation(
-            new StateTypes(Set.of(Item.class, Set.class, int.class, String.class, byte[].class), false),
+            new StateTypes(Set.of(Item.class, Set.class, Queue.class, int.class, String.class, byte[].class), false),
             List.of(service),
             List.of());
 
@@ -172,7 +178,8 @@ class CopierTests {
         PriorityQueue<Item> queue = new PriorityQueue<>(Comparator.reverseOrder());
         queue.addAll(List.of(new Item(1), new Item(2)));
 
-        List<Map<String, Integer>> copies = copy(List.of(sorted, Collections.unmodifiableMap(sorted), linked));
+        List<Map<String, Integer>> copies =
+                copy(List.of(sorted, Collections.unmodifiableMap(sorted), linked, Collections.unmodifiableMap(linked)));
         sorted.clear();
         linked.clear();
 
@@ -360,6 +367,51 @@ class CopierTests {
 
         assertThat(copy(new Escaped("a&b", item)).text()).isEqualTo("a&amp;b");
         assertThat(isolation.warning()).contains("Escaped changes the component 'text'");
+    }
+
+    record Newest(List<Item> items) {
+        Newest {
+            items = new ArrayList<>(items);
+            Collections.reverse(items);
+        }
+    }
+
+    @Test
+    void aConstructorThatReordersEntitiesIsNotRunTwice() {
+        assertThat(copy(new Newest(List.of(new Item(1), new Item(2)))).items()).hasToString("[item 2, item 1]");
+        assertThat(isolation.warning()).contains("Newest changes the component 'items'");
+    }
+
+    record Indexed(Set<Item> set, Map<Item, String> map, Multimap<Item, String> multimap) {}
+
+    @Test
+    void hashTablesOfAnotherLibraryFindTheirCopiedKeys() {
+        List<Item> items = IntStream.range(0, 50).mapToObj(Item::new).toList();
+        Multimap<Item, String> multimap = ArrayListMultimap.create();
+        items.forEach(item -> multimap.put(item, "a"));
+
+        Indexed copy = copy(new Indexed(ImmutableSet.copyOf(items), Maps.toMap(items, item -> "a"), multimap));
+
+        assertThat(copy.set()).hasSize(50).doesNotContainAnyElementsOf(items);
+        for (Item item : copy.set()) {
+            assertThat(copy.set().contains(item)).isTrue();
+            assertThat(copy.map().get(item)).isEqualTo("a");
+            assertThat(copy.multimap().get(item)).containsExactly("a");
+        }
+        assertThat(isolation.warning()).isNull();
+    }
+
+    @Test
+    void aHandleIsSharedAndReportedOnlyIfItHoldsAnEntity() {
+        DeferredResult<List<Object>> plain = new DeferredResult<>();
+        DeferredResult<List<Object>> leaking = new DeferredResult<>();
+        plain.setResult(new ArrayList<>(List.of("a")));
+        leaking.setResult(List.of(new Item(1)));
+
+        assertThat(copy(plain)).isSameAs(plain);
+        assertThat(isolation.warning()).isNull();
+        assertThat(copy(leaking)).isSameAs(leaking);
+        assertThat(isolation.warning()).contains("DeferredResult is a resource or is shared between threads");
     }
 
     @Test
