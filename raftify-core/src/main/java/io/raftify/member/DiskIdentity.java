@@ -458,6 +458,11 @@ final class DiskIdentity {
         return reports.excludeVoter(self) && storedIndex.getAsLong() == 0;
     }
 
+    /** A learner that lost its disk does not wait. A member that was removed just before it lost its disk does. */
+    boolean waitsToBeAdded() {
+        return isJoining() && (!reentering() || !reports.members().contains(self));
+    }
+
     /** Whether this member and all that it lists are empty. */
     boolean findsNoCluster() {
         return storedIndex.getAsLong() == 0

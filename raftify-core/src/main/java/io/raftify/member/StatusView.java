@@ -109,7 +109,7 @@ final class StatusView {
         if (newCluster.refusal() != null) {
             warnings.put("restored", PeerRefusal.RESTORED.explain(settings.nodeId()));
         }
-        if (diskIdentity.isJoining() && !diskIdentity.reentering()) {
+        if (diskIdentity.waitsToBeAdded()) {
             warnings.put(
                     "notAMember",
                     settings.nodeId() + " is not a member of the running cluster. Run 'raftify add " + settings.nodeId()

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.raftify.node.ClusterChange;
+import io.raftify.node.RaftNode;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -59,6 +61,30 @@ class JoinTests {
             cluster.awaitAgreement("a", "b");
             assertThat(cluster.running())
                     .allSatisfy(member -> assertThat(member.node.warnings()).doesNotContainKey("noCluster"));
+        }
+    }
+
+    /** Its peers still know its former disk, so it also rejoins. */
+    @Test
+    void aMemberThatRestartsEmptyRightAfterItsRemovalAsksToBeAdded() throws Exception {
+        try (TestCluster cluster = cluster().startAll()) {
+            cluster.leader().write("a");
+            RaftNode n1 = cluster.member("n1").node;
+            cluster.stop("n3");
+            cluster.wipe("n3");
+            n1.change(ClusterChange.remove("n3"), TestCluster.DEADLINE).get(1, TimeUnit.MINUTES);
+
+            TestCluster.Member outside = cluster.start("n3");
+
+            await().atMost(TestCluster.DEADLINE)
+                    .until(() -> outside.node.warnings().containsKey("notAMember"));
+            await().during(Duration.ofSeconds(1))
+                    .until(() -> outside.node.warnings().containsKey("notAMember"));
+            n1.change(ClusterChange.add("n3", cluster.address("n3")), TestCluster.DEADLINE)
+                    .get(1, TimeUnit.MINUTES);
+            cluster.awaitAgreement("a");
+            await().atMost(TestCluster.DEADLINE)
+                    .until(() -> outside.node.warnings().isEmpty());
         }
     }
 
