@@ -1,4 +1,4 @@
-package io.raftify.sample;
+package io.raftify.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
