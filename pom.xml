@@ -30,6 +30,7 @@
     <module>raftify-cli</module>
     <module>raftify-chaos</module>
     <module>sample-app</module>
+    <module>raftify-system-tests</module>
     <module>raftify-compatibility</module>
   </modules>
 

@@ -46,11 +46,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.testcontainers</groupId>
-      <artifactId>testcontainers-junit-jupiter</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
       <scope>runtime</scope>
@@ -79,6 +74,8 @@
         <artifactId>spring-boot-maven-plugin</artifactId>
         <configuration>
           <mainClass>io.raftify.sample.SampleApplication</mainClass>
+          <!-- other modules get the plain classes, since an executable jar is no library -->
+          <attach>false</attach>
         </configuration>
         <executions>
           <execution>
@@ -89,65 +86,6 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- tests of members wait most of the time: for elections, deadlines, disks -->
-          <forkCount>2</forkCount>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <!-- the executable jar is what the drills start as processes; it is no class path -->
-          <classesDirectory>${project.build.outputDirectory}</classesDirectory>
-          <trimStackTrace>false</trimStackTrace>
-          <redirectTestOutputToFile>true</redirectTestOutputToFile>
-          <systemPropertyVariables>
-            <sample.jar>${project.build.directory}/${project.build.finalName}.jar</sample.jar>
-            <sample.work>${project.build.directory}/drills</sample.work>
-            <raftify.program>${project.basedir}/../raftify-cli/raftify</raftify.program>
-          </systemPropertyVariables>
-        </configuration>
-        <executions>
-          <execution>
-            <id>drills</id>
-            <goals>
-              <goal>integration-test</goal>
-              <goal>verify</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <!-- Only slow tests call the CLI. Without them, the two modules build in parallel. -->
-      <id>full</id>
-      <activation>
-        <property>
-          <name>test</name>
-        </property>
-      </activation>
-      <dependencies>
-        <dependency>
-          <!-- drills call the program: it has to be built first, and is no library -->
-          <groupId>io.raftify</groupId>
-          <artifactId>raftify-cli</artifactId>
-          <version>${project.version}</version>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-      </dependencies>
-    </profile>
-  </profiles>
 </project>

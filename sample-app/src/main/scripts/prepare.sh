@@ -27,22 +27,24 @@ find_java() {
   [ "$version" -ge 17 ] || fail "$java is version $version; 17 or later is needed. Set JAVA_HOME to a newer JDK."
 }
 
-# True if anything that goes into the jar is newer than it. Test sources count: the drills are among them.
+# True if a jar is missing, or if anything that goes into the jar of module $1 is newer than it.
 out_of_date() {
-  [ -f "$jar" ] || return 0
-  [ -n "$(find "$root/pom.xml" "$root"/raftify-*/pom.xml "$root"/raftify-*/src/main "$here/pom.xml" "$here/src" \
-    -type f -newer "$jar" 2>/dev/null | head -n 1)" ]
+  local built="$root/$1/target/$1.jar"
+  [ -f "$jar" ] && [ -f "$built" ] || return 0
+  [ -n "$(find "$root/pom.xml" "$root"/raftify-*/pom.xml "$root"/raftify-*/src/main "$here/pom.xml" "$here/src/main" "$root/$1/src" \
+    -type f -newer "$built" 2>/dev/null | head -n 1)" ]
 }
 
+# Builds module $1 and the CLI.
 build() {
-  if ! out_of_date; then
+  if ! out_of_date "$1"; then
     return
   fi
   echo "Building the sample with ./mvnw (the first time this downloads what the build needs) …"
   mkdir -p "$here/target"
   local log="$here/target/build.log"
   # Tests are compiled, since the drills are among them, but not run: that is what ./mvnw verify is for.
-  (cd "$root" && ./mvnw -B -ntp -pl sample-app,raftify-cli -am -DskipTests -Dspotless.check.skip=true package) >"$log" 2>&1 &
+  (cd "$root" && ./mvnw -B -ntp -pl "$1,raftify-cli" -am -DskipTests -Dspotless.check.skip=true package) >"$log" 2>&1 &
   local maven=$!
   trap 'kill "$maven" 2>/dev/null; exit 130' INT TERM
   local shown=0 lines
@@ -61,12 +63,14 @@ build() {
     fail "The build failed; all of its output is in $log."
   fi
   # an unchanged jar keeps its date, and would look out of date for ever
-  touch "$jar"
+  touch "$root/$1/target/$1.jar"
 }
 
-# Runs a drill, see src/test/java/io/raftify/sample/drill. The drill is found beside the jar, the libraries in it.
+# Builds and runs a drill of raftify-system-tests. Its libraries come from the sample's jar.
 drill() {
-  exec "$java" -Dloader.path="$here/target/test-classes" -Dloader.main=io.raftify.sample.drill.Drill \
+  build raftify-system-tests
+  exec "$java" -Dloader.path="$root/raftify-system-tests/target/test-classes,$root/raftify-core/target/test-classes" \
+    -Dloader.main=io.raftify.sample.drill.Drill \
     -Dsample.jar="$jar" -Dsample.work="$here/target/drills" -Draftify.program="$root/raftify-cli/raftify" \
     -cp "$jar" org.springframework.boot.loader.launch.PropertiesLauncher "$@"
 }

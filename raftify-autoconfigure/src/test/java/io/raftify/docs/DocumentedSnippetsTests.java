@@ -39,7 +39,7 @@ class DocumentedSnippetsTests {
 
     private static final List<Path> SOURCES = List.of(
             Path.of("src/test/java/io/raftify/docs"),
-            Path.of("../sample-app/src/test/java/io/raftify/docs"),
+            Path.of("../raftify-system-tests/src/test/java/io/raftify/docs"),
             Path.of("../raftify-cli/src/test/java"),
             Path.of("../raftify-coordination/src/test/java"),
             Path.of("../raftify-test/src/test/java"));

@@ -1,4 +1,4 @@
-/** The application and tests shown in the README, docs/getting-started.md and docs/testing.md. */
+/** Checks of the manual, and the application and tests that it shows. */
 @NullMarked
 package io.raftify.docs;
 

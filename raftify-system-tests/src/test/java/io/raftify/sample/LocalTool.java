@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import io.raftify.member.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -28,7 +29,7 @@ public final class LocalTool implements AutoCloseable {
 
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private final int port = FreePorts.find(1).get(0);
+    private final int port = FreePorts.one();
     private final Process process;
 
     /** Starts the command, in which {@code {port}} stands for a free port. Its output goes to the build directory. */

@@ -1,5 +1,6 @@
 package io.raftify.sample;
 
+import io.raftify.member.FreePorts;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.RaftNode;
 import java.nio.file.Path;

@@ -14,16 +14,15 @@ import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
 import org.springframework.http.ProblemDetail;
-import org.springframework.test.context.DynamicPropertyRegistry;
-import org.springframework.test.context.DynamicPropertySource;
 import org.springframework.test.web.servlet.client.RestTestClient;
 
 /** What the box office answers over HTTP, asked of a cluster of one. Every test has a show of its own. */
 @SpringBootTest(
         webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT,
         properties = {
+            "raftify.standalone=true",
             "raftify.node-id=alone",
-            "raftify.storage.type=memory",
+            "raftify.data-dir=",
             "raftify.proposal.timeout=30s",
             "raftify.read.timeout=30s"
         })
@@ -34,13 +33,6 @@ class BoxOfficeOverHttpTest {
     private int port;
 
     private RestTestClient http;
-
-    /** Without a profile, application.yml knows of no members. */
-    @DynamicPropertySource
-    static void aClusterOfOne(DynamicPropertyRegistry registry) {
-        int memberPort = FreePorts.find(1).get(0);
-        registry.add("raftify.cluster.peers.alone", () -> "127.0.0.1:" + memberPort);
-    }
 
     @BeforeAll
     void waitUntilReady() {

@@ -7,7 +7,7 @@ import com.github.dockerjava.api.model.ContainerNetwork;
 import com.github.dockerjava.api.model.ExposedPort;
 import com.github.dockerjava.api.model.PortBinding;
 import com.github.dockerjava.api.model.Ports;
-import io.raftify.sample.FreePorts;
+import io.raftify.member.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,7 +40,7 @@ class ContainersIT {
     private static final List<String> IDS = List.of("n1", "n2", "n3");
 
     private final ImageFromDockerfile image = new ImageFromDockerfile()
-            .withFileFromPath("Dockerfile", Path.of("Dockerfile"))
+            .withFileFromPath("Dockerfile", Path.of("../sample-app/Dockerfile"))
             .withFileFromPath("target/sample-app.jar", Path.of(System.getProperty("sample.jar")));
 
     private final Network outside = Network.newNetwork();

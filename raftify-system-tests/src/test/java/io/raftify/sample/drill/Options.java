@@ -55,7 +55,7 @@ record Options(
                 number(given, "ports-base", 0),
                 Duration.ofMillis(number(given, "election-timeout-ms", 1_000)),
                 storage(given),
-                Path.of(text(given, "jar", System.getProperty("sample.jar", "target/sample-app.jar")))
+                Path.of(text(given, "jar", System.getProperty("sample.jar", "../sample-app/target/sample-app.jar")))
                         .toAbsolutePath(),
                 Path.of(text(given, "work", System.getProperty("sample.work", "target/drills")))
                         .toAbsolutePath()

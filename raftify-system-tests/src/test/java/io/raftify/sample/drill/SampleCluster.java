@@ -1,6 +1,6 @@
 package io.raftify.sample.drill;
 
-import io.raftify.sample.FreePorts;
+import io.raftify.member.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
