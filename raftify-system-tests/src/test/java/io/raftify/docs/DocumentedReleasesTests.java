@@ -1,0 +1,33 @@
+package io.raftify.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Pages call a release by its name, because a commit hash does not tell a reader which release is older. */
+class DocumentedReleasesTests {
+
+    /** The first seven digits also match every longer form of a hash. */
+    @ParameterizedTest
+    @ValueSource(strings = {"bc57241", "8d85181", "6886a1c"})
+    void onlyTheUpgradePageNamesTheCommitOfARelease(String commit) throws IOException {
+        Pattern hash = Pattern.compile(commit);
+        List<String> pagePerMention = new ArrayList<>();
+        for (Path page : DocumentationTest.pages()) {
+            hash.matcher(Files.readString(page))
+                    .results()
+                    .forEach(mention -> pagePerMention.add(page.getFileName().toString()));
+        }
+
+        assertThat(pagePerMention)
+                .as("Mentions of %s. Write the name that docs/rolling-upgrades.md gives the release", commit)
+                .containsExactly("rolling-upgrades.md");
+    }
+}
