@@ -6,7 +6,7 @@ import com.alipay.sofa.jraft.entity.LocalStorageOutter.StablePBMeta;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
-import io.raftify.member.Consensus;
+import io.raftify.member.ExactlyOnce;
 import io.raftify.member.Membership;
 import io.raftify.member.SnapshotFile;
 import io.raftify.node.CommittedCommand;
@@ -136,7 +136,7 @@ public record MemberFiles(Path dataDir) {
         long index = entry.getId().getIndex();
         long term = entry.getId().getTerm();
         CommittedCommand command = entry.getType() == EntryType.ENTRY_TYPE_DATA
-                ? new Consensus.Entry(term, entry.getData()).command(index)
+                ? ExactlyOnce.read(index, term, entry.getData())
                 : null;
         if (command == null) {
             Membership members = EntryLog.isConfiguration(entry) ? members(entry) : null;

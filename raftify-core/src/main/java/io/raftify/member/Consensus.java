@@ -2,7 +2,6 @@ package io.raftify.member;
 
 import com.google.protobuf.ByteString;
 import io.raftify.node.ClusterChange;
-import io.raftify.node.CommittedCommand;
 import io.raftify.node.NodeStartException;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.Role;
@@ -70,13 +69,7 @@ public interface Consensus {
     @Nullable Entry entry(long index);
 
     /** An entry of the log. */
-    record Entry(long term, ByteBuffer bytes) {
-
-        /** What it gives the state machine, but for its time, which is the proposer's; null if it holds no command. */
-        public @Nullable CommittedCommand command(long index) {
-            return ExactlyOnce.read(index, term, bytes);
-        }
-    }
+    record Entry(long term, ByteBuffer bytes) {}
 
     /** What this member is now. */
     Role role();

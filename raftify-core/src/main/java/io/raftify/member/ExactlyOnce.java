@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Gives each command to the state machine once, however often it stands in the log, and answers every other entry of it with what
  * became of it then. The same on every member at the same index. Used by the thread that applies.
  */
-final class ExactlyOnce {
+public final class ExactlyOnce {
 
     private final StateMachine stateMachine;
     private final FormatLevel format;
@@ -100,8 +100,8 @@ final class ExactlyOnce {
         };
     }
 
-    /** See {@link Consensus.Entry#command}. */
-    static @Nullable CommittedCommand read(long index, long term, ByteBuffer bytes) {
+    /** The command in a log entry, with the proposer's time instead of the log time; null if the entry holds none. */
+    public static @Nullable CommittedCommand read(long index, long term, ByteBuffer bytes) {
         Entry entry = parse(index, bytes);
         return entry.hasCommand()
                 ? command(index, term, entry.getProposedAtMillis(), CommandId.of(entry), entry)

@@ -1,10 +1,8 @@
 package io.raftify.member;
 
-import io.raftify.node.NodeStartException;
 import io.raftify.node.ProposalRejectedException;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.storage.DataDirectory;
-import io.raftify.storage.DurableFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -27,9 +25,6 @@ final class NewCluster {
 
     private static final Logger log = LoggerFactory.getLogger(NewCluster.class);
 
-    /** In a data directory that comes from a backup. */
-    private static final String NOTE = "restored.txt";
-
     private final String self;
     private final DiskIdentity diskIdentity;
     private final Consensus consensus;
@@ -42,7 +37,7 @@ final class NewCluster {
         this.self = settings.nodeId();
         this.diskIdentity = diskIdentity;
         this.consensus = consensus;
-        this.note = settings.dataDir() == null ? null : settings.dataDir().resolve(NOTE);
+        this.note = settings.dataDir() == null ? null : settings.dataDir().resolve(SnapshotDirectory.RESTORED_NOTE);
         this.restored = note != null && !Files.notExists(note);
         if (restored) {
             log.warn("Member {} has its state from a backup, and waits to begin a new cluster: raftify recover", self);
@@ -88,26 +83,12 @@ final class NewCluster {
         restored = false;
     }
 
-    /** Rejects a partly unpacked backup, from which a cluster would begin with no state. */
-    static void checkBackup(Path dataDir, Path snapshots) throws IOException {
-        Path note = dataDir.resolve(NOTE);
-        if (DurableFiles.exists(note)) {
-            if (SnapshotFile.newest(snapshots) == null) {
-                throw new NodeStartException(
-                        NodeStartException.Reason.CORRUPT,
-                        "The backup in " + dataDir + " is incomplete: it has " + NOTE + " but no snapshot. Unpack it"
-                                + " again into an empty directory.");
-            }
-            DurableFiles.sync(note);
-        }
-    }
-
     /** Writes the newest of the engine's snapshots. */
     static void backUp(Path snapshots, String about, ReplicaTables tables, OutputStream out) throws IOException {
         try (OpenSnapshot snapshot = OpenSnapshot.newest(snapshots, tables)) {
             ZipOutputStream zip = new ZipOutputStream(out);
             zip.setLevel(Deflater.BEST_SPEED);
-            zip.putNextEntry(new ZipEntry(NOTE));
+            zip.putNextEntry(new ZipEntry(SnapshotDirectory.RESTORED_NOTE));
             zip.write(about.getBytes(StandardCharsets.UTF_8));
             for (Map.Entry<String, InputStream> file : snapshot.files().entrySet()) {
                 zip.putNextEntry(

@@ -485,7 +485,7 @@ final class RunningMember implements Replica, PeerRules {
         long last = Math.min(first + Math.min(entries, RaftNode.MOST_ENTRIES) - 1, applied.known());
         for (long index = first; index <= last; index++) {
             Consensus.Entry entry = consensus.entry(index);
-            CommittedCommand command = entry == null ? null : entry.command(index);
+            CommittedCommand command = entry == null ? null : ExactlyOnce.read(index, entry.term(), entry.bytes());
             if (command != null) {
                 commands.add(command);
             }

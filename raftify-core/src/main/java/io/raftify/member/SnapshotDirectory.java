@@ -2,6 +2,7 @@ package io.raftify.member;
 
 import io.raftify.node.NodeStartException;
 import io.raftify.node.RaftNodeSettings;
+import io.raftify.storage.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -19,6 +20,9 @@ import org.slf4j.LoggerFactory;
  */
 record SnapshotDirectory(Path path, boolean temporary) {
 
+    /** The file that marks a data directory as coming from a backup. */
+    static final String RESTORED_NOTE = "restored.txt";
+
     private static final Logger log = LoggerFactory.getLogger(SnapshotDirectory.class);
 
     static SnapshotDirectory of(RaftNodeSettings settings) {
@@ -28,13 +32,27 @@ record SnapshotDirectory(Path path, boolean temporary) {
                 return new SnapshotDirectory(Files.createTempDirectory("raftify-" + settings.nodeId() + "-"), true);
             }
             Path snapshots = dataDir.resolve("snapshots");
-            NewCluster.checkBackup(dataDir, snapshots);
+            checkBackup(dataDir, snapshots);
             return new SnapshotDirectory(snapshots, false); // The engine creates it once the log has been checked.
         } catch (IOException notMade) {
             throw new NodeStartException(
                     NodeStartException.Reason.DIRECTORY_UNWRITABLE,
                     "The directory for snapshots in " + dataDir + " cannot be used: " + notMade.getMessage(),
                     notMade);
+        }
+    }
+
+    /** Rejects a partly unpacked backup, from which a cluster would begin with no state. */
+    private static void checkBackup(Path dataDir, Path snapshots) throws IOException {
+        Path note = dataDir.resolve(RESTORED_NOTE);
+        if (DurableFiles.exists(note)) {
+            if (SnapshotFile.newest(snapshots) == null) {
+                throw new NodeStartException(
+                        NodeStartException.Reason.CORRUPT,
+                        "The backup in " + dataDir + " is incomplete: it has " + RESTORED_NOTE + " but no snapshot. Unpack it"
+                                + " again into an empty directory.");
+            }
+            DurableFiles.sync(note);
         }
     }
 

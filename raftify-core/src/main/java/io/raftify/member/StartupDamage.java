@@ -13,7 +13,7 @@ final class StartupDamage {
     private StartupDamage() {}
 
     static boolean caused(NodeStartException rejected, Path dataDir) throws IOException {
-        if (DurableFiles.exists(dataDir.resolve("restored.txt"))
+        if (DurableFiles.exists(dataDir.resolve(SnapshotDirectory.RESTORED_NOTE))
                 || rejected.getCause() instanceof AccessDeniedException) {
             return false;
         }
