@@ -27,7 +27,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,7 +54,7 @@ final class Calls {
     private final String self;
     private final int maxSize;
     private final FailStop failStop;
-    private final Supplier<@Nullable String> leaderKnown;
+    private final KnownLeader leaderKnown;
     private final LongSupplier applied;
     private final LongSupplier time;
     private final Leader own;
@@ -66,29 +65,20 @@ final class Calls {
     private volatile CallerSession session;
 
     /**
-     * @param leaderKnown the leader by node id, null if there is none; must not block
      * @param applied the last index that this member has applied
      * @param time for new entries, in milliseconds since 1970
      * @param own takes the commands when this member leads
      */
-    Calls(
-            RaftNodeSettings settings,
-            FailStop failStop,
-            Supplier<@Nullable String> leaderKnown,
-            LongSupplier applied,
-            LongSupplier time,
-            Leader own,
-            MemberTransport transport,
-            LostMajority lostMajority,
-            Pending pending) {
+    Calls(MemberContext context, LongSupplier applied, LongSupplier time, Leader own, LostMajority lostMajority, Pending pending) {
+        RaftNodeSettings settings = context.settings();
         this.self = settings.nodeId();
         this.maxSize = settings.maxProposalSize();
-        this.failStop = failStop;
-        this.leaderKnown = leaderKnown;
+        this.failStop = context.failStop();
+        this.leaderKnown = context.leader();
         this.applied = applied;
         this.time = time;
         this.own = own;
-        this.transport = transport;
+        this.transport = context.transport();
         this.lostMajority = lostMajority;
         this.pending = pending;
         this.gate = new PendingGate(settings.maxPendingProposals(), settings.maxPendingBytes());

@@ -20,8 +20,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,23 +35,16 @@ final class ChangeCoordinator implements AutoCloseable {
     private final PeerProbe probe;
     private final Consensus consensus;
     private final ChangeSteps steps;
-    private final Supplier<@Nullable String> leaderKnown;
+    private final KnownLeader leaderKnown;
 
-    ChangeCoordinator(
-            String self,
-            OperatorDecisions decisions,
-            PeerWatch peers,
-            PeerProbe probe,
-            Consensus consensus,
-            ChangeSteps steps,
-            Supplier<@Nullable String> leaderKnown) {
-        this.self = self;
-        this.decisions = decisions;
-        this.peers = peers;
-        this.probe = probe;
+    ChangeCoordinator(MemberContext context, Consensus consensus, PeerParts peers, ChangeSteps steps) {
+        this.self = context.self();
+        this.decisions = peers.members().decisions();
+        this.peers = peers.watch();
+        this.probe = peers.probe();
         this.consensus = consensus;
         this.steps = steps;
-        this.leaderKnown = leaderKnown;
+        this.leaderKnown = context.leader();
         this.leading = MemberThreads.pool(self + "-changing", 1, 16);
     }
 

@@ -43,25 +43,15 @@ final class ChangeSteps {
 
     private long nextTransfer = System.nanoTime();
 
-    ChangeSteps(
-            String self,
-            Members members,
-            PeerWatch peers,
-            PeerProbe probe,
-            Consensus consensus,
-            MemberTransport transport,
-            LeadershipTransfer transfer,
-            Duration electionTimeout,
-            Runnable appendNothing,
-            IntSupplier formatLevel) {
-        this.self = self;
-        this.members = members;
-        this.peers = peers;
-        this.probe = probe;
+    ChangeSteps(MemberContext context, Consensus consensus, PeerParts peers, LeadershipTransfer transfer, Runnable appendNothing, IntSupplier formatLevel) {
+        this.self = context.self();
+        this.members = peers.members();
+        this.peers = peers.watch();
+        this.probe = peers.probe();
         this.consensus = consensus;
-        this.transport = transport;
+        this.transport = context.transport();
         this.transfer = transfer;
-        this.electionTimeout = electionTimeout;
+        this.electionTimeout = context.settings().electionTimeout();
         this.appendNothing = appendNothing;
         this.formatLevel = formatLevel;
     }

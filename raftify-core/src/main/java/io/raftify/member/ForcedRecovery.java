@@ -8,7 +8,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Begins a {@link NewCluster} at the operator's request, unless that would create a second one. */
@@ -25,27 +24,18 @@ final class ForcedRecovery {
     private final MemberTransport transport;
     private final Consensus consensus;
     private final Executor disk;
-    private final Supplier<@Nullable String> leaderKnown;
+    private final KnownLeader leaderKnown;
 
-    ForcedRecovery(
-            String self,
-            NewCluster newCluster,
-            Members members,
-            PeerWatch peers,
-            DiskIdentity identity,
-            MemberTransport transport,
-            Consensus consensus,
-            Executor disk,
-            Supplier<@Nullable String> leaderKnown) {
-        this.self = self;
+    ForcedRecovery(MemberContext context, Consensus consensus, PeerParts peers, NewCluster newCluster) {
+        this.self = context.self();
         this.newCluster = newCluster;
-        this.members = members;
-        this.peers = peers;
-        this.identity = identity;
-        this.transport = transport;
+        this.members = peers.members();
+        this.peers = peers.watch();
+        this.identity = peers.identity();
+        this.transport = context.transport();
         this.consensus = consensus;
-        this.disk = disk;
-        this.leaderKnown = leaderKnown;
+        this.disk = context.disk();
+        this.leaderKnown = context.leader();
     }
 
     CompletableFuture<Void> recover() {

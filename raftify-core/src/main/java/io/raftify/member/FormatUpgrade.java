@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,8 +32,6 @@ final class FormatUpgrade {
     private final Members members;
     private final PeerWatch peers;
     private final DiskIdentity identity;
-    private final Supplier<Calls> calls;
-    private final Reads reads;
 
     private volatile boolean leading;
     private volatile long leadingSince;
@@ -44,23 +41,13 @@ final class FormatUpgrade {
 
     private @Nullable FormatStatus logged;
 
-    FormatUpgrade(
-            String self,
-            int limit,
-            ExactlyOnce state,
-            Members members,
-            PeerWatch peers,
-            DiskIdentity identity,
-            Supplier<Calls> calls,
-            Reads reads) {
+    FormatUpgrade(String self, int limit, ExactlyOnce state, PeerParts peers) {
         this.self = self;
         this.limit = limit;
         this.state = state;
-        this.members = members;
-        this.peers = peers;
-        this.identity = identity;
-        this.calls = calls;
-        this.reads = reads;
+        this.members = peers.members();
+        this.peers = peers.watch();
+        this.identity = peers.identity();
     }
 
     int level() {
@@ -155,7 +142,7 @@ final class FormatUpgrade {
     }
 
     /** Completes with false if no member offers a higher level. */
-    CompletableFuture<Boolean> upgrade(Duration timeout) {
+    CompletableFuture<Boolean> upgrade(Calls calls, Reads reads, Duration timeout) {
         long deadline = System.nanoTime() + timeout.toNanos();
         CompletableFuture<Boolean> result = new CompletableFuture<>();
         CompletableFuture<?> unused = reads.readIndex(timeout)
@@ -164,7 +151,7 @@ final class FormatUpgrade {
                             "Format level not raised: the current level cannot be confirmed. " + failure.getMessage());
                 })
                 .thenCompose(index -> survey(deadline))
-                .thenCompose(offers -> raise(offers, deadline))
+                .thenCompose(offers -> raise(calls, reads, offers, deadline))
                 .handle((raised, failure) ->
                         failure == null ? result.complete(raised) : result.completeExceptionally(failure.getCause()));
         return result;
@@ -187,7 +174,7 @@ final class FormatUpgrade {
                 });
     }
 
-    private CompletableFuture<Boolean> raise(Map<String, Integer> offers, long deadline) {
+    private CompletableFuture<Boolean> raise(Calls calls, Reads reads, Map<String, Integer> offers, long deadline) {
         int level = level();
         if (Collections.max(offers.values()) <= level) {
             return CompletableFuture.completedFuture(false);
@@ -197,8 +184,7 @@ final class FormatUpgrade {
             throw rejection(offers, level);
         }
         // The entry has no command and so no result; the read tells whether it was applied.
-        return calls.get()
-                .raiseFormatLevel(target, state.hasTablesInHeap(), remaining(deadline))
+        return calls.raiseFormatLevel(target, state.hasTablesInHeap(), remaining(deadline))
                 .handle((none, ended) -> ended)
                 .thenCompose(ended -> reads.readIndex(remaining(deadline)).handle((index, unread) -> {
                     if (level() < target) {

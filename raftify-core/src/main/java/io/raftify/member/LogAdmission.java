@@ -14,18 +14,11 @@ final class LogAdmission implements Calls.Leader {
     private final ClusterTime time;
     private final FormatUpgrade format;
 
-    LogAdmission(
-            String self,
-            Parking parking,
-            DiskRoom room,
-            Checkpoints checkpoints,
-            Consensus consensus,
-            ClusterTime time,
-            FormatUpgrade format) {
+    LogAdmission(String self, Consensus consensus, ApplyParts apply, ClusterTime time, FormatUpgrade format) {
         this.self = self;
-        this.parking = parking;
-        this.room = room;
-        this.checkpoints = checkpoints;
+        this.parking = apply.parking();
+        this.room = apply.room();
+        this.checkpoints = apply.applier().checkpoints();
         this.consensus = consensus;
         this.time = time;
         this.format = format;

@@ -84,9 +84,10 @@ final class Member implements RaftNode {
         this.stateMachine = stateMachine;
         this.listeners = new Listeners(settings.nodeId());
         this.announcements = new Announcements(listeners::announced);
-        this.runs = new MemberRuns(settings, stateMachine, parts, failStop, (store, ofRun) -> {
-            RunningMember member = new RunningMember(
-                    settings, stateMachine, store, parts, ofRun, listeners, announcements, clock, formatLimit);
+        MemberSetup setup = new MemberSetup(
+                settings, stateMachine, parts.stores(), parts.transports(), parts.engines(), clock, listeners, announcements);
+        this.runs = new MemberRuns(setup, failStop, (store, ofRun) -> {
+            RunningMember member = new RunningMember(setup, store, ofRun, formatLimit);
             formatLevel = member.format()::level;
             return member;
         });
@@ -305,7 +306,7 @@ final class Member implements RaftNode {
     public CompletableFuture<Boolean> upgradeFormat(Duration timeout) {
         Duration patience = bounded(timeout);
         return serve(
-                member -> member.format().upgrade(patience),
+                member -> member.upgradeFormat(patience),
                 absent -> new NodeStoppedException("Format level not raised: " + absent + "."));
     }
 

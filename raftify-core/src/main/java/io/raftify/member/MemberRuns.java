@@ -3,7 +3,6 @@ package io.raftify.member;
 import io.raftify.node.NodeStoppedException;
 import io.raftify.node.PeerAddress;
 import io.raftify.node.RaftNodeSettings;
-import io.raftify.node.StateMachine;
 import io.raftify.storage.MemberStore;
 import io.raftify.storage.RepairEvidence;
 import io.raftify.transport.MemberTransport;
@@ -21,8 +20,7 @@ final class MemberRuns {
     record Run(RunningMember member, FailStop failStop, RepairConsent consent) {}
 
     private final RaftNodeSettings settings;
-    private final StateMachine stateMachine;
-    private final MemberParts parts;
+    private final MemberSetup setup;
     private final BiFunction<MemberStore, FailStop, RunningMember> factory;
 
     private volatile @Nullable Run current;
@@ -36,15 +34,9 @@ final class MemberRuns {
 
     private boolean closed;
 
-    MemberRuns(
-            RaftNodeSettings settings,
-            StateMachine stateMachine,
-            MemberParts parts,
-            FailStop first,
-            BiFunction<MemberStore, FailStop, RunningMember> factory) {
-        this.settings = settings;
-        this.stateMachine = stateMachine;
-        this.parts = parts;
+    MemberRuns(MemberSetup setup, FailStop first, BiFunction<MemberStore, FailStop, RunningMember> factory) {
+        this.settings = setup.settings();
+        this.setup = setup;
         this.failStop = first;
         this.factory = factory;
     }
@@ -70,7 +62,7 @@ final class MemberRuns {
 
     synchronized void start() {
         requireOpen();
-        MemberStore store = parts.stores().apply(settings);
+        MemberStore store = setup.stores().apply(settings);
         try {
             failStop.watch(store);
             RunningMember member = factory.apply(store, failStop);
@@ -78,7 +70,7 @@ final class MemberRuns {
             current = new Run(
                     member,
                     failStop,
-                    member.serveRepairs(own -> new RepairConsent(settings, member, own, stateMachine, failStop)));
+                    member.serveRepairs(own -> new RepairConsent(settings, member, own, setup.stateMachine(), failStop)));
             member.serveTrust(trustCalls);
         } catch (RuntimeException notStarted) {
             store.close();
@@ -116,7 +108,7 @@ final class MemberRuns {
     }
 
     private MemberTransport openStandby() {
-        MemberTransport transport = parts.transports().apply(settings);
+        MemberTransport transport = setup.transports().apply(settings);
         try {
             transport.start(
                     (peer, kind, payload, responder) -> responder.refuse("this member is waiting for a repair"));

@@ -28,8 +28,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,7 +51,7 @@ final class MembershipChanges implements AutoCloseable {
     private final Members members;
     private final PeerWatch peers;
     private final MemberTransport transport;
-    private final Supplier<@Nullable String> leaderKnown;
+    private final KnownLeader leaderKnown;
     private final ChangeCoordinator coordinator;
 
     /** Members that this one is adding without an operator's request. */
@@ -74,21 +72,12 @@ final class MembershipChanges implements AutoCloseable {
     /** A rejected member keeps asking to join. */
     private volatile long nextJoinWarning = System.nanoTime();
 
-    /**
-     * @param leaderKnown the leader by node id, null if there is none
-     */
-    MembershipChanges(
-            String self,
-            Members members,
-            PeerWatch peers,
-            MemberTransport transport,
-            Supplier<@Nullable String> leaderKnown,
-            ChangeCoordinator coordinator) {
-        this.self = self;
-        this.members = members;
-        this.peers = peers;
-        this.transport = transport;
-        this.leaderKnown = leaderKnown;
+    MembershipChanges(MemberContext context, PeerParts peers, ChangeCoordinator coordinator) {
+        this.self = context.self();
+        this.members = peers.members();
+        this.peers = peers.watch();
+        this.transport = context.transport();
+        this.leaderKnown = context.leader();
         this.coordinator = coordinator;
         this.asking = MemberThreads.pool(self + "-change", 1, 16);
         this.filling = MemberThreads.pool(self + "-joining", 4, 16);

@@ -26,25 +26,15 @@ final class PeerCalls implements MemberTransport.InboundHandler {
             (peer, kind, payload, responder) -> responder.refuse("this member is starting");
     private volatile MemberTransport.InboundHandler trustCalls = repairCalls;
 
-    PeerCalls(
-            IncompatiblePeers incompatible,
-            Calls calls,
-            Reads reads,
-            MembershipChanges changes,
-            ChangeCoordinator coordinator,
-            NewCluster newCluster,
-            DiskIdentity diskIdentity,
-            FounderGuard founder,
-            Consensus consensus,
-            BiFunction<String, MemberQuery, MemberReport.Builder> reports) {
-        this.incompatible = incompatible;
-        this.calls = calls;
-        this.reads = reads;
-        this.changes = changes;
-        this.coordinator = coordinator;
-        this.newCluster = newCluster;
-        this.diskIdentity = diskIdentity;
-        this.founder = founder;
+    PeerCalls(Consensus consensus, PeerParts peers, CallParts calls, ChangeParts changes, RecoveryParts recovery, BiFunction<String, MemberQuery, MemberReport.Builder> reports) {
+        this.incompatible = peers.incompatible();
+        this.calls = calls.commands();
+        this.reads = calls.reads();
+        this.changes = changes.requests();
+        this.coordinator = changes.coordinator();
+        this.newCluster = recovery.newCluster();
+        this.diskIdentity = peers.identity();
+        this.founder = recovery.founder();
         this.consensus = consensus;
         this.reports = reports;
     }

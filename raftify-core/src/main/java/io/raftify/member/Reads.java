@@ -13,7 +13,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +30,7 @@ final class Reads {
     private final FailStop failStop;
     private final Parking parking;
     private final AppliedIndex applied;
-    private final Supplier<@Nullable String> leaderKnown;
+    private final KnownLeader leaderKnown;
     private final LongSupplier engineApplied;
     private final Executor asking;
     private final AtomicBoolean engineAsked = new AtomicBoolean();
@@ -43,31 +42,17 @@ final class Reads {
     private final ReadRounds leaseRounds;
     private final LastSync lastSync = new LastSync();
 
-    /**
-     * @param leaderKnown the leader as far as this member has applied; must not block
-     * @param engineApplied the last index that the engine has applied; may block
-     * @param asking asks the engine, which keeps callers waiting while it stores a term
-     */
-    Reads(
-            RaftNodeSettings settings,
-            Consensus consensus,
-            MemberTransport transport,
-            FailStop failStop,
-            Parking parking,
-            AppliedIndex applied,
-            Supplier<@Nullable String> leaderKnown,
-            LongSupplier engineApplied,
-            Executor asking,
-            LostMajority lostMajority,
-            Pending pending) {
+    /** @param asking asks the engine, which keeps callers waiting while it stores a term */
+    Reads(MemberContext context, Consensus consensus, ApplyParts apply, Executor asking, LostMajority lostMajority, Pending pending) {
+        RaftNodeSettings settings = context.settings();
         this.self = settings.nodeId();
         this.consensus = consensus;
-        this.transport = transport;
-        this.failStop = failStop;
-        this.parking = parking;
-        this.applied = applied;
-        this.leaderKnown = leaderKnown;
-        this.engineApplied = engineApplied;
+        this.transport = context.transport();
+        this.failStop = context.failStop();
+        this.parking = apply.parking();
+        this.applied = apply.applied();
+        this.leaderKnown = context.leader();
+        this.engineApplied = () -> apply.engineApplied(consensus);
         this.asking = asking;
         this.lostMajority = lostMajority;
         this.pending = pending;

@@ -12,7 +12,6 @@ import io.raftify.node.NodeStatus;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.Role;
-import io.raftify.node.StateMachine;
 import io.raftify.node.TimingListener;
 import io.raftify.storage.MemberStore;
 import io.raftify.transport.MemberTransport;
@@ -29,7 +28,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -52,168 +51,58 @@ final class RunningMember implements Replica, PeerRules {
     private final FailStop failStop;
     private final Listeners listeners;
     private final Announcements announcements;
-    private final SnapshotDirectory snapshotDirectory;
     private final MemberTransport transport;
-    private final ScheduledThreadPoolExecutor clock;
-
-    /** Looks after disk and files, one task after another. */
+    private final KnownLeader leader;
+    private final ScheduledExecutorService clock;
     private final ExecutorService disk;
 
-    /** Asks the engine for reads: it keeps callers waiting while it stores a term. */
-    private final ExecutorService asking;
-
-    private final AtomicBoolean looking = new AtomicBoolean();
-    private final Parking parking;
-    private final DiskRoom room;
-    private final AppliedIndex applied = new AppliedIndex();
+    private final Members members;
+    private final ApplyParts apply;
     private final Applier applier;
     private final Consensus consensus;
     private final Snapshots snapshots;
-    private final Members members;
-    private final DiskIdentity diskIdentity;
-    private final PeerWatch peers;
-    private final ApplyBacklog backlog;
-    private final LogRetention retention;
-    private final SnapshotRenewal renewal;
-    private final LostMajority lostMajority;
-    private final Pending pending;
-    private final Calls calls;
-    private final Reads reads;
-    private final LeadershipTransfer transfer;
-    private final MembershipChanges changes;
-    private final NewCluster newCluster;
-    private final ClusterTime time;
-    private final ClockWarnings clockWarnings;
+    private final PeerParts peers;
     private final KeyRetentionWatch keys;
-    private final IncompatiblePeers incompatible;
-    private final FounderGuard founder;
-    private final FormatUpgrade format;
-    private final ForcedRecovery recovery;
-    private final Backups backups;
+    private final CallParts calls;
+    private final ChangeParts changes;
+    private final RecoveryParts recovery;
     private final StatusView view;
     private final PeerCalls peerCalls;
 
+    private final AtomicBoolean looking = new AtomicBoolean();
     private int ticks;
     private boolean ended;
     private volatile boolean caughtUp;
-    private volatile @Nullable String leaderKnown;
 
-    RunningMember(
-            RaftNodeSettings settings,
-            StateMachine stateMachine,
-            MemberStore store,
-            MemberParts parts,
-            FailStop failStop,
-            Listeners listeners,
-            Announcements announcements,
-            MemberClock memberClock,
-            int formatLimit) {
-        this.settings = settings;
+    RunningMember(MemberSetup setup, MemberStore store, FailStop failStop, int formatLimit) {
+        this.settings = setup.settings();
         this.self = settings.nodeId();
         this.store = store;
         this.failStop = failStop;
-        this.listeners = listeners;
-        this.announcements = announcements;
+        this.listeners = setup.listeners();
+        this.announcements = setup.announcements();
         // First: it may fail, and what comes after it has threads and files open.
-        this.snapshotDirectory = SnapshotDirectory.of(settings);
-        this.transport = parts.transports().apply(settings);
-        this.clock = MemberThreads.clock(self + "-clock");
-        this.disk = MemberThreads.pool(self + "-disk", 1, 64);
-        this.asking = MemberThreads.lane(self + "-reads");
-        this.parking = new Parking(self, settings.electionTimeout(), listeners::parked);
+        SnapshotDirectory directory = SnapshotDirectory.of(settings);
+        this.transport = setup.transports().apply(settings);
+        MemberContext context = MemberContext.create(settings, store, transport, failStop);
+        this.leader = context.leader();
+        this.clock = context.clock();
+        this.disk = context.disk();
         this.members = new Members(settings, store, transport, this::membersChanged);
-        this.room = new DiskRoom(settings, members::now, store, this::peersShortOfRoom);
-        SnapshotSchedule schedule = new SnapshotSchedule(
-                settings.snapshotEntries(), settings.snapshotBytes(), settings.snapshotInterval(), room);
-        this.applier =
-                new Applier(settings, snapshotDirectory, stateMachine, applied, failStop, parking, room, schedule);
-        this.consensus = parts.engines()
-                .create(new Consensus.Parts(settings, store, transport, snapshotDirectory.path(), this, this));
-        this.snapshots = new Snapshots(consensus, applier, room, disk, clock);
-        this.diskIdentity = new DiskIdentity(
-                self, () -> members.now().all(), store, disk, consensus::storedTerm, this::storedIndex);
-        this.time = new ClusterTime(self, memberClock, () -> members.now().voters(), applier.state()::logTime);
-        this.clockWarnings = new ClockWarnings(self, time);
-        this.keys = new KeyRetentionWatch(self, applier.state()::keys, time::millis);
-        this.incompatible = new IncompatiblePeers(self);
-        this.peers = new PeerWatch(self, members, transport, diskIdentity, announcements, time, incompatible);
-        this.backlog = new ApplyBacklog(self, peers);
-        this.retention = new LogRetention(peers, schedule, consensus, store, room, applier.checkpoints());
-        this.lostMajority = new LostMajority(self, settings.noMajorityTimeout());
-        this.pending = new Pending(clock);
-        this.reads = new Reads(
-                settings,
-                consensus,
-                transport,
-                failStop,
-                parking,
-                applied,
-                () -> leaderKnown,
-                this::engineApplied,
-                asking,
-                lostMajority,
-                pending);
-        this.format =
-                new FormatUpgrade(self, formatLimit, applier.state(), members, peers, diskIdentity, this::calls, reads);
-        this.calls = new Calls(
-                settings,
-                failStop,
-                () -> leaderKnown,
-                applied::known,
-                time::proposalMillis,
-                new ProposalQueue(
-                        new LogAdmission(self, parking, room, applier.checkpoints(), consensus, time, format)),
-                transport,
-                lostMajority,
-                pending);
-        this.renewal = new SnapshotRenewal(snapshotDirectory.path(), calls, snapshots);
-        PeerProbe probe = new PeerProbe(settings, peers, consensus, () -> Math.max(engineApplied(), applied.known()));
-        this.transfer = new LeadershipTransfer(self, consensus, peers, probe, settings.electionTimeout());
-        this.newCluster = new NewCluster(settings, diskIdentity, consensus);
-        this.founder = new FounderGuard(settings, store.diskId(), diskIdentity, newCluster, members::now, failStop);
-        ChangeSteps steps = new ChangeSteps(
-                self,
-                members,
-                peers,
-                probe,
-                consensus,
-                transport,
-                transfer,
-                settings.electionTimeout(),
-                calls::appendNothing,
-                format::level);
-        ChangeCoordinator coordinator =
-                new ChangeCoordinator(self, members.decisions(), peers, probe, consensus, steps, () -> leaderKnown);
-        this.changes = new MembershipChanges(self, members, peers, transport, () -> leaderKnown, coordinator);
-        this.recovery = new ForcedRecovery(
-                self, newCluster, members, peers, diskIdentity, transport, consensus, disk, () -> leaderKnown);
-        this.backups = new Backups(settings, snapshotDirectory, applier, consensus, calls, snapshots);
+        this.apply = ApplyParts.create(
+                context, directory, setup.stateMachine(), members::now, this::peersShortOfRoom, listeners::parked);
+        this.applier = apply.applier();
+        this.consensus = setup.engines()
+                .create(new Consensus.Parts(settings, store, transport, directory.path(), this, this));
+        this.snapshots = apply.createSnapshots(context, consensus);
+        this.peers = PeerParts.create(context, consensus, apply, members, announcements, setup.clock());
+        this.keys = new KeyRetentionWatch(self, applier.state()::keys, peers.time()::millis);
+        this.calls = CallParts.create(context, consensus, apply, peers, formatLimit);
+        this.changes = ChangeParts.create(context, consensus, peers, calls);
+        this.recovery = RecoveryParts.create(context, consensus, apply, snapshots, peers, calls.commands());
         this.view = new StatusView(
-                settings,
-                store,
-                consensus,
-                applier,
-                applied,
-                parking,
-                failStop,
-                room,
-                members,
-                peers,
-                diskIdentity,
-                listeners,
-                () -> leaderKnown,
-                () -> caughtUp && !backlog.isBehind());
-        this.peerCalls = new PeerCalls(
-                incompatible,
-                calls,
-                reads,
-                changes,
-                coordinator,
-                newCluster,
-                diskIdentity,
-                founder,
-                consensus,
-                this::report);
+                context, consensus, apply, peers, listeners, () -> caughtUp && !peers.backlog().isBehind());
+        this.peerCalls = new PeerCalls(consensus, peers, calls, changes, recovery, this::report);
     }
 
     /** @throws NodeStartException with nothing left open but the store */
@@ -229,11 +118,11 @@ final class RunningMember implements Replica, PeerRules {
     private void takePart() {
         // The port first: a member that cannot be reached should not open an election. Calls that come early are
         // refused.
-        if (settings.join() && storedIndex() == 0) {
+        if (settings.join() && apply.storedIndex(consensus) == 0) {
             transport.joinFrom(settings.address());
         }
         transport.start(peerCalls);
-        founder.checkStart(transport, consensus.storedTerm() == 0 && storedIndex() == 0);
+        recovery.founder().checkStart(transport, consensus.storedTerm() == 0 && apply.storedIndex(consensus) == 0);
         applier.attachTables();
         try {
             consensus.start();
@@ -244,7 +133,7 @@ final class RunningMember implements Replica, PeerRules {
             consensus.compactToSnapshot();
         }
         members.are(consensus.state().members());
-        time.update();
+        peers.time().update();
         String failedMeanwhile = failStop.reason();
         if (failedMeanwhile != null) {
             throw new NodeStartException(NodeStartException.Reason.ENGINE, failedMeanwhile);
@@ -266,28 +155,28 @@ final class RunningMember implements Replica, PeerRules {
             return new NodeStartException(NodeStartException.Reason.ENGINE, failure);
         }
         long first = consensus.state().firstIndex();
-        return first > applier.snapshotIndex() + 1 ? SnapshotFile.missing(snapshotDirectory.path(), first) : notStarted;
+        return first > applier.snapshotIndex() + 1 ? SnapshotFile.missing(apply.directory().path(), first) : notStarted;
     }
 
     /** What may block is done beside the clock, which has deadlines to keep. */
     private void tick() {
         boolean everySecond = ticks++ % TICKS_PER_SECOND == 0;
         endIfFailed();
-        parking.look(leaderKnown != null);
-        lostMajority.look(leaderKnown != null || peers.reachesVotingMajority());
-        if (parking.parked() != null) {
-            transfer.leadNoMore("parked");
+        apply.parking().look(leader.get() != null);
+        calls.lostMajority().look(leader.get() != null || peers.watch().reachesVotingMajority());
+        if (apply.parking().parked() != null) {
+            changes.transfer().leadNoMore("parked");
         }
-        time.update();
-        peers.ask(everySecond);
+        peers.time().update();
+        peers.watch().ask(everySecond);
         if (everySecond) {
-            diskIdentity.look();
-            clockWarnings.check();
+            peers.identity().look();
+            peers.clockWarnings().check();
             keys.check();
-            founder.checkPeerList();
-            changes.resumeRoleChanges();
+            recovery.founder().checkPeerList();
+            changes.requests().resumeRoleChanges();
             if (caughtUp) {
-                format.logChanges();
+                calls.format().logChanges();
             }
         }
         if (looking.compareAndSet(false, true)) {
@@ -319,26 +208,26 @@ final class RunningMember implements Replica, PeerRules {
             boolean current = caughtUp;
             members.are(consensus.state().members());
             if (current) {
-                time.votersAreCurrent();
+                peers.time().votersAreCurrent();
             }
-            founder.stopIfClaimed();
-            members.tell(peers.addresses());
-            if (leaderKnown == null && diskIdentity.isToLeadFirst()) {
+            recovery.founder().stopIfClaimed();
+            members.tell(peers.watch().addresses());
+            if (leader.get() == null && peers.identity().isToLeadFirst()) {
                 consensus.stand();
             }
-            room.look();
-            if (room.isBetterElsewhere()) {
-                transfer.leadNoMore("short of room on its disk");
+            apply.room().look();
+            if (apply.room().isBetterElsewhere()) {
+                changes.transfer().leadNoMore("short of room on its disk");
             } else if (applier.checkpoints().isHandOverDue()) {
-                transfer.leadNoMore("unable to write checkpoints");
+                changes.transfer().leadNoMore("unable to write checkpoints");
             }
             Consensus.State state = consensus.state();
-            backlog.check(state);
-            retention.check(consensus.role() == Role.LEADER, state, applier.snapshotIndex());
-            renewal.check(applier.snapshotIndex(), applier.appliedIndex());
-            backups.replaceDamagedSnapshot();
+            peers.backlog().check(state);
+            peers.retention().check(consensus.role() == Role.LEADER, state, applier.snapshotIndex());
+            recovery.renewal().check(applier.snapshotIndex(), applier.appliedIndex());
+            recovery.backups().replaceDamagedSnapshot();
             snapshots.look();
-            if (withFiles && !snapshotDirectory.temporary()) {
+            if (withFiles && !apply.directory().temporary()) {
                 checkFiles();
             }
         } finally {
@@ -361,7 +250,7 @@ final class RunningMember implements Replica, PeerRules {
 
     /** A linearizable read that succeeds is the proof that this member has seen all that was acknowledged before. */
     private void catchUp() {
-        reads.readIndex(CATCH_UP_TRY).whenComplete((index, failure) -> {
+        calls.reads().readIndex(CATCH_UP_TRY).whenComplete((index, failure) -> {
             if (failure == null) {
                 caughtUp = true;
                 log.debug("Member {} has caught up with index {}", self, index);
@@ -375,38 +264,25 @@ final class RunningMember implements Replica, PeerRules {
         });
     }
 
-    /** To the engine, what a parked state machine passes over counts as applied. */
-    private long engineApplied() {
-        long engine = consensus.state().appliedIndex();
-        // In this order: it parks before anything that it passes over counts.
-        Parking.Parked parked = parking.parked();
-        return parked == null ? engine : Math.min(engine, parked.appliedIndex());
-    }
-
     private List<String> peersShortOfRoom() {
-        return peers.shortOfRoom();
-    }
-
-    /** What this member has for certain, also when its engine has stopped. */
-    private long storedIndex() {
-        return Math.max(consensus.storedIndex(), applier.snapshotIndex());
+        return peers.watch().shortOfRoom();
     }
 
     private MemberReport.Builder report(String peer, MemberQuery query) {
         members.queried(peer, query);
-        MemberReport.Builder report = view.report().setSupportedFormatLevel(format.offered());
+        MemberReport.Builder report = view.report().setSupportedFormatLevel(calls.format().offered());
         announcements.asked(peer, query, report);
-        time.describe(report);
+        peers.time().describe(report);
         return report;
     }
 
     Map<String, String> warnings() {
-        Map<String, String> warnings = new TreeMap<>(view.warnings(newCluster, backups));
+        Map<String, String> warnings = new TreeMap<>(view.warnings(recovery.newCluster(), recovery.backups()));
         String divergence = divergence();
         if (divergence != null) {
             warnings.put("diverged", divergence);
         }
-        warnings.compute("checkFailing", (name, none) -> room.warning());
+        warnings.compute("checkFailing", (name, none) -> apply.room().warning());
         warnings.compute("certificateNotRenewed", (name, none) -> transport.certificateWarning());
         return warnings;
     }
@@ -430,15 +306,19 @@ final class RunningMember implements Replica, PeerRules {
     }
 
     FormatUpgrade format() {
-        return format;
+        return calls.format();
+    }
+
+    CompletableFuture<Boolean> upgradeFormat(Duration timeout) {
+        return calls.upgradeFormat(timeout);
     }
 
     FormatStatus formatStatus() {
-        return format.status(caughtUp);
+        return calls.format().status(caughtUp);
     }
 
     ClusterTime time() {
-        return time;
+        return peers.time();
     }
 
     KeyBudget keyBudget() {
@@ -451,7 +331,7 @@ final class RunningMember implements Replica, PeerRules {
 
     /** Routes repair requests to the handler that is created from this member's parts. */
     <T extends MemberTransport.InboundHandler> T serveRepairs(Function<RepairParts, T> handler) {
-        T created = handler.apply(new RepairParts(transport, members, diskIdentity, consensus, tables()));
+        T created = handler.apply(new RepairParts(transport, members, peers.identity(), consensus, tables()));
         peerCalls.routeRepairsTo(created);
         return created;
     }
@@ -468,21 +348,21 @@ final class RunningMember implements Replica, PeerRules {
             ReplicaTables tables) {}
 
     Calls calls() {
-        return calls;
+        return calls.commands();
     }
 
     Reads reads() {
-        return reads;
+        return calls.reads();
     }
 
     long applyingIndex() {
-        return applied.given();
+        return apply.applied().given();
     }
 
     List<CommittedCommand> commands(long from, int entries) {
         List<CommittedCommand> commands = new ArrayList<>();
         long first = Math.max(from, consensus.state().firstIndex());
-        long last = Math.min(first + Math.min(entries, RaftNode.MOST_ENTRIES) - 1, applied.known());
+        long last = Math.min(first + Math.min(entries, RaftNode.MOST_ENTRIES) - 1, apply.applied().known());
         for (long index = first; index <= last; index++) {
             Consensus.Entry entry = consensus.entry(index);
             CommittedCommand command = entry == null ? null : ExactlyOnce.read(index, entry.term(), entry.bytes());
@@ -494,11 +374,11 @@ final class RunningMember implements Replica, PeerRules {
     }
 
     boolean handOverLeadership(Duration timeout) {
-        return transfer.handOver(timeout);
+        return changes.transfer().handOver(timeout);
     }
 
     MembershipChanges changes() {
-        return changes;
+        return changes.requests();
     }
 
     CompletableFuture<Long> snapshot() {
@@ -509,20 +389,20 @@ final class RunningMember implements Replica, PeerRules {
         listeners.membersChanged(now);
         Set<String> removed = before.all();
         removed.removeAll(now.all());
-        diskIdentity.left(removed);
+        peers.identity().left(removed);
     }
 
     CompletableFuture<Void> recover() {
-        return recovery.recover();
+        return recovery.forced().recover();
     }
 
     void backUp(OutputStream out) throws IOException {
-        backups.backUp(out);
+        recovery.backups().backUp(out);
     }
 
     /** Why this member serves nobody, as a clause; null if it does. */
     @Nullable String absence() {
-        return diskIdentity.isRemoved() ? "this member was removed from the cluster" : null;
+        return peers.identity().isRemoved() ? "this member was removed from the cluster" : null;
     }
 
     @Override
@@ -549,13 +429,13 @@ final class RunningMember implements Replica, PeerRules {
 
     @Override
     public void leaderChanged(long term, @Nullable String leaderId) {
-        founder.leaderChanged(leaderId);
-        format.leaderChanged(leaderId);
-        leaderKnown = leaderId;
+        recovery.founder().leaderChanged(leaderId);
+        calls.format().leaderChanged(leaderId);
+        leader.set(leaderId);
         if (leaderId == null) {
             log.info("Member {}: no leader is known any more, term {}", self, term);
         } else if (leaderId.equals(self)) {
-            diskIdentity.belongs();
+            peers.identity().belongs();
             log.info("Member {} leads cluster '{}' in term {}", self, settings.clusterName(), term);
         } else {
             log.info("Member {} follows leader {} in term {}", self, leaderId, term);
@@ -585,45 +465,44 @@ final class RunningMember implements Replica, PeerRules {
 
     @Override
     public @Nullable String refusalOfIncoming(String peer, PeerMessage request) {
-        retention.received(peer, request);
+        peers.retention().received(peer, request);
         String refusal = refusalAfterRecovery(request);
         refusal = refusal != null ? refusal : members.refusalOfIncoming(peer, request);
-        refusal = refusal != null ? refusal : diskIdentity.refusalOfIncoming(peer, request);
-        refusal = refusal != null ? refusal : parking.refusalOfIncoming(request);
-        return refusal != null ? refusal : room.refusalOfIncoming(request);
+        refusal = refusal != null ? refusal : peers.identity().refusalOfIncoming(peer, request);
+        refusal = refusal != null ? refusal : apply.parking().refusalOfIncoming(request);
+        return refusal != null ? refusal : apply.room().refusalOfIncoming(request);
     }
 
     @Override
     public @Nullable String refusalOfOutgoing(String peer, PeerMessage request) {
-        renewal.sending(request);
-        retention.sending(peer, request);
+        recovery.renewal().sending(request);
+        peers.retention().sending(peer, request);
         String refusal = refusalAfterRecovery(request);
-        refusal = refusal != null ? refusal : incompatible.refusal(peer);
-        refusal = refusal != null ? refusal : backlog.refusalOfOutgoing(request);
-        refusal = refusal != null ? refusal : diskIdentity.refusalOfOutgoing(peer, request);
-        refusal = refusal != null ? refusal : parking.refusalOfOutgoing(request);
-        return refusal != null ? refusal : room.refusalOfOutgoing(request);
+        refusal = refusal != null ? refusal : peers.incompatible().refusal(peer);
+        refusal = refusal != null ? refusal : peers.backlog().refusalOfOutgoing(request);
+        refusal = refusal != null ? refusal : peers.identity().refusalOfOutgoing(peer, request);
+        refusal = refusal != null ? refusal : apply.parking().refusalOfOutgoing(request);
+        return refusal != null ? refusal : apply.room().refusalOfOutgoing(request);
     }
 
     /** Members that return after a recovery must not resume the old cluster. Those that have served go on: it was a mistake. */
     private @Nullable String refusalAfterRecovery(PeerMessage request) {
-        String restored = newCluster.refusal();
-        return restored == null && !caughtUp && request.seeksVote() ? peers.replacement() : restored;
+        String restored = recovery.newCluster().refusal();
+        return restored == null && !caughtUp && request.seeksVote() ? peers.watch().replacement() : restored;
     }
 
     @Override
     public boolean lostDisk() {
-        return diskIdentity.lostDisk();
+        return peers.identity().lostDisk();
     }
 
     void close() {
         failStop.end();
         boolean stopped = consensus.stop();
-        pending.stop("it was closed");
+        calls.pending().stop("it was closed");
         transport.close();
-        asking.shutdownNow();
+        calls.asking().shutdownNow();
         clock.shutdownNow();
-        transfer.close();
         changes.close();
         disk.shutdownNow();
         snapshots.close();
@@ -634,6 +513,6 @@ final class RunningMember implements Replica, PeerRules {
             // The engine may still be inside the store; closing under it could crash the process.
             log.warn("Member {} did not stop in time; its data directory stays locked until the process ends", self);
         }
-        snapshotDirectory.release();
+        apply.directory().release();
     }
 }

@@ -10,8 +10,6 @@ import io.raftify.storage.MemberStore;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** Describes this member to its application and to its peers. */
 final class StatusView {
@@ -31,37 +29,23 @@ final class StatusView {
     private final PeerWatch peers;
     private final DiskIdentity diskIdentity;
     private final Listeners listeners;
-    private final Supplier<@Nullable String> leaderKnown;
+    private final KnownLeader leaderKnown;
     private final BooleanSupplier caughtUp;
 
-    StatusView(
-            RaftNodeSettings settings,
-            MemberStore store,
-            Consensus consensus,
-            Applier applier,
-            AppliedIndex applied,
-            Parking parking,
-            FailStop failStop,
-            DiskRoom room,
-            Members members,
-            PeerWatch peers,
-            DiskIdentity diskIdentity,
-            Listeners listeners,
-            Supplier<@Nullable String> leaderKnown,
-            BooleanSupplier caughtUp) {
-        this.settings = settings;
-        this.store = store;
+    StatusView(MemberContext context, Consensus consensus, ApplyParts apply, PeerParts peers, Listeners listeners, BooleanSupplier caughtUp) {
+        this.settings = context.settings();
+        this.store = context.store();
         this.consensus = consensus;
-        this.applier = applier;
-        this.applied = applied;
-        this.parking = parking;
-        this.failStop = failStop;
-        this.room = room;
-        this.members = members;
-        this.peers = peers;
-        this.diskIdentity = diskIdentity;
+        this.applier = apply.applier();
+        this.applied = apply.applied();
+        this.parking = apply.parking();
+        this.failStop = context.failStop();
+        this.room = apply.room();
+        this.members = peers.members();
+        this.peers = peers.watch();
+        this.diskIdentity = peers.identity();
         this.listeners = listeners;
-        this.leaderKnown = leaderKnown;
+        this.leaderKnown = context.leader();
         this.caughtUp = caughtUp;
     }
 

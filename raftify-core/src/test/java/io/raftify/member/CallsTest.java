@@ -18,6 +18,7 @@ import io.raftify.node.ProposalRejectedException;
 import io.raftify.node.ProposalTooLargeException;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.StorageType;
+import io.raftify.storage.memory.InMemoryMemberStore;
 import io.raftify.transport.CallFailure;
 import io.raftify.transport.MemberTransport;
 import java.nio.charset.StandardCharsets;
@@ -53,7 +54,7 @@ class CallsTest {
     private final Pending pending = new Pending(clock);
     private final BlockingQueue<Sent> sent = new LinkedBlockingQueue<>();
     private final Queue<Outcome> answers = new ConcurrentLinkedQueue<>();
-    private volatile @Nullable String leader = "n2";
+    private final KnownLeader leader = new KnownLeader();
     private final LostMajority lostMajority = new LostMajority("n1", Duration.ZERO);
     private final Calls calls = calls(settings());
 
@@ -84,13 +85,10 @@ class CallsTest {
 
     private Calls calls(RaftNodeSettings.Builder settings) {
         return new Calls(
-                settings.build(),
-                failStop,
-                () -> leader,
+                new MemberContext(settings.build(), new InMemoryMemberStore(), new ScriptedTransport(), failStop, leader, clock, clock),
                 () -> 7,
                 System::currentTimeMillis,
                 (entry, ended) -> ended.accept(Outcome.result(entry)),
-                new ScriptedTransport(),
                 lostMajority,
                 pending);
     }
@@ -98,6 +96,7 @@ class CallsTest {
     @BeforeEach
     void takePart() {
         failStop.begin();
+        leader.set("n2");
         // Else the clock ends calls by itself, once a test has taken ten seconds.
         lostMajority.look(true);
     }
@@ -240,7 +239,7 @@ class CallsTest {
 
     @Test
     void what_no_leader_took_by_the_deadline_is_surely_not_applied() {
-        leader = null;
+        leader.set(null);
         CompletableFuture<byte[]> call = propose(Duration.ofMillis(200));
         assertThatThrownBy(() -> call.get(10, TimeUnit.SECONDS))
                 .cause()
@@ -253,7 +252,7 @@ class CallsTest {
     void without_a_majority_only_what_is_surely_in_no_log_is_refused_before_the_deadline() throws Exception {
         CompletableFuture<byte[]> onItsWay = propose(LONG);
         Sent lost = next();
-        leader = null;
+        leader.set(null);
         lost.fail(CallFailure.Kind.UNKNOWN);
         CompletableFuture<byte[]> waiting = propose(LONG);
         assertThat(waiting).as("an election").isNotDone();
@@ -264,7 +263,7 @@ class CallsTest {
                 .cause()
                 .isInstanceOf(NoLeaderException.class)
                 .hasMessageContaining("reaches no majority");
-        leader = "n2";
+        leader.set("n2");
         next().answer(done());
         assertDone(onItsWay);
     }
@@ -307,9 +306,9 @@ class CallsTest {
 
     @Test
     void what_waits_for_a_leader_goes_to_it_as_soon_as_there_is_one() throws Exception {
-        leader = null;
+        leader.set(null);
         CompletableFuture<byte[]> call = propose(LONG);
-        leader = "n2";
+        leader.set("n2");
         next().answer(done());
         assertDone(call);
     }
@@ -318,7 +317,7 @@ class CallsTest {
     void a_new_leader_gets_what_the_former_one_does_not_answer_also_if_it_cannot_take_it_at_first() throws Exception {
         CompletableFuture<byte[]> call = propose(LONG);
         Sent toFormer = next();
-        leader = "n3";
+        leader.set("n3");
         Sent first = next();
         assertThat(first.to).isEqualTo("n3");
         first.answer(Outcome.of(Kind.NOT_TAKEN, "does not lead yet"));
@@ -333,7 +332,7 @@ class CallsTest {
     void a_former_leader_is_still_believed_and_its_answer_is_the_only_one() throws Exception {
         CompletableFuture<byte[]> call = propose(LONG);
         Sent toFormer = next();
-        leader = "n3";
+        leader.set("n3");
         Sent toNext = next();
         toFormer.answer(done());
         assertDone(call);
@@ -344,7 +343,7 @@ class CallsTest {
 
     @Test
     void this_member_takes_the_command_itself_if_it_leads() throws Exception {
-        leader = "n1";
+        leader.set("n1");
         Entry entry = Entry.parseFrom(propose(LONG).get(10, TimeUnit.SECONDS));
         assertThat(entry.getCommand().toByteArray()).containsExactly(1);
         assertThat(entry.getProposer()).isEqualTo("n1");
@@ -374,7 +373,7 @@ class CallsTest {
         onItsWay.cancel(true);
         assertThatThrownBy(onItsWay::join).cause().isInstanceOf(OutcomeUnknownException.class);
 
-        leader = null;
+        leader.set(null);
         CompletableFuture<byte[]> waiting = propose(LONG);
         waiting.cancel(true);
         assertThatThrownBy(waiting::join).cause().isInstanceOf(NoLeaderException.class);
@@ -384,7 +383,7 @@ class CallsTest {
     void a_member_that_stops_ends_what_waits_and_takes_nothing_more() throws Exception {
         CompletableFuture<byte[]> onItsWay = propose(LONG);
         next();
-        leader = null;
+        leader.set(null);
         CompletableFuture<byte[]> waiting = propose(LONG);
 
         pending.stop("it was closed");

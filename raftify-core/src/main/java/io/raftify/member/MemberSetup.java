@@ -1,0 +1,18 @@
+package io.raftify.member;
+
+import io.raftify.node.RaftNodeSettings;
+import io.raftify.node.StateMachine;
+import io.raftify.storage.MemberStore;
+import io.raftify.transport.MemberTransport;
+import java.util.function.Function;
+
+/** The inputs of a {@link RunningMember} that stay the same when a repair restarts it. */
+record MemberSetup(
+        RaftNodeSettings settings,
+        StateMachine stateMachine,
+        Function<RaftNodeSettings, MemberStore> stores,
+        Function<RaftNodeSettings, MemberTransport> transports,
+        Consensus.Factory engines,
+        MemberClock clock,
+        Listeners listeners,
+        Announcements announcements) {}
