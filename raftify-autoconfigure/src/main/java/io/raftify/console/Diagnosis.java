@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Says in plain words what is wrong and what to do. */
@@ -29,6 +30,9 @@ final class Diagnosis {
     private static final Duration LONG_COMMAND = Duration.ofSeconds(2);
     private static final Duration MAX_SKEW = Duration.ofSeconds(1);
     private static final int SLOW_FSYNC_MILLIS = 250;
+
+    /** The name of the warning about this member's own divergence. */
+    private static final String DIVERGED = "diverged";
 
     enum Severity {
         CRITICAL,
@@ -56,14 +60,20 @@ final class Diagnosis {
         return findings.stream().sorted(Comparator.comparing(Finding::severity)).toList();
     }
 
-    /** Checks this member. The {@code refusal} is why its state must not be served. */
-    void checkMember(@Nullable String refusal) {
+    /**
+     * Checks this member.
+     *
+     * @param failure see {@link RaftNode#redactedFailure()}
+     * @param refusal why its state must not be served
+     */
+    void checkMember(@Nullable String failure, Map<String, String> warnings, @Nullable String refusal) {
+        String divergence = warnings.get(DIVERGED);
         if (status.failure() != null || status.role() == Role.FAILED) {
             add(
                     Severity.CRITICAL,
                     self,
                     self + " has stopped after a failure",
-                    withoutValues(Objects.requireNonNullElse(status.failure(), "Its log has the cause")),
+                    Objects.requireNonNullElse(failure, "Its log has the cause"),
                     "Fix the cause and restart it. Open another member's console for the state of the cluster.",
                     "A member is not ready");
         } else if (status.role() == Role.REMOVED) {
@@ -82,8 +92,8 @@ final class Diagnosis {
                     "It is starting, shutting down or being repaired",
                     "If this lasts, read its log.",
                     "A member is not ready");
-        } else if (refusal != null && isDivergence(refusal)) {
-            diverged(Severity.CRITICAL, self, refusal);
+        } else if (divergence != null) {
+            diverged(Severity.CRITICAL, self, divergence);
         } else if (refusal != null) {
             add(
                     Severity.CRITICAL,
@@ -121,11 +131,6 @@ final class Diagnosis {
         }
     }
 
-    /** The message of what a command threw can quote its arguments. */
-    private static String withoutValues(String failure) {
-        return failure.replaceFirst("(?s)(could not be applied: [\\w.$]+):.*", "$1. Its log has the details");
-    }
-
     /** Shows {@link RaftNode#warnings()}, each of which names its own action. */
     void checkWarnings(Map<String, String> warnings) {
         warnings.forEach((name, warning) -> {
@@ -137,13 +142,13 @@ final class Diagnosis {
                         warning,
                         "",
                         "A member does not catch up after recovery");
-            } else if (!isDivergence(warning)) { // checkMember reports that.
+            } else if (!name.equals(DIVERGED)) { // checkMember reports that.
                 add(Severity.WARNING, self, self + " needs an operator", warning, "", "A member shows a warning");
             }
         });
     }
 
-    void checkCluster(Map<String, Impairment> impaired) {
+    void checkCluster(Map<String, Impairment> impaired, Set<String> diverged) {
         Quorum quorum = Quorum.of(status, impaired);
         if (quorum == null) {
             return;
@@ -201,7 +206,7 @@ final class Diagnosis {
                     "For production, grow it to three voters with `raftify add`.",
                     "A member is unreachable");
         }
-        status.peers().forEach(peer -> checkPeer(peer, impaired.containsKey(peer.nodeId())));
+        status.peers().forEach(peer -> checkPeer(peer, impaired.containsKey(peer.nodeId()), diverged.contains(peer.nodeId())));
         impaired.forEach(this::checkImpairment);
     }
 
@@ -237,7 +242,7 @@ final class Diagnosis {
                 "A disk is full or failing");
     }
 
-    private void checkPeer(PeerStatus peer, boolean impaired) {
+    private void checkPeer(PeerStatus peer, boolean impaired, boolean diverged) {
         String id = peer.nodeId();
         Long applied = peer.appliedIndex();
         if (peer.role() == Role.FAILED) {
@@ -258,7 +263,7 @@ final class Diagnosis {
                             : "There is no connection to " + peer.address(),
                     "Start it. If it is running, check its log and the network.",
                     "A member is unreachable");
-        } else if (peer.parked() != null && isDivergence(peer.parked())) {
+        } else if (peer.parked() != null && diverged) {
             diverged(Severity.WARNING, id, peer.parked());
         } else if (peer.parked() != null) {
             parked(Severity.WARNING, id, peer.parked());
@@ -274,10 +279,6 @@ final class Diagnosis {
                     "After a restart, wait. Otherwise check its disk, CPU and network.",
                     "A member lags");
         }
-    }
-
-    private static boolean isDivergence(String reason) {
-        return reason.startsWith("the state of member ");
     }
 
     /** The reason names the action. */

@@ -133,12 +133,12 @@ public final class RaftConsoleEndpoint {
         List<ActivityHistory.Sample> samples = history.samples();
         String refusal = stateMachine == null ? null : stateMachine.refusal();
         Diagnosis diagnosis = new Diagnosis(status, samples);
-        diagnosis.checkMember(refusal);
         Map<String, String> warnings = node.warnings();
+        diagnosis.checkMember(node.redactedFailure(), warnings, refusal);
         diagnosis.checkWarnings(warnings);
         boolean member = !warnings.containsKey(Quorum.NOT_A_MEMBER);
         if (member) {
-            diagnosis.checkCluster(impaired);
+            diagnosis.checkCluster(impaired, node.divergedPeers());
         }
         diagnosis.checkCalls(stateMachine == null ? null : stateMachine.inProgress());
         diagnosis.checkUpkeep(node, heapWarning.get());

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -61,7 +62,7 @@ class DiagnosisTests {
     void missingQuorumNamesTheReachableMemberThatDoesNotVote() {
         Diagnosis diagnosis = new Diagnosis(status(Role.FOLLOWER, null, null, HEALTHY, FROZEN), List.of());
 
-        diagnosis.checkCluster(Map.of("n2", Impairment.REJOINING));
+        diagnosis.checkCluster(Map.of("n2", Impairment.REJOINING), Set.of());
 
         assertThat(diagnosis.findings().get(0).detail())
                 .startsWith("n1 reaches 1 of 3 voters (not counting n2, which cannot vote yet), and 2 are needed.");
@@ -94,11 +95,31 @@ class DiagnosisTests {
                         "Entry 7 (term 1) could not be applied: java.lang.NumberFormatException: For input\n\"secret\""),
                 List.of());
 
-        diagnosis.checkMember(null);
+        diagnosis.checkMember("Entry 7 threw a NumberFormatException", Map.of(), null);
 
         assertThat(diagnosis.findings().toString())
                 .contains("Entry 7", "NumberFormatException")
                 .doesNotContain("secret");
+    }
+
+    @Test
+    void divergenceIsRecognizedInAnyWording() {
+        PeerStatus reworded = peer("n2", Role.FOLLOWER, 0, 100, "its digest is wrong");
+        PeerStatus parked = peer("n3", Role.FOLLOWER, 0, 100, "the state of member n3 needs another version");
+        Map<String, String> warnings = Map.of("diverged", "the digest here is wrong");
+        Diagnosis diagnosis = new Diagnosis(status(Role.LEADER, "n1", null, reworded, parked), List.of());
+
+        diagnosis.checkMember(null, warnings, "the digest here is wrong");
+        diagnosis.checkWarnings(warnings);
+        diagnosis.checkCluster(Map.of(), Set.of("n2"));
+
+        assertThat(diagnosis.findings())
+                .filteredOn(finding -> finding.member() != null)
+                .map(Diagnosis.Finding::title)
+                .containsExactly(
+                        "n1 has diverged and does not serve",
+                        "n2 has diverged and does not serve",
+                        "n3 is parked and applies no commands");
     }
 
     @Test
@@ -113,6 +134,10 @@ class DiagnosisTests {
     }
 
     private static PeerStatus peer(String id, Role role, int silentSeconds, long applied) {
+        return peer(id, role, silentSeconds, applied, null);
+    }
+
+    private static PeerStatus peer(String id, Role role, int silentSeconds, long applied, @Nullable String parked) {
         return new PeerStatus(
                 id,
                 role != Role.LEARNER,
@@ -124,7 +149,7 @@ class DiagnosisTests {
                 applied,
                 applied,
                 100 - applied,
-                null,
+                parked,
                 Duration.ofSeconds(silentSeconds),
                 null);
     }
@@ -164,8 +189,8 @@ class DiagnosisTests {
         Diagnosis diagnosis = new Diagnosis(
                 status,
                 Collections.nCopies(5, new ActivityHistory.Sample(0, 50, true, 0, idle, idle, idle, idle, idle)));
-        diagnosis.checkMember(null);
-        diagnosis.checkCluster(impaired);
+        diagnosis.checkMember(null, Map.of(), null);
+        diagnosis.checkCluster(impaired, Set.of());
         diagnosis.checkCalls(null);
         assertThat(diagnosis.findings())
                 .map(finding -> "## " + finding.runbook())

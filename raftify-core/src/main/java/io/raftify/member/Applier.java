@@ -166,8 +166,9 @@ final class Applier {
             return Outcome.of(Outcome.Kind.UNKNOWN, park(index - 1, unknown));
         } catch (Throwable cannotApply) {
             // Also errors: an entry half applied must not be followed by the next one, and never skipped.
-            String reason = "Entry " + index + " (term " + term + ") could not be applied: " + describe(cannotApply);
-            failStop.fail(reason);
+            String event = "Entry " + index + " (term " + term + ") could not be applied: ";
+            String reason = event + describe(cannotApply);
+            failStop.fail(reason, event + cannotApply.getClass().getName() + ". Its log has the details");
             // Last, since it asks what was thrown for its message.
             log.error(
                     "Member {} stops applying and stops taking part. {} It is not skipped; restart the member once "

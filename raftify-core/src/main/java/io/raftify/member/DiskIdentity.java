@@ -544,7 +544,10 @@ final class DiskIdentity {
         }
         if (isAnotherCluster(query.getCluster())) {
             boolean replaced = query.getCluster().equals(disks.getRecoveredFrom());
-            responder.refuse(ofAnotherCluster(peer) + (replaced ? PeerRefusal.RECOVERED.phrase() : ""));
+            responder.refuse(
+                    replaced
+                            ? PeerRefusal.RECOVERED.withCode(ofAnotherCluster(peer) + PeerRefusal.RECOVERED.phrase())
+                            : PeerRefusal.OTHER_CLUSTER.withCode(ofAnotherCluster(peer)));
             return;
         }
         String met = disks.getPeersMap().get(peer);

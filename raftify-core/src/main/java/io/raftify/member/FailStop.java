@@ -2,6 +2,7 @@ package io.raftify.member;
 
 import io.raftify.storage.MemberStore;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +15,9 @@ import org.jspecify.annotations.Nullable;
  */
 class FailStop {
 
-    private final AtomicReference<@Nullable String> failure = new AtomicReference<>();
+    private record Failure(String reason, String redacted) {}
+
+    private final AtomicReference<@Nullable Failure> failure = new AtomicReference<>();
     private volatile @Nullable MemberStore store;
     private volatile boolean open;
     private volatile boolean awaitsSnapshot;
@@ -52,13 +55,28 @@ class FailStop {
 
     /** Why the member failed; null if it did not. */
     @Nullable String reason() {
+        return describe(Failure::reason);
+    }
+
+    /** See {@link io.raftify.node.RaftNode#redactedFailure}. */
+    @Nullable String redactedReason() {
+        return describe(Failure::redacted);
+    }
+
+    private @Nullable String describe(Function<Failure, String> text) {
         MemberStore watched = store;
         String ofStore = watched == null ? null : watched.failure();
-        return ofStore != null ? ofStore : failure.get();
+        Failure own = failure.get();
+        return ofStore != null || own == null ? ofStore : text.apply(own);
     }
 
     /** Ends taking part for good; the first reason stays. */
     void fail(String reason) {
-        failure.compareAndSet(null, reason);
+        fail(reason, reason);
+    }
+
+    /** For a reason that may quote a command's arguments, which the redacted text omits. */
+    void fail(String reason, String redacted) {
+        failure.compareAndSet(null, new Failure(reason, redacted));
     }
 }

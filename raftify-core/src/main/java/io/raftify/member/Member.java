@@ -31,6 +31,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -270,6 +271,18 @@ final class Member implements RaftNode {
     }
 
     @Override
+    public Set<String> divergedPeers() {
+        RunningMember member = runs.running();
+        return member == null ? Set.of() : member.divergedPeers();
+    }
+
+    @Override
+    public @Nullable String redactedFailure() {
+        String damage = stoppedFor();
+        return damage != null ? damage : runs.redactedFailure();
+    }
+
+    @Override
     public KeyBudget keyBudget() {
         RunningMember member = runs.running();
         return member == null ? KeyBudget.NONE : member.keyBudget();
@@ -335,9 +348,14 @@ final class Member implements RaftNode {
         return member != null ? member.status() : stopped();
     }
 
-    private NodeStatus stopped() {
+    /** The damage for which a repair has stopped this member; null if there is none. */
+    private @Nullable String stoppedFor() {
         SelfRepair supervisor = repair;
-        String damage = supervisor == null ? null : supervisor.stoppedFor();
+        return supervisor == null ? null : supervisor.stoppedFor();
+    }
+
+    private NodeStatus stopped() {
+        String damage = stoppedFor();
         StorageStatus storage = new StorageStatus(
                 settings.storageType(),
                 "unknown",

@@ -55,6 +55,10 @@ final class MemberRuns {
         return failStop.reason();
     }
 
+    @Nullable String redactedFailure() {
+        return failStop.redactedReason();
+    }
+
     /** Call before the start. */
     synchronized void serveTrust(MemberTransport.InboundHandler handler) {
         trustCalls = handler;

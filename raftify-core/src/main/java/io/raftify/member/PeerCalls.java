@@ -73,7 +73,7 @@ final class PeerCalls implements MemberTransport.InboundHandler {
                 String restored = newCluster.refusal();
                 if (restored != null) {
                     // Empty members that have heard of everybody could begin without the state.
-                    responder.refuse(restored);
+                    responder.refuse(PeerRefusal.RESTORED.withCode(restored));
                 } else if (started) {
                     diskIdentity.asked(peer, payload, responder, query -> reports.apply(peer, query));
                 } else {

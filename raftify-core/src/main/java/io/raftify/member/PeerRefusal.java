@@ -1,35 +1,51 @@
 package io.raftify.member;
 
 import io.raftify.transport.CallFailure;
+import java.util.Arrays;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A lasting reason for a peer to withhold its report. Refusals travel as text, and release 8d85181 uses the same phrases, except the first. */
+/**
+ * A lasting reason for a peer to withhold its report. The transport carries a refusal as text, which begins with a code. Previews 2
+ * and 3 send no code and match on a phrase, so the text must also contain that phrase.
+ */
 enum PeerRefusal {
     /** First, because its refusal also has the next phrase. */
-    RECOVERED("; a recovery has replaced that cluster"),
-    OTHER_CLUSTER(" belongs to another cluster than "),
-    RESTORED(" has its state from a backup");
+    RECOVERED("[code:recovered]", "; a recovery has replaced that cluster"),
+    OTHER_CLUSTER("[code:other-cluster]", " belongs to another cluster than "),
+    RESTORED("[code:restored]", " has its state from a backup");
 
+    private final String code;
     private final String phrase;
 
-    PeerRefusal(String phrase) {
+    PeerRefusal(String code, String phrase) {
+        this.code = code;
         this.phrase = phrase;
     }
 
-    /** The part of the refusal by which peers recognize it. */
+    /** The part of the text by which previews 2 and 3 recognize the refusal. */
     String phrase() {
         return phrase;
     }
 
+    /** The refusal as it is sent. */
+    String withCode(String text) {
+        return code + " " + text;
+    }
+
     static @Nullable PeerRefusal of(@Nullable CallFailure failure) {
-        if (failure != null && failure.kind() == CallFailure.Kind.REFUSED) {
-            for (PeerRefusal refusal : values()) {
-                if (failure.message().contains(refusal.phrase)) {
-                    return refusal;
-                }
-            }
+        if (failure == null || failure.kind() != CallFailure.Kind.REFUSED) {
+            return null;
         }
-        return null;
+        PeerRefusal coded = find(failure.message(), refusal -> refusal.code);
+        return coded != null ? coded : find(failure.message(), PeerRefusal::phrase);
+    }
+
+    private static @Nullable PeerRefusal find(String message, Function<PeerRefusal, String> marker) {
+        return Arrays.stream(values())
+                .filter(refusal -> message.contains(marker.apply(refusal)))
+                .findFirst()
+                .orElse(null);
     }
 
     boolean isOtherCluster() {

@@ -14,6 +14,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +32,9 @@ final class PeerWatch {
     private static final Logger log = LoggerFactory.getLogger(PeerWatch.class);
     private static final Duration PERIOD = Duration.ofSeconds(1);
     private static final Duration OLD = PERIOD.multipliedBy(3);
+
+    /** How the parked reason of a diverged member begins in previews 2 and 3, whose reports have no flag for it. */
+    private static final String RELEASED_DIVERGENCE = "the state of member ";
 
     private final String self;
     private final Members members;
@@ -189,6 +194,19 @@ final class PeerWatch {
     @Nullable MemberReport report(String peer) {
         Heard heard = reports.get(peer);
         return heard == null ? null : heard.report;
+    }
+
+    /** See {@link io.raftify.node.RaftNode#divergedPeers}. */
+    Set<String> diverged() {
+        Set<String> diverged = new TreeSet<>();
+        for (String peer : members.others()) {
+            MemberReport report = report(peer);
+            if (report != null
+                    && (report.hasDiverged() ? report.getDiverged() : report.getParked().startsWith(RELEASED_DIVERGENCE))) {
+                diverged.add(peer);
+            }
+        }
+        return diverged;
     }
 
     /** The last known {@link DiskIdentity#instance} of a member; empty if there is none. */

@@ -301,6 +301,10 @@ final class RunningMember implements Replica, PeerRules {
         return view.impairedMembers();
     }
 
+    Set<String> divergedPeers() {
+        return peers.watch().diverged();
+    }
+
     NodeStatus status() {
         return view.status();
     }

@@ -154,8 +154,10 @@ final class StatusView {
                 .setInstance(diskIdentity.instance())
                 .setReentering(diskIdentity.reentering())
                 .setCluster(diskIdentity.cluster());
+        String divergence = applier.divergence();
+        report.setDiverged(divergence != null);
         // A diverged member parks only at the next command, but is no successor even before that.
-        String parked = status.parked() != null ? status.parked() : applier.divergence();
+        String parked = status.parked() != null ? status.parked() : divergence;
         if (parked != null) {
             report.setParked(parked.substring(0, Math.min(parked.length(), LONGEST_REASON)));
         }

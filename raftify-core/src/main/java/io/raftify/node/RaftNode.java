@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -289,6 +290,26 @@ public interface RaftNode extends AutoCloseable {
      */
     default Map<String, Impairment> impairedMembers() {
         return Map.of();
+    }
+
+    /**
+     * The other members whose state has diverged according to their last report, by node id. {@link PeerStatus#parked()} has the
+     * reason. This member's own divergence is the {@linkplain #warnings() warning} {@code diverged}. No I/O; callable in every state.
+     *
+     * @since 0.1.0
+     */
+    default Set<String> divergedPeers() {
+        return Set.of();
+    }
+
+    /**
+     * Like {@link NodeStatus#failure()}, without the message of what a command threw, which can quote the command's arguments. Null
+     * if this member has not failed. No I/O; callable in every state.
+     *
+     * @since 0.1.0
+     */
+    default @Nullable String redactedFailure() {
+        return null;
     }
 
     /** Registers a listener; its methods run on a thread of the member and must not block. */

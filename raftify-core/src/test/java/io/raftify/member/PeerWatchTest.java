@@ -91,6 +91,22 @@ class PeerWatchTest {
         assertThat(watch.addresses()).isEmpty();
     }
 
+    @Test
+    void divergenceIsRecognizedByItsFlagOrByTheReleasedPhrase() {
+        MemberReport.Builder reworded = inTerm(3).toBuilder().setParked("its digest is wrong");
+        MemberReport.Builder released = inTerm(3).toBuilder().setParked("the state of member n3 differs from that of n1");
+        reports.put("n2", reworded.build().toByteString());
+        reports.put("n3", released.build().toByteString());
+        watch.ask(true);
+        assertThat(watch.diverged()).containsExactly("n3");
+
+        reports.put("n2", reworded.setDiverged(true).build().toByteString());
+        reports.put("n3", released.setDiverged(false).build().toByteString());
+        watch.ask(true);
+
+        assertThat(watch.diverged()).containsExactly("n2");
+    }
+
     @Tag("slow")
     @Test
     void whatever_a_peer_says_of_itself_it_can_be_shown() {
