@@ -44,8 +44,8 @@ final class IncompatiblePeers {
 
     private static String explanation(String peer) {
         return peer
-                + " runs raftify release bc57241, whose log entries are incompatible with this release. Stop all members, run"
-                + " `raftify migrate OLD NEW` on each data directory of bc57241, and start them with this release";
+                + " runs raftify preview 1, whose log entries are incompatible with this release. Stop all members, run"
+                + " `raftify migrate OLD NEW` on each data directory of preview 1, and start them with this release";
     }
 
     /** Later releases always send their address, and a disk id as text. */

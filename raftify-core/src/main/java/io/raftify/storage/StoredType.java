@@ -80,7 +80,7 @@ public final class StoredType {
         if (isLegacy(dataDir)) {
             throw new NodeStartException(
                     NodeStartException.Reason.UNKNOWN_FORMAT,
-                    "The data directory " + dataDir + " was written by raftify release bc57241, whose LMDB log must"
+                    "The data directory " + dataDir + " was written by raftify preview 1, whose LMDB log must"
                             + " be migrated. Nothing was changed. Stop every member, run '" + MIGRATE
                             + "' on each data directory, and set raftify.data-dir to NEW.");
         }

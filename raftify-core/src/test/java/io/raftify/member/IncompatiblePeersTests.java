@@ -69,9 +69,9 @@ class IncompatiblePeersTests {
             await().atMost(TestCluster.DEADLINE).until(() -> peer.connected("n1"));
 
             assertThat(call(peer, MemberCall.REPORT, ByteString.fromHex(oldQuery)))
-                    .contains("bc57241");
+                    .contains("preview 1");
             for (int kind = 1; kind <= MemberCall.CHANGE; kind++) {
-                assertThat(call(peer, kind, ByteString.EMPTY)).contains("bc57241");
+                assertThat(call(peer, kind, ByteString.EMPTY)).contains("preview 1");
             }
             assertThat(logged.lines()).singleElement().asString().contains("n2 runs", "raftify migrate OLD NEW");
             assertThat(member.status().peers().get(0).lastError()).contains("raftify migrate OLD NEW");

@@ -158,8 +158,8 @@ public abstract class RejectedStartContract {
 
         FileUtils.cleanDirectory(data.toFile());
         Files.write(Files.createDirectory(data.resolve("log")).resolve("data.mdb"), new byte[8192]);
-        assertRejected("bc57241", "raftify migrate OLD NEW");
+        assertRejected("preview 1", "raftify migrate OLD NEW");
         Files.writeString(data.resolve("member.id"), "node-id=n1\ncluster=test\nincarnation=" + UUID.randomUUID());
-        assertRejected("bc57241", "raftify migrate OLD NEW");
+        assertRejected("preview 1", "raftify migrate OLD NEW");
     }
 }
