@@ -10,7 +10,7 @@ import static org.awaitility.Awaitility.await;
 import io.raftify.cli.DataDirectories.Run;
 import io.raftify.leadership.Leadership;
 import io.raftify.member.FreePorts;
-import io.raftify.member.TermLimit;
+import io.raftify.member.consensus.TermLimit;
 import io.raftify.node.NodeStartException;
 import io.raftify.node.PeerAddress;
 import io.raftify.node.RaftNode;

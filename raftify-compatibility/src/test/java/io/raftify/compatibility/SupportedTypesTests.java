@@ -107,10 +107,10 @@ class SupportedTypesTests {
         assertThat(internalTypesIn("""
                         Membership, `StoredMap`, `List`, `@ReplicatedState` and `CborFormat.create()`:
                         ```java
-                        import io.raftify.member.Outcome;
+                        import io.raftify.member.consensus.Outcome;
                         import io.raftify.coordination.Lease;
                         ```
-                        """)).containsExactly("CborFormat", "io.raftify.member.Outcome");
+                        """)).containsExactly("CborFormat", "io.raftify.member.consensus.Outcome");
     }
 
     /** A simple name is accepted if any supported type, possibly a nested one, has it. */

@@ -2,7 +2,7 @@ package io.raftify.engine;
 
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.entity.PeerId;
-import io.raftify.member.Membership;
+import io.raftify.member.consensus.Membership;
 import java.util.Collection;
 import java.util.Set;
 import java.util.stream.Collectors;

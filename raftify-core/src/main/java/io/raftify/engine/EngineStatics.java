@@ -3,7 +3,7 @@ package io.raftify.engine;
 import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
-import io.raftify.member.MemberThreads;
+import io.raftify.member.common.MemberThreads;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;

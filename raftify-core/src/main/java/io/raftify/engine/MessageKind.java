@@ -17,8 +17,8 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
-import io.raftify.member.PeerMessage;
-import io.raftify.member.TermLimit;
+import io.raftify.member.consensus.PeerMessage;
+import io.raftify.member.consensus.TermLimit;
 import org.jspecify.annotations.Nullable;
 
 /** The calls between engines, by the number that stands for them on the wire; numbers are never used twice, and 5 was. */

@@ -2,8 +2,8 @@ package io.raftify.engine;
 
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
-import io.raftify.member.OfflineReplica;
-import io.raftify.member.SnapshotFile;
+import io.raftify.member.apply.OfflineReplica;
+import io.raftify.member.apply.SnapshotFile;
 import io.raftify.storage.StoreReader;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -8,7 +8,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
-import io.raftify.member.PeerRules;
+import io.raftify.member.consensus.PeerRules;
 import io.raftify.member.wire.EngineAnswer;
 import io.raftify.member.wire.EngineError;
 import io.raftify.transport.MemberTransport;

@@ -4,7 +4,7 @@ import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
-import io.raftify.member.SnapshotFile;
+import io.raftify.member.apply.SnapshotFile;
 import io.raftify.node.NodeStartException;
 import io.raftify.node.NodeStartException.Reason;
 import io.raftify.storage.DataDirectory;

@@ -1,7 +1,7 @@
 package io.raftify.engine;
 
 import com.alipay.sofa.jraft.storage.LogStorage;
-import io.raftify.member.SnapshotFile;
+import io.raftify.member.apply.SnapshotFile;
 import io.raftify.node.NodeStartException;
 import io.raftify.storage.DurableFiles;
 import io.raftify.storage.table.SnapshotTables;

@@ -1,5 +1,16 @@
 package io.raftify.member;
 
+import io.raftify.member.calls.Reads;
+import io.raftify.member.common.FailStop;
+import io.raftify.member.common.FormatLevel;
+import io.raftify.member.dedup.CommandId;
+import io.raftify.member.peers.Announcements;
+import io.raftify.member.peers.MemberClock;
+import io.raftify.member.repair.MemberRuns;
+import io.raftify.member.repair.SelfRepair;
+import io.raftify.member.running.Listeners;
+import io.raftify.member.running.MemberSetup;
+import io.raftify.member.running.RunningMember;
 import io.raftify.node.CallKey;
 import io.raftify.node.ClusterChange;
 import io.raftify.node.CommittedCommand;

@@ -1,5 +1,8 @@
 package io.raftify.member;
 
+import io.raftify.member.common.FailStop;
+import io.raftify.member.consensus.Consensus;
+import io.raftify.member.peers.MemberClock;
 import io.raftify.node.InvalidSettingException;
 import io.raftify.node.NodeStartException;
 import io.raftify.node.RaftNode;

@@ -1,6 +1,6 @@
 /**
- * A member and its rules: calls and what became of them, reads, peers, snapshots, and what may pass between members. The engine
- * stands behind {@link io.raftify.member.Consensus}, and is known here by nothing else.
+ * The implementation of {@link io.raftify.node.RaftNode}, and its factory. Each feature has a subpackage, and none of them
+ * is supported API.
  */
 @NullMarked
 package io.raftify.member;

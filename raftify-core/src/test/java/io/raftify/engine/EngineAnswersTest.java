@@ -11,7 +11,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.ByteString;
 import io.raftify.member.ConnectedTransport;
-import io.raftify.member.Consensus;
+import io.raftify.member.consensus.Consensus;
 import io.raftify.member.wire.EngineAnswer;
 import io.raftify.transport.CallFailure;
 import java.time.Duration;

@@ -3,9 +3,9 @@ package io.raftify.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.raftify.member.Consensus;
 import io.raftify.member.TestCluster;
 import io.raftify.member.UnreliableStore;
+import io.raftify.member.consensus.Consensus;
 import io.raftify.node.Role;
 import java.nio.file.Path;
 import java.time.Duration;

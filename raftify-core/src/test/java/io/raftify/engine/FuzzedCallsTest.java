@@ -13,7 +13,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.raftify.fuzz.Fuzz;
 import io.raftify.member.ConnectedTransport;
-import io.raftify.member.Consensus;
+import io.raftify.member.consensus.Consensus;
 import io.raftify.member.wire.EngineAnswer;
 import io.raftify.member.wire.EngineError;
 import io.raftify.transport.CallFailure;

@@ -1,7 +1,7 @@
 package io.raftify.engine;
 
-import io.raftify.member.Outcome;
-import io.raftify.member.Replica;
+import io.raftify.member.consensus.Outcome;
+import io.raftify.member.consensus.Replica;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.raftify.engine.MemberFiles.Entry;
-import io.raftify.member.Membership;
+import io.raftify.member.consensus.Membership;
 import io.raftify.storage.MemberStore;
 import io.raftify.storage.file.FileMemberStore;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.raftify.engine;
 
-import io.raftify.member.PeerMessage;
-import io.raftify.member.PeerRules;
+import io.raftify.member.consensus.PeerMessage;
+import io.raftify.member.consensus.PeerRules;
 import org.jspecify.annotations.Nullable;
 
 /** Those of a member that may say everything to everybody. */

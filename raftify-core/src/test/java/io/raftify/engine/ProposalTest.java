@@ -6,7 +6,7 @@ import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.error.RaftError;
-import io.raftify.member.Outcome;
+import io.raftify.member.consensus.Outcome;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;

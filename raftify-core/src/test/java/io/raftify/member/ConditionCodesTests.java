@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import io.raftify.member.common.MemberCall;
 import io.raftify.member.wire.MemberQuery;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.raftify.member.consensus.Outcome;
 import io.raftify.member.wire.Entry;
 import io.raftify.member.wire.MemberQuery;
 import io.raftify.member.wire.MemberReport;

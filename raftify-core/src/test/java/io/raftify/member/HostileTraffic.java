@@ -1,6 +1,7 @@
 package io.raftify.member;
 
 import com.google.protobuf.ByteString;
+import io.raftify.member.common.MemberCall;
 import io.raftify.transport.grpc.Hpack;
 import io.raftify.transport.grpc.wire.Call;
 import io.raftify.transport.grpc.wire.Frame;

@@ -41,7 +41,7 @@ public final class Ledger implements StateMachine {
     }
 
     /** From now on this is a build of the application that does not know that line. */
-    synchronized void doesNotKnow(String line) {
+    public synchronized void doesNotKnow(String line) {
         unknown = line;
     }
 

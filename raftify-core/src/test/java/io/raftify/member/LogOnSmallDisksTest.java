@@ -3,6 +3,7 @@ package io.raftify.member;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.raftify.member.apply.DiskRoom;
 import io.raftify.node.CommittedCommand;
 import io.raftify.node.PeerAddress;
 import io.raftify.node.RaftNode;

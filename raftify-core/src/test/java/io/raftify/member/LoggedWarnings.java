@@ -11,11 +11,11 @@ import org.slf4j.LoggerFactory;
 
 /** Collects the warnings and errors of one logger. */
 @NullMarked
-final class LoggedWarnings extends AppenderBase<ILoggingEvent> implements AutoCloseable {
+public final class LoggedWarnings extends AppenderBase<ILoggingEvent> implements AutoCloseable {
     private final Logger logger;
     private final List<String> lines = new CopyOnWriteArrayList<>();
 
-    LoggedWarnings(Class<?> source) {
+    public LoggedWarnings(Class<?> source) {
         logger = (Logger) LoggerFactory.getLogger(source);
         start();
         logger.addAppender(this);
@@ -28,7 +28,7 @@ final class LoggedWarnings extends AppenderBase<ILoggingEvent> implements AutoCl
         }
     }
 
-    List<String> lines() {
+    public List<String> lines() {
         return List.copyOf(lines);
     }
 

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftify.engine.EngineFacts;
 import io.raftify.member.TestCluster.Member;
+import io.raftify.member.common.MemberCall;
 import io.raftify.node.ClusterChange;
 import io.raftify.node.ClusterChange.Part;
 import io.raftify.node.OutcomeUnknownException;

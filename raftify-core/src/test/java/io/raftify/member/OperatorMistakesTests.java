@@ -7,6 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.raftify.member.TestCluster.Member;
+import io.raftify.member.apply.SnapshotFile;
+import io.raftify.member.peers.DiskIdentity;
+import io.raftify.member.peers.PeerWatch;
 import io.raftify.node.ClusterChange;
 import io.raftify.node.OutcomeUnknownException;
 import io.raftify.node.ProposalRejectedException;

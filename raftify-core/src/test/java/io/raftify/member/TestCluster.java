@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.alipay.sofa.jraft.storage.LogStorage;
 import io.raftify.engine.JRaftNodeProvider;
+import io.raftify.member.common.FailStop;
+import io.raftify.member.consensus.Consensus;
 import io.raftify.node.NoLeaderException;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.OutcomeUnknownException;
@@ -91,7 +93,7 @@ public final class TestCluster implements AutoCloseable {
     public TestCluster withoutFailStop() {
         this.failStops = () -> new FailStop() {
             @Override
-            String refusal() {
+            public String refusal() {
                 return null;
             }
         };
@@ -366,7 +368,7 @@ public final class TestCluster implements AutoCloseable {
         }
 
         /** What a linearizable read sees. Fails when there is no leader to confirm it just then. */
-        List<String> readOnce() {
+        public List<String> readOnce() {
             get(node.readIndex(Duration.ofSeconds(10)));
             return ledger.lines();
         }

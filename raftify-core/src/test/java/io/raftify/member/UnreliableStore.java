@@ -1,6 +1,7 @@
 package io.raftify.member;
 
 import com.alipay.sofa.jraft.storage.LogStorage;
+import io.raftify.member.peers.DiskIdentity;
 import io.raftify.node.StorageStatus;
 import io.raftify.storage.MemberStore;
 import java.lang.reflect.InvocationTargetException;

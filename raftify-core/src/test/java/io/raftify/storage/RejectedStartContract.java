@@ -3,9 +3,9 @@ package io.raftify.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftify.member.SnapshotFile;
 import io.raftify.member.TestCluster;
 import io.raftify.member.TestCluster.Member;
+import io.raftify.member.apply.SnapshotFile;
 import io.raftify.node.NodeStartException;
 import io.raftify.node.RaftNodeSettings;
 import java.io.File;

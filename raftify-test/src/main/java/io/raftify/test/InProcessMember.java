@@ -1,8 +1,8 @@
 package io.raftify.test;
 
 import io.raftify.engine.JRaftNodeProvider;
-import io.raftify.member.MemberClock;
 import io.raftify.member.MemberParts;
+import io.raftify.member.peers.MemberClock;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.StateMachine;

@@ -1,7 +1,7 @@
 package io.raftify.test;
 
 import io.raftify.engine.OfflineReplay;
-import io.raftify.member.OfflineReplica;
+import io.raftify.member.apply.OfflineReplica;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.HistorySettings;
 import io.raftify.replication.ReplicatedFields;

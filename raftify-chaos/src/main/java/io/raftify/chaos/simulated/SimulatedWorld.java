@@ -38,7 +38,7 @@ public final class SimulatedWorld extends ClassLoader {
                     "newSet",
                     "java/util/concurrent/ConcurrentHashMap$KeySetView",
                     "java/util/concurrent/CopyOnWriteArraySet",
-                    "io/raftify/member/MemberThreads",
+                    "io/raftify/member/common/MemberThreads",
                     name(SimulatedThreads.class)));
 
     private SimulatedWorld() {

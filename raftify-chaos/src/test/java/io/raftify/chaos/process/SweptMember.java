@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftify.engine.JRaftNodeProvider;
 import io.raftify.member.Ledger;
 import io.raftify.member.MemberParts;
-import io.raftify.member.ReplicaTables;
+import io.raftify.member.consensus.ReplicaTables;
 import io.raftify.node.CommittedCommand;
 import io.raftify.node.PeerAddress;
 import io.raftify.node.RaftNode;

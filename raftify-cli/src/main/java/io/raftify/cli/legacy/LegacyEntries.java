@@ -3,7 +3,7 @@ package io.raftify.cli.legacy;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftify.cli.migration.MigrationException;
-import io.raftify.member.MigratedEntries;
+import io.raftify.member.dedup.MigratedEntries;
 import io.raftify.member.wire.Entry;
 import io.raftify.member.wire.Key;
 import io.raftify.replication.encoding.Sha256;

@@ -2,8 +2,8 @@ package io.raftify.cli.legacy;
 
 import com.google.protobuf.ByteString;
 import io.raftify.cli.migration.MigrationException;
-import io.raftify.member.MigratedEntries;
-import io.raftify.member.Outcome;
+import io.raftify.member.consensus.Outcome;
+import io.raftify.member.dedup.MigratedEntries;
 import io.raftify.replication.wire.BusinessException;
 import io.raftify.replication.wire.CommandOutcome;
 import java.io.ByteArrayInputStream;

@@ -1,7 +1,7 @@
 package io.raftify.cli.migration;
 
 import io.raftify.engine.MemberFiles;
-import io.raftify.member.SnapshotFile;
+import io.raftify.member.apply.SnapshotFile;
 import io.raftify.node.StorageType;
 import io.raftify.storage.DataDirectory;
 import io.raftify.storage.MemberStoreProvider;

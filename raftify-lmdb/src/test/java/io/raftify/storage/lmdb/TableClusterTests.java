@@ -18,9 +18,9 @@ import io.raftify.engine.MemberFiles;
 import io.raftify.engine.OfflineReplay;
 import io.raftify.member.FreePorts;
 import io.raftify.member.MemberParts;
-import io.raftify.member.OfflineReplica;
-import io.raftify.member.SnapshotFile;
 import io.raftify.member.TestCluster;
+import io.raftify.member.apply.OfflineReplica;
+import io.raftify.member.apply.SnapshotFile;
 import io.raftify.node.NodeStartException;
 import io.raftify.node.PeerAddress;
 import io.raftify.node.ProposalRejectedException;
@@ -187,7 +187,7 @@ class TableClusterTests {
     @Tag("slow")
     @Test
     void compactionBehindAPeerThatCatchesUpIsNotReportedAsALostTransfer() throws Exception {
-        Logger retention = (Logger) LoggerFactory.getLogger("io.raftify.member.LogRetention");
+        Logger retention = (Logger) LoggerFactory.getLogger("io.raftify.member.peers.LogRetention");
         ListAppender<ILoggingEvent> warnings = new ListAppender<>();
         warnings.start();
         retention.addAppender(warnings);

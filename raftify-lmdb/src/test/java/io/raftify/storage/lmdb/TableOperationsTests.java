@@ -7,10 +7,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftify.engine.EngineFacts;
 import io.raftify.engine.OfflineReplay;
-import io.raftify.member.OfflineReplica;
-import io.raftify.member.SnapshotFile;
 import io.raftify.member.TestCluster;
 import io.raftify.member.TestCluster.Member;
+import io.raftify.member.apply.OfflineReplica;
+import io.raftify.member.apply.SnapshotFile;
 import io.raftify.node.ClusterChange;
 import io.raftify.node.PeerAddress;
 import io.raftify.node.ProposalRejectedException;

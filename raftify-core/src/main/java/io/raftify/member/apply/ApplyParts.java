@@ -1,0 +1,56 @@
+package io.raftify.member.apply;
+
+import io.raftify.member.common.MemberContext;
+import io.raftify.member.consensus.Consensus;
+import io.raftify.member.consensus.Membership;
+import io.raftify.node.RaftNodeSettings;
+import io.raftify.node.StateMachine;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** The parts that apply the log. They are created before the engine, which drives them. */
+public record ApplyParts(
+        SnapshotDirectory directory,
+        AppliedIndex applied,
+        Parking parking,
+        DiskRoom room,
+        SnapshotSchedule schedule,
+        Applier applier) {
+
+    public static ApplyParts create(
+            MemberContext context,
+            SnapshotDirectory directory,
+            StateMachine stateMachine,
+            Supplier<Membership> members,
+            Supplier<List<String>> peersShortOfRoom,
+            Consumer<String> onParked) {
+        RaftNodeSettings settings = context.settings();
+        AppliedIndex applied = new AppliedIndex();
+        Parking parking = new Parking(context.self(), settings.electionTimeout(), onParked);
+        DiskRoom room = new DiskRoom(settings, members, context.store(), peersShortOfRoom);
+        SnapshotSchedule schedule = new SnapshotSchedule(
+                settings.snapshotEntries(), settings.snapshotBytes(), settings.snapshotInterval(), room);
+        Applier applier =
+                new Applier(settings, directory, stateMachine, applied, context.failStop(), parking, room, schedule);
+        return new ApplyParts(directory, applied, parking, room, schedule, applier);
+    }
+
+    /** Creates the one part that needs the engine. */
+    public Snapshots createSnapshots(MemberContext context, Consensus consensus) {
+        return new Snapshots(consensus, applier, room, context.disk(), context.clock());
+    }
+
+    /** The engine's applied index, without the entries that a parked state machine has skipped. May block. */
+    public long engineApplied(Consensus consensus) {
+        long engine = consensus.state().appliedIndex();
+        // In this order: the member parks before the engine counts a skipped entry.
+        Parking.Parked parked = parking.parked();
+        return parked == null ? engine : Math.min(engine, parked.appliedIndex());
+    }
+
+    /** The last index in the stored log or snapshot, also after the engine has stopped. */
+    public long storedIndex(Consensus consensus) {
+        return Math.max(consensus.storedIndex(), applier.snapshotIndex());
+    }
+}

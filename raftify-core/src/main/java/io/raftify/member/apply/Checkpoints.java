@@ -1,0 +1,248 @@
+package io.raftify.member.apply;
+
+import io.raftify.member.common.FailStop;
+import io.raftify.member.common.FormatLevel;
+import io.raftify.member.common.MemberThreads;
+import io.raftify.member.consensus.ReplicaTables;
+import io.raftify.node.RaftNodeSettings;
+import io.raftify.node.StateTables;
+import io.raftify.node.StoredSnapshot;
+import io.raftify.storage.table.DamagedTablesException;
+import io.raftify.storage.table.MemberTables;
+import io.raftify.storage.table.SnapshotTables;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Connects the tables to the member: makes checkpoints due, and holds commands back while the overlay is full. */
+public final class Checkpoints implements ReplicaTables, MemberTables.Owner {
+
+    private static final Logger log = LoggerFactory.getLogger(Checkpoints.class);
+
+    private static final long MIN_BYTES = 256 << 10;
+    private static final long DEFAULT_BYTES = 64 << 20;
+    private static final int HEAP_SHARE = 16;
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long HAND_OVER_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** Below the slots of the engine's apply queue, which would block the engine if it filled. */
+    private static final long MAX_BACKLOG_WHILE_FULL = 12_000;
+
+    /** Unapplied entries stay in the heap. */
+    private static final long MAX_BACKLOG = 50_000;
+
+    private final String self;
+    private final FormatLevel format;
+    private final BooleanSupplier canSnapshot;
+    private final FailStop failStop;
+    private final DiskRoom room;
+    private final long leastDueBytes;
+    private final boolean hasDisk;
+    private final MemberTables tables;
+
+    private boolean pausing;
+    private volatile boolean stalled;
+    private volatile boolean warnedOfHeap;
+    private volatile long progressAt;
+    private volatile long failedAt;
+    private volatile long handOverAt = System.nanoTime() - HAND_OVER_NANOS;
+    private volatile @Nullable String snapshotFailure;
+
+    Checkpoints(
+            RaftNodeSettings settings,
+            SnapshotDirectory snapshots,
+            FormatLevel format,
+            BooleanSupplier canSnapshot,
+            FailStop failStop,
+            DiskRoom room) {
+        this.self = settings.nodeId();
+        this.format = format;
+        this.canSnapshot = canSnapshot;
+        this.failStop = failStop;
+        this.room = room;
+        this.leastDueBytes = dueBytes(settings.snapshotBytes());
+        this.hasDisk = !snapshots.temporary();
+        Path parent = Objects.requireNonNullElse(settings.dataDir(), snapshots.path());
+        this.tables = new MemberTables(
+                parent.resolve(SnapshotTables.NAME).toAbsolutePath().normalize(), hasDisk, leastDueBytes, this);
+    }
+
+    /** The overlay size that makes a checkpoint due, given the setting for the log; that may be 0. */
+    static long dueBytes(long snapshotBytes) {
+        long wanted = snapshotBytes > 0 ? snapshotBytes : DEFAULT_BYTES;
+        return Math.max(MIN_BYTES, Math.min(wanted, Runtime.getRuntime().maxMemory() / HEAP_SHARE));
+    }
+
+    public static StoredSnapshot withTables(StoredSnapshot content, StateTables tables) {
+        return new StoredSnapshot() {
+            @Override
+            public InputStream open() throws IOException {
+                return content.open();
+            }
+
+            @Override
+            public StateTables tables() {
+                return tables;
+            }
+        };
+    }
+
+    public MemberTables tables() {
+        return tables;
+    }
+
+    void snapshotFailed(String failure) {
+        failedAt = System.nanoTime();
+        snapshotFailure = failure;
+    }
+
+    /** A snapshot was written or restored. Each checkpoint writes its heap state again, so a large one makes them rarer. */
+    void snapshotStored(long heapStateBytes) {
+        snapshotFailure = null;
+        tables.checkpointBytes(dueBytes(Math.max(leastDueBytes, heapStateBytes)));
+        if (!tables.isOnDisk() && storedBytes() > dueBytes(0) && !warnedOfHeap) {
+            warnedOfHeap = true;
+            log.warn(
+                    "Member {} keeps {} MiB of stored maps and idempotency keys in the heap, and writes all of it with every snapshot."
+                            + " Keeping them on disk needs a store other than 'memory', and io.raftify:raftify-lmdb with its native library.",
+                    self,
+                    storedBytes() >> 20);
+        }
+    }
+
+    /** A snapshot during a merge would write that merge's delta again. */
+    boolean postponesSnapshots() {
+        return tables.isMerging() && tables.mergeBlocked() == null;
+    }
+
+    @Override
+    public boolean isUsed() {
+        return tables.isUsed();
+    }
+
+    @Override
+    public boolean isCheckpointDue() {
+        return tables.isCheckpointDue();
+    }
+
+    boolean wantsSnapshot() {
+        return isCheckpointDue() && (snapshotFailure == null || System.nanoTime() - failedAt > RETRY_NANOS);
+    }
+
+    private boolean isFull() {
+        return tables.isFull() && canSnapshot.getAsBoolean();
+    }
+
+    @Override
+    public boolean mustPause() {
+        if (!isFull()) {
+            if (pausing) {
+                pausing = false;
+                stalled = false;
+            }
+            return false;
+        }
+        long now = System.nanoTime();
+        if (!pausing) {
+            pausing = true;
+            progressAt = now;
+        }
+        stalled = now - progressAt > STALL_NANOS;
+        // Without progress, committed entries are applied so that queries continue, and new commands are rejected
+        // instead.
+        return obstacle() == null && failStop.refusal() == null;
+    }
+
+    private @Nullable String obstacle() {
+        String blocked = tables.mergeBlocked();
+        return blocked != null ? blocked : stalled ? "the disk does not respond" : snapshotFailure;
+    }
+
+    /** Why this member takes no commands, as a clause; null if it does. */
+    public @Nullable String refusal() {
+        String obstacle = obstacle();
+        return obstacle != null && isFull()
+                ? "member " + self + " cannot write its changed rows to disk (" + obstacle + ")"
+                : null;
+    }
+
+    /** Whether another member should lead. True only at intervals, because the others may have the same problem. For one thread. */
+    public boolean isHandOverDue() {
+        long now = System.nanoTime();
+        if (refusal() == null || now - handOverAt < HAND_OVER_NANOS) {
+            return false;
+        }
+        handOverAt = now;
+        return true;
+    }
+
+    @Override
+    public boolean acceptsCommands(long backlog) {
+        return isFull()
+                ? backlog <= MAX_BACKLOG_WHILE_FULL && obstacle() == null
+                : backlog <= MAX_BACKLOG || storedBytes() == 0;
+    }
+
+    @Override
+    public long storedBytes() {
+        return tables.storedBytes();
+    }
+
+    @Override
+    public @Nullable String heapWarning() {
+        String obstacle = tables.obstacle();
+        if (obstacle == null && !(warnedOfHeap && hasDisk)) {
+            return null;
+        }
+        return "Stored maps and idempotency keys stay in the heap. "
+                + Objects.requireNonNullElse(obstacle, "Add the dependency io.raftify:raftify-lmdb.")
+                + " Then restart, and check with 'raftify keys' whether the key budget was reduced to fit the heap.";
+    }
+
+    @Override
+    public InputStream export(Path state) throws IOException {
+        return tables.export(state);
+    }
+
+    @Override
+    public void checkRoomToLoad(long bytes) throws IOException {
+        if (tables.isOnDisk()) {
+            room.checkForTables(bytes + bytes / 4);
+        }
+    }
+
+    @Override
+    public boolean isDurable() {
+        return format.current() >= FormatLevel.STORED_STATE;
+    }
+
+    /** Snapshots and merges call this as they write, so it also shows their progress. */
+    @Override
+    public void check() throws IOException {
+        room.checkForSnapshot();
+        progressAt = System.nanoTime();
+    }
+
+    @Override
+    public Thread newThread(Runnable merge) {
+        return MemberThreads.factory(self + "-merge").newThread(merge);
+    }
+
+    @Override
+    public void failed(IOException cause) {
+        failStop.fail(
+                cause instanceof DamagedTablesException
+                        ? cause.getMessage()
+                                + " Check the disk. Unless this member repairs itself, run 'raftify repair'."
+                        : "The tables cannot be used (" + cause
+                                + "). Check the disk and its free space, then restart this member.");
+        log.error("Member {} cannot use its tables", self, cause);
+    }
+}

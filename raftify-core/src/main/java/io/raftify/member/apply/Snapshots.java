@@ -1,0 +1,113 @@
+package io.raftify.member.apply;
+
+import io.raftify.member.consensus.Consensus;
+import java.io.IOException;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/** Has snapshots written, one at a time: when one is due, or an operator wants one. */
+public final class Snapshots {
+
+    private static final long PAUSE_MILLIS = 5;
+
+    /** A snapshot that somebody waits for. */
+    private static final class Wanted extends CompletableFuture<Long> {
+
+        private final long index;
+
+        Wanted(long index) {
+            this.index = index;
+        }
+    }
+
+    private final Consensus consensus;
+    private final Applier applier;
+    private final DiskRoom room;
+    private final Executor worker;
+    private final ScheduledExecutorService clock;
+    private final Queue<Wanted> wanted = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean underWay = new AtomicBoolean();
+    private final AtomicBoolean lookDue = new AtomicBoolean();
+
+    /** @param worker asks the engine, which may have to wait for the disk */
+    Snapshots(Consensus consensus, Applier applier, DiskRoom room, Executor worker, ScheduledExecutorService clock) {
+        this.consensus = consensus;
+        this.applier = applier;
+        this.room = room;
+        this.worker = worker;
+        this.clock = clock;
+    }
+
+    /** Of everything that is applied now. */
+    public CompletableFuture<Long> now() {
+        Wanted snapshot = new Wanted(applier.appliedIndex());
+        wanted.add(snapshot);
+        lookOnWorker();
+        return snapshot;
+    }
+
+    /** An entry was applied. On a small disk, a moment later may be too late for the snapshot by which the log gets shorter. */
+    public void applied() {
+        if (!underWay.get() && applier.isSnapshotDue() && lookDue.compareAndSet(false, true)) {
+            lookOnWorker();
+        }
+    }
+
+    private void lookOnWorker() {
+        try {
+            worker.execute(this::look);
+        } catch (RejectedExecutionException closing) {
+            close();
+        }
+    }
+
+    /** To be called some times a second. May block on the disk. */
+    public void look() {
+        lookDue.set(false);
+        if (wanted.isEmpty() && !applier.isSnapshotDue() || !underWay.compareAndSet(false, true)) {
+            return;
+        }
+        try {
+            // With a disk so full that not even a directory can be made, the engine would end the member.
+            room.checkForSnapshot();
+            consensus.snapshot(this::ended);
+        } catch (IOException full) {
+            ended(String.valueOf(full.getMessage()));
+        }
+    }
+
+    private void ended(@Nullable String failure) {
+        long covered = applier.snapshotIndex();
+        for (Wanted each : wanted) {
+            if (covered >= each.index) {
+                each.complete(covered);
+            } else if (failure != null) {
+                each.completeExceptionally(new IllegalStateException("No snapshot: " + failure));
+            }
+        }
+        wanted.removeIf(CompletableFuture::isDone);
+        // Last: until here, what was answered looks as if it was still wanted.
+        underWay.set(false);
+        if (!wanted.isEmpty()) {
+            // The caller of a command has its result before the engine counts the command as applied.
+            try {
+                clock.schedule(this::lookOnWorker, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+            } catch (RejectedExecutionException closing) {
+                close();
+            }
+        }
+    }
+
+    /** Ends what waits for one. */
+    public void close() {
+        wanted.forEach(
+                each -> each.completeExceptionally(new IllegalStateException("No snapshot: the member is closing")));
+    }
+}

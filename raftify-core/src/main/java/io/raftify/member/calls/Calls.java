@@ -1,0 +1,490 @@
+package io.raftify.member.calls;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnsafeByteOperations;
+import io.raftify.member.common.FailStop;
+import io.raftify.member.common.FormatLevel;
+import io.raftify.member.common.KnownLeader;
+import io.raftify.member.common.MemberCall;
+import io.raftify.member.common.MemberContext;
+import io.raftify.member.consensus.Outcome;
+import io.raftify.member.dedup.CommandId;
+import io.raftify.member.dedup.StoredKeys;
+import io.raftify.member.wire.Entry;
+import io.raftify.member.wire.Key;
+import io.raftify.node.CallKey;
+import io.raftify.node.DiskFullException;
+import io.raftify.node.FormatVersion;
+import io.raftify.node.IdempotencyKeyReusedException;
+import io.raftify.node.KeyPolicy;
+import io.raftify.node.NoLeaderException;
+import io.raftify.node.NodeStoppedException;
+import io.raftify.node.OutcomeUnknownException;
+import io.raftify.node.OverloadedException;
+import io.raftify.node.ProposalRejectedException;
+import io.raftify.node.ProposalTooLargeException;
+import io.raftify.node.RaftNodeSettings;
+import io.raftify.transport.CallFailure;
+import io.raftify.transport.MemberTransport;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes the commands of this member's callers to the leader, and brings back what became of them. A command is sent again, to
+ * whichever member leads by then, until its outcome is known or its deadline has passed. That is safe because its entry names it:
+ * however often it gets into the log, it is applied once ({@link io.raftify.member.dedup.ExactlyOnce}).
+ */
+public final class Calls {
+
+    private static final long SHORTEST_PAUSE_MILLIS = 5;
+    private static final long LONGEST_PAUSE_MILLIS = 100;
+
+    /** What an entry has beside the command, at most. */
+    static final int ENTRY_OVERHEAD = 512;
+
+    private static final Duration PATIENCE_WITH_QUESTIONS = Duration.ofSeconds(10);
+
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    /** Puts an entry into the log here, and tells what became of it. */
+    interface Leader {
+        void take(byte[] entry, Consumer<Outcome> ended);
+    }
+
+    private final String self;
+    private final int maxSize;
+    private final FailStop failStop;
+    private final KnownLeader leaderKnown;
+    private final LongSupplier applied;
+    private final LongSupplier time;
+    private final Leader own;
+    private final MemberTransport transport;
+    private final LostMajority lostMajority;
+    private final Pending pending;
+    private final PendingGate gate;
+    private volatile CallerSession session;
+
+    /**
+     * @param applied the last index that this member has applied
+     * @param time for new entries, in milliseconds since 1970
+     * @param own takes the commands when this member leads
+     */
+    Calls(MemberContext context, LongSupplier applied, LongSupplier time, Leader own, LostMajority lostMajority, Pending pending) {
+        RaftNodeSettings settings = context.settings();
+        this.self = settings.nodeId();
+        this.maxSize = settings.maxProposalSize();
+        this.failStop = context.failStop();
+        this.leaderKnown = context.leader();
+        this.applied = applied;
+        this.time = time;
+        this.own = own;
+        this.transport = context.transport();
+        this.lostMajority = lostMajority;
+        this.pending = pending;
+        this.gate = new PendingGate(settings.maxPendingProposals(), settings.maxPendingBytes());
+        this.session = newSession();
+    }
+
+    public int inFlight() {
+        return gate.count();
+    }
+
+    private CallerSession newSession() {
+        return new CallerSession(new CommandId.Session(applied.getAsLong(), RANDOM.nextLong()));
+    }
+
+    private CallerSession session() {
+        CallerSession current = session;
+        if (current.isRetired()) {
+            synchronized (this) {
+                current = session;
+                if (current.isRetired()) {
+                    current = newSession();
+                    session = current;
+                }
+            }
+        }
+        return current;
+    }
+
+    public CompletableFuture<byte[]> propose(byte[] command, @Nullable CallKey key, Duration timeout) {
+        return propose(command, key, false, timeout);
+    }
+
+    public CompletableFuture<byte[]> propose(byte[] command, @Nullable CallKey key, boolean shortLived, Duration timeout) {
+        if (command.length > maxSize) {
+            return CompletableFuture.failedFuture(new ProposalTooLargeException("Not proposed: the command has "
+                    + command.length + " bytes, but at most " + maxSize + " are allowed."));
+        }
+        Entry.Builder entry = Entry.newBuilder().setCommand(UnsafeByteOperations.unsafeWrap(command));
+        if (key != null) {
+            entry.setKey(Key.newBuilder()
+                    .setName(ByteString.copyFrom(key.name()))
+                    .setForm(key.form())
+                    .setShortLived(shortLived)
+                    .setArguments(ByteString.copyFrom(key.arguments())));
+        }
+        return begin(new Call(entry, command.length, timeout));
+    }
+
+    public CompletableFuture<Void> setKeyPolicy(KeyPolicy policy, Duration timeout) {
+        return begin(new Call(Entry.newBuilder().setKeyLimits(StoredKeys.limitsOf(policy)), 0, timeout))
+                .thenRun(() -> {});
+    }
+
+    public CompletableFuture<byte[]> resolve(CommandId id, Duration timeout) {
+        return begin(new Call(id, timeout));
+    }
+
+    /** Appends an entry that only raises the format level. Having no command, it always completes exceptionally. */
+    CompletableFuture<byte[]> raiseFormatLevel(int level, boolean tablesInHeap, Duration timeout) {
+        return begin(new Call(Entry.newBuilder().setFormatLevel(level).setTablesInHeap(tablesInHeap), 0, timeout));
+    }
+
+    /** Puts an entry into the log that changes nothing: it asks for a command that there never was. */
+    public void appendNothing() {
+        CommandId nobodys = new CommandId(new CommandId.Session(applied.getAsLong(), RANDOM.nextLong()), 1);
+        CompletableFuture<byte[]> unused = resolve(nobodys, Duration.ofSeconds(1));
+    }
+
+    private CompletableFuture<byte[]> begin(Call call) {
+        String refusal = failStop.refusal();
+        if (refusal != null) {
+            call.neverBegun();
+            return CompletableFuture.failedFuture(call.refused(refusal, NodeStoppedException::new));
+        }
+        if (!gate.enter(call.size)) {
+            call.neverBegun();
+            return CompletableFuture.failedFuture(
+                    call.refused("too many proposals are in flight on this member: " + gate, OverloadedException::new));
+        }
+        pending.add(call);
+        call.sendIfDue();
+        return call;
+    }
+
+    /** Another member passes an entry on, because it believes that this one leads. */
+    public void receive(ByteString entry, MemberTransport.Responder responder) {
+        int size = entry.size();
+        String refusal = failStop.refusal();
+        if (refusal != null) {
+            responder.answer(Outcome.of(Outcome.Kind.NOT_TAKEN, refusal).toBytes());
+        } else if (size > maxSize + ENTRY_OVERHEAD) {
+            String reason = "the command has " + size + " bytes, but at most " + maxSize + " are allowed";
+            responder.answer(Outcome.of(Outcome.Kind.TOO_LARGE, reason).toBytes());
+        } else if (!gate.enter(size)) {
+            String reason = "too many proposals are in flight on the leader: " + gate;
+            responder.answer(Outcome.of(Outcome.Kind.OVERLOADED, reason).toBytes());
+        } else {
+            own.take(entry.toByteArray(), outcome -> {
+                gate.leave(size);
+                responder.answer(outcome.toBytes());
+            });
+        }
+    }
+
+    private static Outcome read(String leader, @Nullable ByteString answer, @Nullable CallFailure failure) {
+        if (answer == null) {
+            boolean sent = failure == null || failure.kind() != CallFailure.Kind.NOT_SENT;
+            return Outcome.of(
+                    sent ? Outcome.Kind.UNKNOWN : Outcome.Kind.NOT_TAKEN,
+                    "leader " + leader + " did not answer: "
+                            + (failure != null ? failure.message() : "no reason given"));
+        }
+        try {
+            Outcome outcome = Outcome.parse(answer);
+            return outcome.reason().isEmpty()
+                    ? outcome
+                    : Outcome.of(outcome.kind(), "leader " + leader + ": " + outcome.reason());
+        } catch (InvalidProtocolBufferException unreadable) {
+            return Outcome.of(
+                    Outcome.Kind.UNKNOWN,
+                    "the answer of leader " + leader + " could not be read: " + unreadable.getMessage());
+        }
+    }
+
+    /** One command, from call to end: its caller's future. */
+    private final class Call extends CompletableFuture<byte[]> implements Pending.Waiter {
+
+        private final Entry.Builder entry;
+        private final int size;
+        private final long begun = System.nanoTime();
+        private final long deadline;
+
+        /** As everything that follows, guarded by this. */
+        private CallerSession session;
+
+        private CommandId id;
+        private byte[] bytes;
+
+        /** The member that was sent the entry last; null if none was, or if it has answered. */
+        private @Nullable String sentTo;
+
+        /** How many members have been sent the entry and have not answered yet. */
+        private int unanswered;
+
+        /** Whether an answer was lost, so that the entry may be in the log whatever others say. */
+        private boolean maybeInLog;
+
+        private int attempts;
+        private long notBefore = System.nanoTime();
+        private String lastReason = "it was not tried yet";
+        private boolean over;
+
+        Call(Entry.Builder entry, int size, Duration timeout) {
+            this.entry = entry;
+            this.size = size;
+            this.deadline = begun + timeout.toNanos();
+            this.session = session();
+            CallerSession.Begun begun = session.begin();
+            this.id = begun.id();
+            this.bytes = named(begun);
+        }
+
+        /** Asks what became of another call, in whose place it speaks: that one may well be in the log. */
+        Call(CommandId asked, Duration timeout) {
+            this.entry = Entry.newBuilder();
+            this.size = 0;
+            this.deadline = begun + timeout.toNanos();
+            this.session = new CallerSession(asked.session());
+            this.id = asked;
+            this.bytes = named(new CallerSession.Begun(asked, 0));
+            this.maybeInLog = true;
+        }
+
+        private byte[] named(CallerSession.Begun begun) {
+            return entry.setFormatVersion(
+                            entry.getFormatLevel() == 0 ? FormatVersion.WRITTEN : FormatLevel.LEVELED_VERSION)
+                    .setProposer(self)
+                    .setProposedAtMillis(time.getAsLong())
+                    .setSince(begun.id().session().since())
+                    .setTag(begun.id().session().tag())
+                    .setSequence(begun.id().sequence())
+                    .setAnsweredBelow(begun.answeredBelow())
+                    .build()
+                    .toByteArray();
+        }
+
+        /** Sends it to the leader, unless that one has it, or has just refused it. */
+        private void sendIfDue() {
+            String leader = leaderKnown.get();
+            byte[] sending;
+            synchronized (this) {
+                if (leader == null) {
+                    lastReason = "no leader is known";
+                    return;
+                }
+                // Also while a former leader has it: that one may be cut off, and its answer never come.
+                if (over || leader.equals(sentTo) || System.nanoTime() - notBefore < 0) {
+                    return;
+                }
+                sentTo = leader;
+                unanswered++;
+                attempts++;
+                sending = bytes;
+            }
+            if (leader.equals(self)) {
+                own.take(sending, outcome -> answered(leader, outcome));
+            } else {
+                transport.call(
+                        leader,
+                        MemberCall.PROPOSE,
+                        UnsafeByteOperations.unsafeWrap(sending),
+                        Duration.ofNanos(Math.max(1_000_000, deadline - System.nanoTime())),
+                        (answer, failure) -> answered(leader, read(leader, answer, failure)));
+            }
+        }
+
+        /** Its name was given to it, and goes to nobody. */
+        private synchronized void neverBegun() {
+            session.answered(id);
+        }
+
+        private void answered(String by, Outcome outcome) {
+            synchronized (this) {
+                unanswered--;
+                if (over) {
+                    return;
+                }
+                maybeInLog |= outcome.kind() == Outcome.Kind.UNKNOWN;
+            }
+            String reason = outcome.reason();
+            switch (outcome.kind()) {
+                case RESULT -> {
+                    if (isEnded(true)) {
+                        complete(outcome.result());
+                    }
+                }
+                case NOT_KEPT -> fail(unknown("It was applied, but what it came to is not kept any more."));
+                case RESOLVED ->
+                    fail(new ProposalRejectedException(
+                            entry.hasKeyLimits()
+                                    ? "Key policy not changed: it needs format level 2. Run 'raftify upgrade' first."
+                                    : "Not applied: the outcome of the command was asked for before it was"
+                                            + " applied, and from then on it is not."));
+                case KEY_REUSED ->
+                    fail(new IdempotencyKeyReusedException(
+                            "Not applied: its idempotency key was used before, with other arguments. Use a new key."));
+                case KEYS_FULL ->
+                    fail(
+                            new OverloadedException(
+                                    "Not applied: the budget for idempotency keys is full, and all keys are"
+                                            + " younger than the guaranteed minimum. Retry later, or raise it with 'raftify keys --budget'."));
+                case FORGOTTEN -> forgotten(by);
+                case UNKNOWN, NOT_TAKEN -> tryAgain(by, reason);
+                case OVERLOADED -> refusedByLeader(by, reason, OverloadedException::new);
+                case DISK_FULL -> refusedByLeader(by, reason, DiskFullException::new);
+                case TOO_LARGE -> refusedByLeader(by, reason, ProposalTooLargeException::new);
+            }
+        }
+
+        private void refusedByLeader(
+                String leader, String reason, Function<String, ProposalRejectedException> rejection) {
+            if (!isRejected(reason, rejection)) {
+                tryAgain(leader, reason);
+            }
+        }
+
+        /** Ends it if it surely is in no log. */
+        private boolean isRejected(String reason, Function<String, ProposalRejectedException> rejection) {
+            synchronized (this) {
+                if (isMaybeInLog() || !isEnded(true)) {
+                    return false;
+                }
+            }
+            completeExceptionally(rejection.apply("Not applied: " + reason + "."));
+            return true;
+        }
+
+        /** If the refused entry is the only one there was, the command may get another name. */
+        private void forgotten(String leader) {
+            synchronized (this) {
+                if (!isMaybeInLog()) {
+                    session.retire();
+                    session = session();
+                    CallerSession.Begun begun = session.begin();
+                    id = begun.id();
+                    bytes = named(begun);
+                    tryAgain(leader, "its session was forgotten");
+                    return;
+                }
+            }
+            fail(unknown("It may have been applied before; outcomes as old as that are not kept."));
+        }
+
+        /** Until here the leader that answered counts as having the entry, so that the clock does not send it again meanwhile. */
+        private synchronized void tryAgain(String leader, String reason) {
+            if (leader.equals(sentTo)) {
+                sentTo = null;
+            }
+            lastReason = reason;
+            // Half of it random, so that callers who failed together do not come back together.
+            long pause = Math.min(LONGEST_PAUSE_MILLIS, SHORTEST_PAUSE_MILLIS << Math.min(attempts - 1, 5)) / 2;
+            notBefore = System.nanoTime()
+                    + TimeUnit.MILLISECONDS.toNanos(
+                            pause + ThreadLocalRandom.current().nextLong(pause + 1));
+        }
+
+        @Override
+        public void look(long now) {
+            if (now - deadline >= 0) {
+                end("its deadline passed; " + lastReason(), NoLeaderException::new);
+                return;
+            }
+            String alone = lostMajority.refusal(begun, now);
+            if (alone != null && isRejected(alone, NoLeaderException::new)) {
+                return;
+            }
+            String refusal = failStop.refusal();
+            if (refusal == null) {
+                sendIfDue();
+            } else if (!isWithLeader()) {
+                stopped(refusal);
+            }
+        }
+
+        private synchronized boolean isWithLeader() {
+            return sentTo != null;
+        }
+
+        @Override
+        public void stopped(String why) {
+            end("this member stopped: " + why, NodeStoppedException::new);
+        }
+
+        /** Its caller waits no longer. */
+        @Override
+        public boolean cancel(boolean mayInterruptIfRunning) {
+            end("its caller does not wait any longer; " + lastReason(), NoLeaderException::new);
+            return false;
+        }
+
+        private synchronized String lastReason() {
+            return sentTo != null ? sentTo + " has not answered yet" : lastReason;
+        }
+
+        /** What the caller is told if nothing more is done: that it was not applied, if that is certain. */
+        private RuntimeException refused(String why, Function<String, ProposalRejectedException> rejection) {
+            return isMaybeInLog()
+                    ? unknown("It may have been applied, or may be yet: " + why + ".")
+                    : rejection.apply("Not applied: " + why + ".");
+        }
+
+        private synchronized boolean isMaybeInLog() {
+            return maybeInLog || unanswered > 0;
+        }
+
+        private synchronized OutcomeUnknownException unknown(String why) {
+            CommandId asked = id;
+            return new OutcomeUnknownException(
+                    "What became of the command is unknown. " + why,
+                    asked.toString(),
+                    () -> resolve(asked, PATIENCE_WITH_QUESTIONS).get());
+        }
+
+        /** With what is certain now, and in one step with finding that out: the clock might send it in between. */
+        private void end(String why, Function<String, ProposalRejectedException> rejection) {
+            RuntimeException failure;
+            synchronized (this) {
+                failure = refused(why, rejection);
+                if (!isEnded(!(failure instanceof OutcomeUnknownException))) {
+                    return;
+                }
+            }
+            completeExceptionally(failure);
+        }
+
+        private void fail(RuntimeException failure) {
+            if (isEnded(!(failure instanceof OutcomeUnknownException))) {
+                completeExceptionally(failure);
+            }
+        }
+
+        /** @return whether it ends now, and for the first time */
+        private boolean isEnded(boolean outcomeKnown) {
+            synchronized (this) {
+                if (over) {
+                    return false;
+                }
+                over = true;
+                if (outcomeKnown) {
+                    session.answered(id);
+                } else {
+                    // Members keep what became of it until somebody asks.
+                    session.retire();
+                }
+            }
+            pending.remove(this);
+            gate.leave(size);
+            return true;
+        }
+    }
+}

@@ -1,0 +1,221 @@
+package io.raftify.member.calls;
+
+import io.raftify.member.common.FormatLevel;
+import io.raftify.member.dedup.ExactlyOnce;
+import io.raftify.member.peers.DiskIdentity;
+import io.raftify.member.peers.Members;
+import io.raftify.member.peers.PeerParts;
+import io.raftify.member.peers.PeerWatch;
+import io.raftify.member.wire.MemberReport;
+import io.raftify.node.FormatStatus;
+import io.raftify.node.OutcomeUnknownException;
+import io.raftify.node.ProposalRejectedException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Decides when the {@link FormatLevel} rises: with the first entry of a new cluster, or at the operator's request. Thread-safe. */
+public final class FormatUpgrade {
+
+    private static final Logger log = LoggerFactory.getLogger(FormatUpgrade.class);
+
+    /** How long the leader of a new cluster delays commands for a member whose level it does not know. */
+    private static final long REPORT_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final int UNKNOWN = 0;
+
+    private final String self;
+    private final int limit;
+    private final ExactlyOnce state;
+    private final Members members;
+    private final PeerWatch peers;
+    private final DiskIdentity identity;
+
+    private volatile boolean leading;
+    private volatile long leadingSince;
+
+    /** Whether this member has led the cluster while it was new, and its first level is still to be set. */
+    private volatile boolean founding;
+
+    private @Nullable FormatStatus logged;
+
+    FormatUpgrade(String self, int limit, ExactlyOnce state, PeerParts peers) {
+        this.self = self;
+        this.limit = limit;
+        this.state = state;
+        this.members = peers.members();
+        this.peers = peers.watch();
+        this.identity = peers.identity();
+    }
+
+    public int level() {
+        return state.format().current();
+    }
+
+    /** The highest level that this member reports to its peers. */
+    public int offered() {
+        return Math.max(level(), Math.min(limit, state.format().supported()));
+    }
+
+    private int offeredBy(String peer) {
+        MemberReport report = peers.report(peer);
+        return report == null ? UNKNOWN : Math.max(FormatLevel.BASE, report.getSupportedFormatLevel());
+    }
+
+    private boolean looksNew() {
+        return state.logTime() == 0 && identity.isCreatedWithFormatLevels();
+    }
+
+    /** A leader is announced only after it has applied the entries of all earlier terms, so it knows whether there were any. */
+    public void leaderChanged(@Nullable String leader) {
+        if (self.equals(leader) && looksNew()) {
+            leadingSince = System.nanoTime();
+            founding = true;
+        }
+        leading = self.equals(leader);
+    }
+
+    /** The entry as the leader appends it; null if it must be retried because the first level is not known yet. */
+    byte @Nullable [] stamp(byte[] entry) {
+        if (level() > FormatLevel.BASE) {
+            return entry;
+        }
+        if (!leading && looksNew()) {
+            return null;
+        }
+        if (!founding) {
+            return entry;
+        }
+        int common = offered();
+        boolean complete = true;
+        for (String peer : members.others()) {
+            int offered = offeredBy(peer);
+            if (offered == UNKNOWN) {
+                complete = false;
+            } else {
+                common = Math.min(common, offered);
+            }
+        }
+        if (common == FormatLevel.BASE) {
+            founding = false;
+            return entry;
+        }
+        if (complete) {
+            return FormatLevel.stamp(entry, common, state.hasTablesInHeap());
+        }
+        return System.nanoTime() - leadingSince < REPORT_WAIT_NANOS ? null : entry;
+    }
+
+    public FormatStatus status(boolean caughtUp) {
+        boolean decided = caughtUp && !looksNew();
+        int level = level();
+        int offered = offered();
+        boolean pending = decided && level < offered;
+        List<String> waitingFor = members.others().stream()
+                .filter(peer -> pending && offeredBy(peer) < offered)
+                .toList();
+        return new FormatStatus(level, offered, pending, waitingFor);
+    }
+
+    /** Logs changes of the status. Called by one thread, once the member has caught up. */
+    public void logChanges() {
+        FormatStatus now = status(true);
+        if (looksNew() || now.equals(logged)) {
+            return;
+        }
+        logged = now;
+        if (now.upgradePending()) {
+            log.info(
+                    "Member {}: the cluster is at format level {}, and an upgrade to level {} is pending. {} Run 'raftify upgrade'"
+                            + " once you no longer need to roll back",
+                    self,
+                    now.level(),
+                    now.supported(),
+                    now.waitingFor().isEmpty()
+                            ? "Every member supports it."
+                            : "Not known to support it yet: " + String.join(", ", now.waitingFor()) + ".");
+        } else {
+            log.info("Member {}: the cluster is at format level {}", self, now.level());
+        }
+    }
+
+    /** Completes with false if no member offers a higher level. */
+    CompletableFuture<Boolean> upgrade(Calls calls, Reads reads, Duration timeout) {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        CompletableFuture<Boolean> result = new CompletableFuture<>();
+        CompletableFuture<?> unused = reads.readIndex(timeout)
+                .exceptionally(failure -> {
+                    throw new ProposalRejectedException(
+                            "Format level not raised: the current level cannot be confirmed. " + failure.getMessage());
+                })
+                .thenCompose(index -> survey(deadline))
+                .thenCompose(offers -> raise(calls, reads, offers, deadline))
+                .handle((raised, failure) ->
+                        failure == null ? result.complete(raised) : result.completeExceptionally(failure.getCause()));
+        return result;
+    }
+
+    /** Asks every member again, since one may have been rolled back after its last report. */
+    private CompletableFuture<Map<String, Integer>> survey(long deadline) {
+        Map<String, CompletableFuture<Boolean>> requests = new TreeMap<>();
+        for (String peer : members.others()) {
+            requests.put(
+                    peer,
+                    peers.refresh(peer)
+                            .completeOnTimeout(false, remaining(deadline).toNanos(), TimeUnit.NANOSECONDS));
+        }
+        return CompletableFuture.allOf(requests.values().toArray(CompletableFuture<?>[]::new))
+                .thenApply(all -> {
+                    Map<String, Integer> offers = new TreeMap<>(Map.of(self, offered()));
+                    requests.forEach((peer, answered) -> offers.put(peer, answered.join() ? offeredBy(peer) : UNKNOWN));
+                    return offers;
+                });
+    }
+
+    private CompletableFuture<Boolean> raise(Calls calls, Reads reads, Map<String, Integer> offers, long deadline) {
+        int level = level();
+        if (Collections.max(offers.values()) <= level) {
+            return CompletableFuture.completedFuture(false);
+        }
+        int target = Collections.min(offers.values());
+        if (target <= level) {
+            throw rejection(offers, level);
+        }
+        // The entry has no command and so no result; the read tells whether it was applied.
+        return calls.raiseFormatLevel(target, state.hasTablesInHeap(), remaining(deadline))
+                .handle((none, ended) -> ended)
+                .thenCompose(ended -> reads.readIndex(remaining(deadline)).handle((index, unread) -> {
+                    if (level() < target) {
+                        throw new OutcomeUnknownException("Format level " + target
+                                + " is not confirmed; run 'raftify upgrade' again. "
+                                + (unread != null ? unread : ended).getMessage());
+                    }
+                    return true;
+                }));
+    }
+
+    private static ProposalRejectedException rejection(Map<String, Integer> offers, int level) {
+        List<String> causes = new ArrayList<>();
+        offers.forEach((member, offered) -> {
+            if (offered == UNKNOWN) {
+                causes.add(member + " does not answer (start or remove it)");
+            } else if (offered <= level) {
+                causes.add(member + " supports only level " + offered
+                        + " (deploy the same raftify release and modules there, without raftify.format.max-level)");
+            }
+        });
+        return new ProposalRejectedException("Format level not raised: " + String.join("; ", causes) + ".");
+    }
+
+    private static Duration remaining(long deadline) {
+        return Duration.ofNanos(Math.max(1, deadline - System.nanoTime()));
+    }
+}

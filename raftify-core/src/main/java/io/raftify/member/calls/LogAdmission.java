@@ -1,0 +1,64 @@
+package io.raftify.member.calls;
+
+import io.raftify.member.apply.ApplyParts;
+import io.raftify.member.apply.Checkpoints;
+import io.raftify.member.apply.DiskRoom;
+import io.raftify.member.apply.Parking;
+import io.raftify.member.consensus.Consensus;
+import io.raftify.member.consensus.Outcome;
+import io.raftify.member.peers.ClusterTime;
+import io.raftify.node.Role;
+import java.util.function.Consumer;
+
+/** Decides on the leader whether an entry may enter the log, and stamps it with the time and format level. */
+final class LogAdmission implements Calls.Leader {
+
+    private final String self;
+    private final Parking parking;
+    private final DiskRoom room;
+    private final Checkpoints checkpoints;
+    private final Consensus consensus;
+    private final ClusterTime time;
+    private final FormatUpgrade format;
+
+    LogAdmission(String self, Consensus consensus, ApplyParts apply, ClusterTime time, FormatUpgrade format) {
+        this.self = self;
+        this.parking = apply.parking();
+        this.room = apply.room();
+        this.checkpoints = apply.applier().checkpoints();
+        this.consensus = consensus;
+        this.time = time;
+        this.format = format;
+    }
+
+    /** Puts an entry into the log, if this member leads and could answer its caller. */
+    @Override
+    public void take(byte[] entry, Consumer<Outcome> ended) {
+        String parked = parking.refusal();
+        String tooFewHaveRoom = room.refusalOfAll();
+        String shortOfRoom = room.refusal();
+        String overlayFull = checkpoints.refusal();
+        if (parked != null) {
+            ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, parked));
+        } else if (tooFewHaveRoom != null) {
+            ended.accept(Outcome.of(Outcome.Kind.DISK_FULL, tooFewHaveRoom));
+        } else if (shortOfRoom != null) {
+            // Others have room, and one of them takes over.
+            ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, shortOfRoom));
+        } else if (consensus.role() != Role.LEADER) {
+            // The engine would say so as well, but in the same words as of a command that it has appended.
+            ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, "member " + self + " does not lead"));
+        } else if (overlayFull != null) {
+            ended.accept(Outcome.of(Outcome.Kind.OVERLOADED, overlayFull));
+        } else if (!room.fits(entry.length)) {
+            ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, "the room on the disk is being measured"));
+        } else {
+            byte[] leveled = format.stamp(entry);
+            if (leveled == null) {
+                ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, "the format level is being determined"));
+            } else {
+                consensus.propose(time.stamp(leveled), ended);
+            }
+        }
+    }
+}

@@ -1,0 +1,18 @@
+package io.raftify.member.common;
+
+import org.jspecify.annotations.Nullable;
+
+/** The leader as far as this member has applied the log. Thread-safe, and never blocks. */
+public final class KnownLeader {
+
+    private volatile @Nullable String nodeId;
+
+    /** Null while no leader is known. */
+    public @Nullable String get() {
+        return nodeId;
+    }
+
+    public void set(@Nullable String nodeId) {
+        this.nodeId = nodeId;
+    }
+}

@@ -1,0 +1,154 @@
+package io.raftify.member.consensus;
+
+import com.google.protobuf.ByteString;
+import io.raftify.node.ClusterChange;
+import io.raftify.node.NodeStartException;
+import io.raftify.node.RaftNodeSettings;
+import io.raftify.node.Role;
+import io.raftify.storage.MemberStore;
+import io.raftify.transport.MemberTransport;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The engine by which members agree on one log, as a member sees it. Thread-safe; nothing but {@link #start}, {@link #state},
+ * {@link #confirm}, {@link #transferTo}, {@link #snapshot} and {@link #stop} may block.
+ */
+public interface Consensus {
+
+    /** Makes the engine of one member, which opens nothing before it is started. */
+    @FunctionalInterface
+    interface Factory {
+        Consensus create(Parts parts);
+    }
+
+    /**
+     * What an engine works with.
+     *
+     * @param snapshots the directory for them
+     * @param replica what it drives
+     * @param rules what it asks before anything comes in from a peer or goes out to one
+     */
+    record Parts(
+            RaftNodeSettings settings,
+            MemberStore store,
+            MemberTransport transport,
+            Path snapshots,
+            Replica replica,
+            PeerRules rules) {}
+
+    /**
+     * Where the engine is. Indexes are 0 where there is none.
+     *
+     * @param appliedIndex the last entry that {@link Replica} was given, or that holds no command
+     * @param members according to the log, also if it is not committed yet
+     */
+    record State(long firstIndex, long lastIndex, long commitIndex, long appliedIndex, Membership members) {}
+
+    /** Takes the answer to {@link #confirm}; one of the two is called once. */
+    interface ReadIndex {
+
+        /** Every entry that was acknowledged to anybody before the question is at or before this index. */
+        void confirmed(long index);
+
+        /** Asking again does no harm. */
+        void failed(String reason);
+    }
+
+    /**
+     * Restores the newest snapshot, and begins to take part.
+     *
+     * @throws NodeStartException if it cannot
+     */
+    void start();
+
+    /** What the log of this member holds at an index; null if it is not there any more, or none of {@link #propose}. Reads the disk. */
+    @Nullable Entry entry(long index);
+
+    /** An entry of the log. */
+    record Entry(long term, ByteBuffer bytes) {}
+
+    /** What this member is now. */
+    Role role();
+
+    /** The term on this member's stable storage. */
+    long storedTerm();
+
+    /** The last entry on this member's stable storage. */
+    long storedIndex();
+
+    /** What the engine knew last, if it has stopped. */
+    State state();
+
+    /** Lets a member that has never heard of a leader ask for votes without waiting for a timeout, if it would get them. May block. */
+    void stand();
+
+    /**
+     * Puts an entry into the log, if this member leads.
+     *
+     * @param ended told once what became of it, on a thread that must not be kept: what {@link Replica#apply} returned here,
+     *     {@link Outcome.Kind#NOT_TAKEN}, or {@link Outcome.Kind#UNKNOWN}
+     */
+    void propose(byte[] entry, Consumer<Outcome> ended);
+
+    /**
+     * Finds out up to where the log is committed, and that this member still leads (thesis, section 6.4).
+     *
+     * @param byLease whether a lease will do instead of asking a quorum
+     */
+    void confirm(boolean byLease, ReadIndex answer);
+
+    /**
+     * Asks a peer to take over; while that is under way, this member's role is {@link Role#TRANSFERRING}.
+     *
+     * @return why it cannot be asked; null if it was
+     */
+    @Nullable String transferTo(String peer);
+
+    /**
+     * Makes one member something else than it is, if this member leads; one change at a time. One that is to vote gets what it lacks first.
+     *
+     * @param ended told why it was not done; null once it is committed
+     */
+    void change(String nodeId, ClusterChange.Part part, Consumer<@Nullable String> ended);
+
+    /**
+     * Makes this member the only one, whatever the log says and without asking anybody: it leads from the next term on. What it has counts as
+     * committed; what others have is lost.
+     */
+    void lead();
+
+    /** @param ended told why no snapshot was written; null if one was */
+    void snapshot(Consumer<@Nullable String> ended);
+
+    /** Drops the entries that the newest snapshot covers, if the engine keeps them for lagging peers. */
+    default void compactToSnapshot() {}
+
+    /** Keeps snapshots from compacting this entry and later ones; {@link Long#MAX_VALUE} ends that. May block. */
+    default void retainLog(long index) {}
+
+    /** A message of a peer's engine. Does not block. */
+    void receive(String peer, int kind, ByteString payload, MemberTransport.Responder responder);
+
+    /** Where the newest snapshot should be, if somebody removed it; null if it is there. */
+    @Nullable Path missingSnapshot();
+
+    /** Verifies the log and the newest snapshot on disk without stopping the member; null if they are intact. */
+    default @Nullable String damage() throws IOException {
+        return null;
+    }
+
+    /** Like {@link #damage}, for the newest snapshot only. */
+    default @Nullable String snapshotDamage() throws IOException {
+        return null;
+    }
+
+    /** Ends taking part, because the member has failed. */
+    void fail(String reason);
+
+    /** @return whether it has stopped; if not, it may still use the store */
+    boolean stop();
+}

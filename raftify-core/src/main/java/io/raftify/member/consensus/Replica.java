@@ -1,0 +1,96 @@
+package io.raftify.member.consensus;
+
+import io.raftify.node.TimingListener;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the {@linkplain Consensus engine} drives: this member's copy of the state. {@link #apply}, {@link #snapshotWriter} and
+ * {@link #restore} are called by one thread at a time, in the order of the log.
+ */
+public interface Replica {
+
+    /**
+     * Applies a committed entry.
+     *
+     * @param entry read through a view of its own, since the engine may have yet to send it
+     * @return what its proposer is told; {@link Outcome.Kind#UNKNOWN} if this member passes the entry over, because it is parked
+     * @throws MemberFailedException if the entry cannot be applied here; it must not be skipped, and the engine stops
+     */
+    Outcome apply(long index, long term, ByteBuffer entry);
+
+    /** Thrown by a member that has stopped taking part. */
+    final class MemberFailedException extends RuntimeException {
+
+        private static final long serialVersionUID = 1L;
+
+        public MemberFailedException(String reason) {
+            super(reason);
+        }
+    }
+
+    /**
+     * Fixes the state between two entries.
+     *
+     * @throws IOException if there is none to be written now; the log must be kept
+     */
+    SnapshotWriter snapshotWriter() throws IOException;
+
+    /** Writes a state that was fixed, on a thread that may take its time. */
+    interface SnapshotWriter {
+
+        /** @throws IOException if the file is not on stable storage; the log must be kept */
+        void write(Path file) throws IOException;
+
+        /** Whether a table file is written beside the state file. */
+        default boolean hasTables() {
+            return false;
+        }
+
+        /** Writes the file, then commits it. The snapshot counts as written only if both succeed. */
+        default void write(Path file, SnapshotCommit commit) throws IOException {
+            write(file);
+            commit.run();
+        }
+    }
+
+    /** Makes a written snapshot the one that a restart finds. */
+    interface SnapshotCommit {
+        void run() throws IOException;
+    }
+
+    /**
+     * Replaces the state by one that a {@link SnapshotWriter} wrote, here or on another member.
+     *
+     * @throws IOException if that is impossible; the member has failed
+     */
+    void restore(long index, Path file) throws IOException;
+
+    /** @param leaderId null if none is known any more */
+    void leaderChanged(long term, @Nullable String leaderId);
+
+    /** This member stands for election. */
+    default void electionStarted(long term) {
+        electionStarted();
+    }
+
+    /**
+     * Called if {@link #electionStarted(long)} is not overridden.
+     *
+     * @deprecated use {@link #electionStarted(long)}
+     */
+    @Deprecated
+    default void electionStarted() {}
+
+    /** See {@link TimingListener#timed}. */
+    default void timed(TimingListener.Step step, long nanos) {}
+
+    default ReplicaTables tables() {
+        return ReplicaTables.NONE;
+    }
+
+    /** The engine cannot go on. */
+    void failed(String reason);
+}

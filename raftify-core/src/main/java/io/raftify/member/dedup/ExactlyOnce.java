@@ -1,0 +1,225 @@
+package io.raftify.member.dedup;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnsafeByteOperations;
+import io.raftify.member.common.FormatLevel;
+import io.raftify.member.consensus.Outcome;
+import io.raftify.member.wire.Entry;
+import io.raftify.node.CommittedCommand;
+import io.raftify.node.FormatVersion;
+import io.raftify.node.KeyPolicy;
+import io.raftify.node.StateMachine;
+import io.raftify.node.StateSnapshot;
+import io.raftify.node.StateTables;
+import io.raftify.node.StoredSnapshot;
+import io.raftify.node.UnsupportedEntryException;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives each command to the state machine once, however often it stands in the log, and answers every other entry of it with what
+ * became of it then. The same on every member at the same index. Used by the thread that applies.
+ */
+public final class ExactlyOnce {
+
+    private final StateMachine stateMachine;
+    private final FormatLevel format;
+    private volatile LogTime time = new LogTime();
+    private Sessions sessions = new Sessions();
+    private volatile KeyStore keyed = new KeyedOutcomes();
+    private volatile boolean tablesInHeap = true;
+    private StateTables tables = StateTables.inMemory();
+
+    public ExactlyOnce(StateMachine stateMachine) {
+        this.stateMachine = stateMachine;
+        this.format = new FormatLevel(() -> FormatLevel.supportedByThisMember(stateMachine));
+    }
+
+    /** See {@link StateMachine#attach}. */
+    public void attach(StateTables empty, boolean inHeap) {
+        tablesInHeap = inHeap;
+        tables = empty;
+        stateMachine.attach(empty);
+    }
+
+    /** Whether tables take heap space even from format level 2 on. Callable from any thread. */
+    public boolean hasTablesInHeap() {
+        return tablesInHeap;
+    }
+
+    public FormatLevel format() {
+        return format;
+    }
+
+    /** The time of the last applied entry; 0 if there is none. Callable from any thread. */
+    public long logTime() {
+        return time.latest();
+    }
+
+    /** The idempotency keys; another object after a restore or a format upgrade. Callable from any thread. */
+    public KeyStore keys() {
+        return keyed;
+    }
+
+    public StateMachine stateMachine() {
+        return stateMachine;
+    }
+
+    /** @throws UnsupportedEntryException if this version of the library, or of the application, cannot apply the entry */
+    public Outcome apply(long index, long term, ByteBuffer bytes) {
+        Entry entry = parse(index, bytes);
+        format.apply(index, entry);
+        if (keyed instanceof KeyedOutcomes inHeap && format.current() >= FormatLevel.STORED_STATE) {
+            keyed = StoredKeys.takeOver(
+                    inHeap, tables, entry.getTablesInHeap() ? KeyPolicy.HEAP_DEFAULT : KeyPolicy.DEFAULT);
+        }
+        long now = time.advance(entry.getProposer(), entry.getProposedAtMillis());
+        sessions.expire(time.agreed());
+        keyed.expire(time);
+        CommandId id = CommandId.of(entry);
+        if (MigratedEntries.isMigrated(entry)) {
+            // Migrated entries precede any format upgrade.
+            return MigratedEntries.apply(
+                    index, now, entry, sessions, (KeyedOutcomes) keyed, () -> run(index, term, now, id, entry));
+        }
+        return switch (sessions.standing(id, index, now)) {
+            case OVER -> sessions.outcome(id);
+            case FORGOTTEN -> Outcome.of(Outcome.Kind.FORGOTTEN);
+            case NEW -> {
+                Outcome outcome = entry.hasCommand()
+                        ? applyUnlessKeyIsKnown(index, term, now, id, entry)
+                        : applyWithoutCommand(id, entry);
+                sessions.keep(id, outcome, entry.getAnsweredBelow());
+                yield outcome;
+            }
+        };
+    }
+
+    /** The command in a log entry, with the proposer's time instead of the log time; null if the entry holds none. */
+    public static @Nullable CommittedCommand read(long index, long term, ByteBuffer bytes) {
+        Entry entry = parse(index, bytes);
+        return entry.hasCommand()
+                ? command(index, term, entry.getProposedAtMillis(), CommandId.of(entry), entry)
+                : null;
+    }
+
+    private static CommittedCommand command(long index, long term, long time, CommandId id, Entry entry) {
+        return new CommittedCommand(
+                index,
+                term,
+                time,
+                id.toString(),
+                entry.getProposer(),
+                entry.getCommand().toByteArray());
+    }
+
+    private static Entry parse(long index, ByteBuffer bytes) {
+        Entry entry;
+        try {
+            CodedInputStream input = UnsafeByteOperations.unsafeWrap(bytes).newCodedInput();
+            input.enableAliasing(true);
+            entry = Entry.parser().parseFrom(input);
+            input.checkLastTagWas(0);
+        } catch (InvalidProtocolBufferException broken) {
+            throw new UnsupportedEntryException("Entry " + index + " cannot be read: " + broken.getMessage(), broken);
+        }
+        String refusal = FormatVersion.refusal(entry.getFormatVersion());
+        if (refusal != null && !MigratedEntries.isMigrated(entry) && !FormatLevel.isNamedBy(entry)) {
+            throw new UnsupportedEntryException(
+                    "Entry " + index + ", proposed by '" + entry.getProposer() + "', cannot be read: " + refusal + ".");
+        }
+        return entry;
+    }
+
+    private Outcome applyWithoutCommand(CommandId id, Entry entry) {
+        if (entry.hasKeyLimits() && keyed instanceof StoredKeys stored) {
+            stored.limit(entry.getKeyLimits());
+            return Outcome.of(Outcome.Kind.RESULT);
+        }
+        // The id of a migrated session does not show whether the session has expired.
+        return Outcome.of(id.isMigrated() ? Outcome.Kind.FORGOTTEN : Outcome.Kind.RESOLVED);
+    }
+
+    private Outcome applyUnlessKeyIsKnown(long index, long term, long now, CommandId id, Entry entry) {
+        Outcome before = entry.hasKey() ? keyed.find(entry.getKey()) : null;
+        if (before == null && entry.hasKey()) {
+            before = MigratedEntries.findKey(entry, keyed, stateMachine);
+        }
+        if (before != null) {
+            return before;
+        }
+        if (entry.hasKey() && !keyed.admit()) {
+            return Outcome.of(Outcome.Kind.KEYS_FULL);
+        }
+        Outcome outcome = run(index, term, now, id, entry);
+        if (entry.hasKey()) {
+            keyed.keep(entry.getKey(), outcome, now);
+        }
+        return outcome;
+    }
+
+    private Outcome run(long index, long term, long now, CommandId id, Entry entry) {
+        return Outcome.result(stateMachine.apply(command(index, term, now, id, entry)));
+    }
+
+    /** Fixes the state between two entries: the state machine's own, and what is known of its commands. */
+    public StateSnapshot snapshot() {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (DataOutputStream out = new DataOutputStream(bytes)) {
+            time.write(out);
+            sessions.write(out);
+            keyed.write(out);
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+        StateSnapshot fixed = stateMachine.snapshot();
+        return format.tag(out -> {
+            DataOutputStream data = new DataOutputStream(out);
+            data.writeInt(bytes.size());
+            bytes.writeTo(data);
+            data.flush();
+            fixed.writeTo(out);
+        });
+    }
+
+    /** Replaces all by what {@link #snapshot} wrote, or changes nothing of it. */
+    public void restore(StoredSnapshot snapshot) throws IOException {
+        format.restore(snapshot, content -> restoreContent(content, snapshot.tables()));
+    }
+
+    private void restoreContent(StoredSnapshot snapshot, @Nullable StateTables ofSnapshot) throws IOException {
+        StateTables readTables = ofSnapshot != null ? ofSnapshot : StateTables.inMemory();
+        try (DataInputStream in = new DataInputStream(snapshot.open())) {
+            int length = in.readInt();
+            LogTime readTime = LogTime.read(in);
+            Sessions readSessions = Sessions.read(in);
+            int keys = in.readInt();
+            KeyStore readKeyed =
+                    keys == StoredKeys.MARKER ? StoredKeys.read(in, readTables) : KeyedOutcomes.read(in, keys);
+            stateMachine.restore(new StoredSnapshot() {
+                @Override
+                public InputStream open() throws IOException {
+                    InputStream own = snapshot.open();
+                    own.skipNBytes(Integer.BYTES + (long) length);
+                    return own;
+                }
+
+                @Override
+                public @Nullable StateTables tables() {
+                    return ofSnapshot;
+                }
+            });
+            tables = readTables;
+            time = readTime;
+            sessions = readSessions;
+            keyed = readKeyed;
+        }
+    }
+}

@@ -1,0 +1,24 @@
+package io.raftify.member.membership;
+
+import io.raftify.member.calls.CallParts;
+import io.raftify.member.common.MemberContext;
+import io.raftify.member.consensus.Consensus;
+import io.raftify.member.peers.PeerParts;
+
+/** The parts that change the membership and transfer leadership. */
+public record ChangeParts(LeadershipTransfer transfer, ChangeCoordinator coordinator, MembershipChanges requests) {
+
+    public static ChangeParts create(MemberContext context, Consensus consensus, PeerParts peers, CallParts calls) {
+        LeadershipTransfer transfer = new LeadershipTransfer(
+                context.self(), consensus, peers.watch(), peers.probe(), context.settings().electionTimeout());
+        ChangeSteps steps = new ChangeSteps(
+                context, consensus, peers, transfer, calls.commands()::appendNothing, calls.format()::level);
+        ChangeCoordinator coordinator = new ChangeCoordinator(context, consensus, peers, steps);
+        return new ChangeParts(transfer, coordinator, new MembershipChanges(context, peers, coordinator));
+    }
+
+    public void close() {
+        transfer.close();
+        requests.close();
+    }
+}

@@ -1,0 +1,71 @@
+package io.raftify.member.peers;
+
+import io.raftify.member.consensus.Consensus;
+import io.raftify.member.consensus.PeerMessage;
+import io.raftify.member.wire.MemberReport;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Notices when this member applies the log much later than its peers, so that it can neither answer queries nor lead in time. */
+public final class ApplyBacklog {
+
+    private static final Logger log = LoggerFactory.getLogger(ApplyBacklog.class);
+    private static final Duration MAX_LAG = Duration.ofSeconds(5);
+
+    private final String self;
+    private final PeerWatch peers;
+    private final Lag lag = new Lag(0);
+    private volatile boolean behind;
+    private volatile boolean betterCandidateExists;
+
+    ApplyBacklog(String self, PeerWatch peers) {
+        this.self = self;
+        this.peers = peers;
+    }
+
+    /** To be called several times a second, by one thread. */
+    public void check(Consensus.State own) {
+        long furthest = 0;
+        boolean better = false;
+        for (String voter : own.members().voters()) {
+            MemberReport report = peers.report(voter);
+            if (report != null && peers.isHeard(voter)) {
+                furthest = Math.max(furthest, report.getAppliedIndex());
+                better |= isBetterCandidate(report, own);
+            }
+        }
+        betterCandidateExists = better;
+        if (lag.catchesUp(own.appliedIndex(), furthest)) {
+            behind = false;
+        } else if (!behind && lag.nanos() > MAX_LAG.toNanos()) {
+            behind = true;
+            log.info(
+                    "Member {} is more than {} s behind its peers (applied {} of {}), and is not ready until it catches up",
+                    self,
+                    MAX_LAG.toSeconds(),
+                    own.appliedIndex(),
+                    furthest);
+        }
+    }
+
+    private static boolean isBetterCandidate(MemberReport peer, Consensus.State own) {
+        return own.appliedIndex() < Math.min(own.commitIndex(), peer.getAppliedIndex())
+                && peer.getAppliedIndex() >= peer.getCommitIndex()
+                && peer.getLastIndex() >= own.lastIndex()
+                && !peer.getReentering()
+                && PeerProbe.impediment(peer) == null;
+    }
+
+    public boolean isBehind() {
+        return behind;
+    }
+
+    /** Costs no availability: it ends with the backlog, which this member would have to apply before it could serve as the leader. */
+    public @Nullable String refusalOfOutgoing(PeerMessage request) {
+        return request.kind() == PeerMessage.Kind.PRE_VOTE && betterCandidateExists
+                ? self + " has committed entries left to apply, and another voter has none"
+                : null;
+    }
+}

@@ -1,0 +1,159 @@
+package io.raftify.member.peers;
+
+import io.raftify.member.apply.DiskRoom;
+import io.raftify.member.apply.SnapshotSchedule;
+import io.raftify.member.consensus.Consensus;
+import io.raftify.member.consensus.PeerMessage;
+import io.raftify.member.consensus.ReplicaTables;
+import io.raftify.member.wire.MemberReport;
+import io.raftify.node.ClusterChange.Part;
+import io.raftify.storage.MemberStore;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the log that a peer needs after the snapshot it is installing. Each snapshot compacts the log up to the one before it, so a peer
+ * on a slow link would otherwise need a new snapshot after every transfer. Scheduled snapshots are postponed meanwhile, and others do not
+ * compact the log. Both have a limit.
+ *
+ * <p>Tables are costly to send, so a member with tables also delays compaction for a peer that lags.
+ */
+public final class LogRetention {
+
+    private static final Logger log = LoggerFactory.getLogger(LogRetention.class);
+
+    /** A transfer can saturate the link, so that no reports arrive. */
+    private static final long ACTIVE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private static final long MIN_RETAINED_BYTES = 64 << 20;
+
+    private final PeerWatch peers;
+    private final Consensus consensus;
+    private final MemberStore store;
+    private final DiskRoom room;
+    private final ReplicaTables tables;
+    private final SnapshotSchedule schedule;
+    private final Map<String, Long> lastFetch = new HashMap<>();
+    private final Map<String, Lag> lags = new HashMap<>();
+    private SnapshotSchedule.Position transfersBegan;
+    private long postponedAfter;
+    private long tablesFetchedAt = System.nanoTime() - ACTIVE_NANOS;
+
+    LogRetention(
+            PeerWatch peers,
+            SnapshotSchedule schedule,
+            Consensus consensus,
+            MemberStore store,
+            DiskRoom room,
+            ReplicaTables tables) {
+        this.consensus = consensus;
+        this.store = store;
+        this.room = room;
+        this.tables = tables;
+        this.peers = peers;
+        this.schedule = schedule;
+        this.transfersBegan = schedule.position();
+    }
+
+    /** A snapshot that is being written may be finished before the peer asks for the first part of the one offered. */
+    public void sending(String peer, PeerMessage request) {
+        if (request.kind() == PeerMessage.Kind.INSTALL_SNAPSHOT && peers.isConnected(peer)) {
+            retainFor(peer, false);
+        }
+    }
+
+    public void received(String peer, PeerMessage request) {
+        if (request.kind() == PeerMessage.Kind.SNAPSHOT_PART) {
+            retainFor(peer, tables.storedBytes() > 0);
+        }
+    }
+
+    /** Snapshots may come before the next check, and the peer's last report may be from before it lost its disk. */
+    private synchronized void retainFor(String peer, boolean fetchesTables) {
+        if (lastFetch.isEmpty()) {
+            transfersBegan = schedule.position();
+        }
+        lastFetch.put(peer, System.nanoTime());
+        if (fetchesTables) {
+            tablesFetchedAt = System.nanoTime();
+        }
+        consensus.retainLog(0);
+    }
+
+    /** To be called several times a second. */
+    public synchronized void check(boolean leading, Consensus.State own, long snapshotIndex) {
+        Set<String> receiving = new HashSet<>();
+        Map<String, Long> waiting = new TreeMap<>(); // To the last index that each has.
+        new TreeMap<>(lastFetch).forEach((peer, fetchedAt) -> {
+            MemberReport report = peers.report(peer);
+            if (!leading
+                    || report == null
+                    || own.members().part(peer) == Part.NONE
+                    || PeerProbe.impediment(report) != null
+                    || lags.computeIfAbsent(peer, any -> new Lag(own.lastIndex()))
+                            .catchesUp(report.getLastIndex(), own.lastIndex())) {
+                lastFetch.remove(peer);
+                lags.remove(peer);
+            } else if (peers.isHeard(peer) || System.nanoTime() - fetchedAt < ACTIVE_NANOS) {
+                receiving.add(peer);
+                if (report.getLastIndex() < snapshotIndex) {
+                    waiting.put(peer, report.getLastIndex());
+                }
+            }
+        });
+        schedule.postpone(!waiting.isEmpty());
+        long retained = oldestNeeded(own, receiving);
+        consensus.retainLog(retained);
+        if (waiting.isEmpty()) {
+            postponedAfter = 0;
+        } else if (postponedAfter == 0) {
+            postponedAfter = snapshotIndex;
+        } else if (snapshotIndex > postponedAfter
+                && isCompacted(Math.max(postponedAfter, Collections.min(waiting.values())), own, retained)) {
+            postponedAfter = snapshotIndex;
+            log.warn(
+                    "The log was compacted before {} caught up, so another snapshot must be sent. The retained log reached its limit,"
+                            + " disk space ran low, or snapshots were requested. If this repeats, lower the write rate or use a faster link",
+                    waiting.keySet());
+        }
+    }
+
+    /** The engine needs the term of the peer's last entry. Just before the log, it has that only until it learns of a later snapshot. */
+    private static boolean isCompacted(long lastOfPeer, Consensus.State own, long retained) {
+        return own.firstIndex() > lastOfPeer + (retained <= lastOfPeer ? 1 : 0);
+    }
+
+    /** The log is retained while it is cheaper to send than the tables, and longer for a peer that is already receiving them. */
+    private long oldestNeeded(Consensus.State own, Set<String> receiving) {
+        long oldest = Long.MAX_VALUE;
+        if (receiving.isEmpty() && tables.storedBytes() == 0) {
+            return oldest;
+        }
+        long logBytes = store.status().sizeBytes();
+        if (logBytes > room.left()) {
+            return oldest;
+        }
+        boolean fitsTransfer = logBytes < Math.max(MIN_RETAINED_BYTES, 2 * tables.storedBytes())
+                || (!receiving.isEmpty() && schedule.isWorthRetaining(transfersBegan));
+        if (fitsTransfer && System.nanoTime() - tablesFetchedAt < ACTIVE_NANOS) {
+            return 0;
+        }
+        for (String peer : own.members().all()) {
+            MemberReport report = peers.report(peer);
+            if (report != null
+                    && (receiving.contains(peer)
+                            ? fitsTransfer
+                            : logBytes < tables.storedBytes() / 2 && report.getLastIndex() >= own.firstIndex())) {
+                oldest = Math.min(oldest, report.getLastIndex());
+            }
+        }
+        return oldest;
+    }
+}

@@ -1,0 +1,49 @@
+package io.raftify.member.peers;
+
+import io.raftify.member.apply.ApplyParts;
+import io.raftify.member.common.MemberContext;
+import io.raftify.member.consensus.Consensus;
+
+/** The parts that track the other members. */
+public record PeerParts(
+        Members members,
+        DiskIdentity identity,
+        ClusterTime time,
+        ClockWarnings clockWarnings,
+        IncompatiblePeers incompatible,
+        PeerWatch watch,
+        ApplyBacklog backlog,
+        LogRetention retention,
+        PeerProbe probe) {
+
+    public static PeerParts create(
+            MemberContext context,
+            Consensus consensus,
+            ApplyParts apply,
+            Members members,
+            Announcements announcements,
+            MemberClock clock) {
+        String self = context.self();
+        DiskIdentity identity = new DiskIdentity(
+                self,
+                () -> members.now().all(),
+                context.store(),
+                context.disk(),
+                consensus::storedTerm,
+                () -> apply.storedIndex(consensus));
+        ClusterTime time = new ClusterTime(self, clock, () -> members.now().voters(), apply.applier().state()::logTime);
+        ClockWarnings clockWarnings = new ClockWarnings(self, time);
+        IncompatiblePeers incompatible = new IncompatiblePeers(self);
+        PeerWatch watch =
+                new PeerWatch(self, members, context.transport(), identity, announcements, time, incompatible);
+        ApplyBacklog backlog = new ApplyBacklog(self, watch);
+        LogRetention retention = new LogRetention(
+                watch, apply.schedule(), consensus, context.store(), apply.room(), apply.applier().checkpoints());
+        PeerProbe probe = new PeerProbe(
+                context.settings(),
+                watch,
+                consensus,
+                () -> Math.max(apply.engineApplied(consensus), apply.applied().known()));
+        return new PeerParts(members, identity, time, clockWarnings, incompatible, watch, backlog, retention, probe);
+    }
+}

@@ -1,0 +1,45 @@
+package io.raftify.member.repair;
+
+import io.raftify.member.apply.SnapshotDirectory;
+import io.raftify.member.apply.SnapshotFile;
+import io.raftify.node.NodeStartException;
+import io.raftify.storage.DurableFiles;
+import io.raftify.storage.table.SnapshotTables;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Path;
+
+/** Tells damaged files from the other causes of a rejected start, which a repair would not fix. */
+final class StartupDamage {
+
+    private StartupDamage() {}
+
+    static boolean caused(NodeStartException rejected, Path dataDir) throws IOException {
+        if (DurableFiles.exists(dataDir.resolve(SnapshotDirectory.RESTORED_NOTE))
+                || rejected.getCause() instanceof AccessDeniedException) {
+            return false;
+        }
+        return switch (rejected.reason()) {
+            case CORRUPT -> true;
+            case STATE_NOT_RESTORED -> isStateDamaged(dataDir);
+            default -> false;
+        };
+    }
+
+    private static boolean isStateDamaged(Path dataDir) throws IOException {
+        Path newest = SnapshotFile.newest(dataDir.resolve("snapshots"));
+        if (newest == null) {
+            return false;
+        }
+        Path state = newest.resolve("state");
+        try {
+            // An unknown version is damage too: later formats name their level inside the checksummed content.
+            SnapshotFile.verify(state);
+            return SnapshotTables.areDamaged(state);
+        } catch (AccessDeniedException wrongOwner) {
+            return false;
+        } catch (IOException damaged) {
+            return true;
+        }
+    }
+}

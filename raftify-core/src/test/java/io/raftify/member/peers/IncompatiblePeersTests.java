@@ -1,0 +1,107 @@
+package io.raftify.member.peers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import com.google.protobuf.ByteString;
+import io.raftify.fuzz.Fuzz;
+import io.raftify.member.FreePorts;
+import io.raftify.member.Ledger;
+import io.raftify.member.LoggedWarnings;
+import io.raftify.member.TestCluster;
+import io.raftify.member.common.MemberCall;
+import io.raftify.member.wire.MemberQuery;
+import io.raftify.node.PeerAddress;
+import io.raftify.node.RaftNode;
+import io.raftify.node.RaftNodeSettings;
+import io.raftify.node.StorageType;
+import io.raftify.transport.MemberTransport;
+import io.raftify.transport.grpc.GrpcMemberTransport;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
+
+@NullMarked
+class IncompatiblePeersTests {
+    /** A query of bc57241: a disk id of 16 bytes, and no address. */
+    private static final String OLD_QUERY = "0a10f81d4fae7dec41d0a76500a0c91e6bf6";
+
+    /** With the fields that 8d85181 sends. */
+    private static final ByteString QUERY = MemberQuery.newBuilder()
+            .setDiskId("f81d4fae-7dec-41d0-a765-00a0c91e6bf6")
+            .setAddress("127.0.0.1:1")
+            .build()
+            .toByteString();
+
+    private final List<Integer> ports = FreePorts.find(2);
+
+    private RaftNodeSettings settings(String nodeId) {
+        return RaftNodeSettings.builder()
+                .nodeId(nodeId)
+                .storageType(StorageType.MEMORY)
+                .peer("n1", new PeerAddress("127.0.0.1", ports.get(0)))
+                .peer("n2", new PeerAddress("127.0.0.1", ports.get(1)))
+                .build();
+    }
+
+    private static String call(MemberTransport from, int kind, ByteString payload) {
+        CompletableFuture<String> result = new CompletableFuture<>();
+        from.call(
+                "n1",
+                kind,
+                payload,
+                TestCluster.DEADLINE,
+                (answer, failure) -> result.complete(failure == null ? "answered" : failure.message()));
+        return result.join();
+    }
+
+    /** The query of a member without a disk can be empty. */
+    @ParameterizedTest
+    @ValueSource(strings = {OLD_QUERY, ""})
+    void peerIsRejectedUntilItWasMigrated(String oldQuery) {
+        try (LoggedWarnings logged = new LoggedWarnings(IncompatiblePeers.class);
+                RaftNode member = RaftNode.create(settings("n1"), new Ledger());
+                MemberTransport peer = new GrpcMemberTransport(settings("n2"))) {
+            member.start();
+            peer.start((from, kind, payload, responder) -> responder.refuse("the query could not be read"));
+            await().atMost(TestCluster.DEADLINE).until(() -> peer.connected("n1"));
+
+            assertThat(call(peer, MemberCall.REPORT, ByteString.fromHex(oldQuery)))
+                    .contains("preview 1");
+            for (int kind = 1; kind <= MemberCall.CHANGE; kind++) {
+                assertThat(call(peer, kind, ByteString.EMPTY)).contains("preview 1");
+            }
+            assertThat(logged.lines()).singleElement().asString().contains("n2 runs", "raftify migrate OLD NEW");
+            assertThat(member.status().peers().get(0).lastError()).contains("raftify migrate OLD NEW");
+
+            assertThat(call(peer, MemberCall.REPORT, QUERY)).isEqualTo("answered");
+            assertThat(call(peer, MemberCall.PROPOSE, ByteString.EMPTY)).isEqualTo("answered");
+        }
+    }
+
+    @Tag("slow")
+    @Test
+    void noQueryBreaksTheCheckOrHasALastingEffect() {
+        IncompatiblePeers peers = new IncompatiblePeers("n1");
+        Logger logger = (Logger) LoggerFactory.getLogger(IncompatiblePeers.class);
+        logger.setLevel(Level.OFF);
+        try {
+            Fuzz.target("old-queries", ByteString.fromHex(OLD_QUERY).toByteArray())
+                    .allocating(64, 2 << 20)
+                    .run(bytes -> {
+                        peers.queried("n2", ByteString.copyFrom(bytes));
+                        peers.queried("n2", QUERY);
+                        assertThat(peers.refusal("n2")).isNull();
+                    });
+        } finally {
+            logger.setLevel(null);
+        }
+    }
+}

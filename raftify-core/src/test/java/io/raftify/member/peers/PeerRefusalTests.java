@@ -1,0 +1,45 @@
+package io.raftify.member.peers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftify.transport.CallFailure;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The codes and phrases are part of the protocol, so they are spelled out here. */
+@NullMarked
+class PeerRefusalTests {
+
+    @ParameterizedTest
+    @CsvSource({"RECOVERED, [code:recovered]", "OTHER_CLUSTER, [code:other-cluster]", "RESTORED, [code:restored]"})
+    void rewordedRefusalIsRecognizedByItsCode(PeerRefusal refusal, String code) {
+        assertThat(refusal.withCode("other words")).isEqualTo(code + " other words");
+        assertThat(received(code + " other words")).isEqualTo(refusal);
+        assertThat(received(code + " n1 belongs to another cluster than n2")).isEqualTo(refusal);
+    }
+
+    @Test
+    void releasedRefusalIsRecognizedByItsPhrase() {
+        String otherCluster = "n1 belongs to another cluster than n2, which has the same name: a member joins with an empty"
+                + " data directory";
+
+        assertThat(received(otherCluster)).isEqualTo(PeerRefusal.OTHER_CLUSTER);
+        assertThat(received(otherCluster + "; a recovery has replaced that cluster")).isEqualTo(PeerRefusal.RECOVERED);
+        assertThat(received("n2 has its state from a backup, and waits to begin a new cluster"))
+                .isEqualTo(PeerRefusal.RESTORED);
+    }
+
+    @Test
+    void otherFailuresAreNotLasting() {
+        assertThat(received("this member is starting")).isNull();
+        assertThat(received("[code:of-a-later-version] other words")).isNull();
+        assertThat(PeerRefusal.of(new CallFailure(CallFailure.Kind.TIMED_OUT, "[code:restored]"))).isNull();
+    }
+
+    private static @Nullable PeerRefusal received(String text) {
+        return PeerRefusal.of(new CallFailure(CallFailure.Kind.REFUSED, "n2 refused the call: " + text));
+    }
+}
