@@ -1,19 +1,28 @@
 package io.raftify;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeJars;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import java.util.ArrayList;
+import java.util.List;
 
 @AnalyzeClasses(
         packages = "io.raftify",
         importOptions = {DoNotIncludeJars.class, DoNotIncludeTests.class})
 class WallsTest {
+
+    /** The subpackages of {@code member}, lowest first. {@code member} itself is above them all. */
+    private static final List<String> MEMBER_LAYERS = List.of(
+            "wire", "common", "consensus", "dedup", "apply", "peers", "calls", "membership", "recovery", "running", "repair");
 
     @ArchTest
     static final ArchRule annotations_know_nobody = noClasses()
@@ -53,6 +62,42 @@ class WallsTest {
             .dependOnClassesThat()
             .resideInAPackage("io.raftify.engine..")
             .because("the rules of a member hold on every engine behind its port");
+
+    @ArchTest
+    static void memberPackagesUseOnlyLowerLayers(JavaClasses classes) {
+        List<String> upToHere = new ArrayList<>();
+        for (String layer : MEMBER_LAYERS) {
+            String name = "io.raftify.member." + layer + "..";
+            upToHere.add(name);
+            noClasses()
+                    .that()
+                    .resideInAPackage(name)
+                    .should()
+                    .dependOnClassesThat(resideInAPackage("io.raftify.member..")
+                            .and(resideOutsideOfPackages(upToHere.toArray(String[]::new))))
+                    .check(classes);
+        }
+        upToHere.add("io.raftify.member");
+        classes()
+                .that()
+                .resideInAPackage("io.raftify.member..")
+                .should()
+                .resideInAnyPackage(upToHere.toArray(String[]::new))
+                .because("a new package needs its place in MEMBER_LAYERS")
+                .check(classes);
+    }
+
+    @ArchTest
+    static final ArchRule engineUsesNoUpperMemberLayer = noClasses()
+            .that()
+            .resideInAPackage("io.raftify.engine..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage(MEMBER_LAYERS.stream()
+                    .dropWhile(layer -> !layer.equals("peers"))
+                    .map(layer -> "io.raftify.member." + layer + "..")
+                    .toArray(String[]::new))
+            .because("the engine reaches a running member only through Replica and PeerRules");
 
     @ArchTest
     static final ArchRule grpc_stays_in_its_room = noClasses()
