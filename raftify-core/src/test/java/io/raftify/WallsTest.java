@@ -22,7 +22,17 @@ class WallsTest {
 
     /** The subpackages of {@code member}, lowest first. {@code member} itself is above them all. */
     private static final List<String> MEMBER_LAYERS = List.of(
-            "wire", "common", "consensus", "dedup", "apply", "peers", "calls", "membership", "recovery", "running", "repair");
+            "wire",
+            "common",
+            "consensus",
+            "dedup",
+            "apply",
+            "peers",
+            "calls",
+            "membership",
+            "recovery",
+            "running",
+            "repair");
 
     @ArchTest
     static final ArchRule annotations_know_nobody = noClasses()

@@ -206,7 +206,9 @@ final class Diagnosis {
                     "For production, grow it to three voters with `raftify add`.",
                     "A member is unreachable");
         }
-        status.peers().forEach(peer -> checkPeer(peer, impaired.containsKey(peer.nodeId()), diverged.contains(peer.nodeId())));
+        status.peers()
+                .forEach(
+                        peer -> checkPeer(peer, impaired.containsKey(peer.nodeId()), diverged.contains(peer.nodeId())));
         impaired.forEach(this::checkImpairment);
     }
 

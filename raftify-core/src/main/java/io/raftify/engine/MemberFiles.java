@@ -135,9 +135,8 @@ public record MemberFiles(Path dataDir) {
     private static Entry described(LogEntry entry, Function<CommittedCommand, @Nullable String> name) {
         long index = entry.getId().getIndex();
         long term = entry.getId().getTerm();
-        CommittedCommand command = entry.getType() == EntryType.ENTRY_TYPE_DATA
-                ? ExactlyOnce.read(index, term, entry.getData())
-                : null;
+        CommittedCommand command =
+                entry.getType() == EntryType.ENTRY_TYPE_DATA ? ExactlyOnce.read(index, term, entry.getData()) : null;
         if (command == null) {
             Membership members = EntryLog.isConfiguration(entry) ? members(entry) : null;
             return new Entry(index, term, null, null, null, null, members);

@@ -97,7 +97,14 @@ final class Member implements RaftNode {
         this.listeners = new Listeners(settings.nodeId());
         this.announcements = new Announcements(listeners::announced);
         MemberSetup setup = new MemberSetup(
-                settings, stateMachine, parts.stores(), parts.transports(), parts.engines(), clock, listeners, announcements);
+                settings,
+                stateMachine,
+                parts.stores(),
+                parts.transports(),
+                parts.engines(),
+                clock,
+                listeners,
+                announcements);
         this.runs = new MemberRuns(setup, failStop, (store, ofRun) -> {
             RunningMember member = new RunningMember(setup, store, ofRun, formatLimit);
             formatLevel = member.format()::level;

@@ -30,20 +30,31 @@ class ConditionCodesTests {
 
             assertThat(cluster.member("n2").node.warnings()).containsEntry("diverged", "the lines differ");
             await().atMost(DEADLINE)
-                    .untilAsserted(() -> assertThat(cluster.member("n1").node.divergedPeers()).containsExactly("n2"));
+                    .untilAsserted(() -> assertThat(cluster.member("n1").node.divergedPeers())
+                            .containsExactly("n2"));
         }
     }
 
     @Test
     void refusalHasItsCodeAndThePhraseOfTheReleases() {
-        ByteString query = MemberQuery.newBuilder().setAddress("localhost:1").setCluster("another").build().toByteString();
+        ByteString query = MemberQuery.newBuilder()
+                .setAddress("localhost:1")
+                .setCluster("another")
+                .build()
+                .toByteString();
         try (TestCluster cluster = TestCluster.of(2, directory).startAll()) {
             cluster.leader().write("first");
 
             await().atMost(DEADLINE).untilAsserted(() -> {
                 CompletableFuture<String> refusal = new CompletableFuture<>();
-                cluster.member("n2").transport().call("n1", MemberCall.REPORT, query, DEADLINE,
-                        (answer, failure) -> refusal.complete(String.valueOf(failure)));
+                cluster.member("n2")
+                        .transport()
+                        .call(
+                                "n1",
+                                MemberCall.REPORT,
+                                query,
+                                DEADLINE,
+                                (answer, failure) -> refusal.complete(String.valueOf(failure)));
                 assertThat(refusal.join()).contains("[code:other-cluster]", "n2 belongs to another cluster than n1");
             });
         }
@@ -58,7 +69,8 @@ class ConditionCodesTests {
 
             CompletableFuture<byte[]> unused = member.propose(Ledger.POISON);
 
-            await().atMost(DEADLINE).untilAsserted(() -> assertThat(member.status().failure()).contains("this line"));
+            await().atMost(DEADLINE)
+                    .untilAsserted(() -> assertThat(member.status().failure()).contains("this line"));
             assertThat(member.node.redactedFailure())
                     .startsWith("Entry ")
                     .contains("could not be applied: java.lang.")

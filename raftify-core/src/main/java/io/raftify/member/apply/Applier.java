@@ -124,7 +124,8 @@ public final class Applier {
      * @param entries reads the stored log
      * @throws RepairBlockedException if nothing has changed
      */
-    public synchronized void acceptState(LongFunction<Consensus.@Nullable Entry> entries) throws RepairBlockedException {
+    public synchronized void acceptState(LongFunction<Consensus.@Nullable Entry> entries)
+            throws RepairBlockedException {
         Parking.Parked parked = parking.parked();
         if (parked != null) {
             if (snapshotIndex > parked.appliedIndex()) {

@@ -49,8 +49,8 @@ public record SnapshotDirectory(Path path, boolean temporary) {
             if (SnapshotFile.newest(snapshots) == null) {
                 throw new NodeStartException(
                         NodeStartException.Reason.CORRUPT,
-                        "The backup in " + dataDir + " is incomplete: it has " + RESTORED_NOTE + " but no snapshot. Unpack it"
-                                + " again into an empty directory.");
+                        "The backup in " + dataDir + " is incomplete: it has " + RESTORED_NOTE
+                                + " but no snapshot. Unpack it" + " again into an empty directory.");
             }
             DurableFiles.sync(note);
         }

@@ -29,7 +29,8 @@ public record CallParts(
         LostMajority lostMajority = new LostMajority(self, context.settings().noMajorityTimeout());
         Pending pending = new Pending(context.clock());
         Reads reads = new Reads(context, consensus, apply, asking, lostMajority, pending);
-        FormatUpgrade format = new FormatUpgrade(self, formatLimit, apply.applier().state(), peers);
+        FormatUpgrade format =
+                new FormatUpgrade(self, formatLimit, apply.applier().state(), peers);
         Calls.Leader own = new ProposalQueue(new LogAdmission(self, consensus, apply, peers.time(), format));
         Calls commands =
                 new Calls(context, apply.applied()::known, peers.time()::proposalMillis, own, lostMajority, pending);

@@ -77,7 +77,13 @@ public final class Calls {
      * @param time for new entries, in milliseconds since 1970
      * @param own takes the commands when this member leads
      */
-    Calls(MemberContext context, LongSupplier applied, LongSupplier time, Leader own, LostMajority lostMajority, Pending pending) {
+    Calls(
+            MemberContext context,
+            LongSupplier applied,
+            LongSupplier time,
+            Leader own,
+            LostMajority lostMajority,
+            Pending pending) {
         RaftNodeSettings settings = context.settings();
         this.self = settings.nodeId();
         this.maxSize = settings.maxProposalSize();
@@ -119,7 +125,8 @@ public final class Calls {
         return propose(command, key, false, timeout);
     }
 
-    public CompletableFuture<byte[]> propose(byte[] command, @Nullable CallKey key, boolean shortLived, Duration timeout) {
+    public CompletableFuture<byte[]> propose(
+            byte[] command, @Nullable CallKey key, boolean shortLived, Duration timeout) {
         if (command.length > maxSize) {
             return CompletableFuture.failedFuture(new ProposalTooLargeException("Not proposed: the command has "
                     + command.length + " bytes, but at most " + maxSize + " are allowed."));

@@ -51,7 +51,13 @@ public final class Reads {
     private final LastSync lastSync = new LastSync();
 
     /** @param asking asks the engine, which keeps callers waiting while it stores a term */
-    Reads(MemberContext context, Consensus consensus, ApplyParts apply, Executor asking, LostMajority lostMajority, Pending pending) {
+    Reads(
+            MemberContext context,
+            Consensus consensus,
+            ApplyParts apply,
+            Executor asking,
+            LostMajority lostMajority,
+            Pending pending) {
         RaftNodeSettings settings = context.settings();
         this.self = settings.nodeId();
         this.consensus = consensus;

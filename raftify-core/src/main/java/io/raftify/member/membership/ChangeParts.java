@@ -10,7 +10,11 @@ public record ChangeParts(LeadershipTransfer transfer, ChangeCoordinator coordin
 
     public static ChangeParts create(MemberContext context, Consensus consensus, PeerParts peers, CallParts calls) {
         LeadershipTransfer transfer = new LeadershipTransfer(
-                context.self(), consensus, peers.watch(), peers.probe(), context.settings().electionTimeout());
+                context.self(),
+                consensus,
+                peers.watch(),
+                peers.probe(),
+                context.settings().electionTimeout());
         ChangeSteps steps = new ChangeSteps(
                 context, consensus, peers, transfer, calls.commands()::appendNothing, calls.format()::level);
         ChangeCoordinator coordinator = new ChangeCoordinator(context, consensus, peers, steps);

@@ -52,7 +52,13 @@ final class ChangeSteps {
 
     private long nextTransfer = System.nanoTime();
 
-    ChangeSteps(MemberContext context, Consensus consensus, PeerParts peers, LeadershipTransfer transfer, Runnable appendNothing, IntSupplier formatLevel) {
+    ChangeSteps(
+            MemberContext context,
+            Consensus consensus,
+            PeerParts peers,
+            LeadershipTransfer transfer,
+            Runnable appendNothing,
+            IntSupplier formatLevel) {
         this.self = context.self();
         this.members = peers.members();
         this.peers = peers.watch();

@@ -31,14 +31,20 @@ public record PeerParts(
                 context.disk(),
                 consensus::storedTerm,
                 () -> apply.storedIndex(consensus));
-        ClusterTime time = new ClusterTime(self, clock, () -> members.now().voters(), apply.applier().state()::logTime);
+        ClusterTime time = new ClusterTime(
+                self, clock, () -> members.now().voters(), apply.applier().state()::logTime);
         ClockWarnings clockWarnings = new ClockWarnings(self, time);
         IncompatiblePeers incompatible = new IncompatiblePeers(self);
         PeerWatch watch =
                 new PeerWatch(self, members, context.transport(), identity, announcements, time, incompatible);
         ApplyBacklog backlog = new ApplyBacklog(self, watch);
         LogRetention retention = new LogRetention(
-                watch, apply.schedule(), consensus, context.store(), apply.room(), apply.applier().checkpoints());
+                watch,
+                apply.schedule(),
+                consensus,
+                context.store(),
+                apply.room(),
+                apply.applier().checkpoints());
         PeerProbe probe = new PeerProbe(
                 context.settings(),
                 watch,

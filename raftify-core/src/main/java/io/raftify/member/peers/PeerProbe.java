@@ -83,7 +83,8 @@ public final class PeerProbe {
     }
 
     /** Waits briefly for enough of the peers to answer a new query, and returns those that do. */
-    public List<String> answering(Collection<String> candidates, Predicate<List<String>> enough) throws InterruptedException {
+    public List<String> answering(Collection<String> candidates, Predicate<List<String>> enough)
+            throws InterruptedException {
         return probe(candidates, report -> true, enough).passed();
     }
 

@@ -204,7 +204,9 @@ public final class PeerWatch {
         for (String peer : members.others()) {
             MemberReport report = report(peer);
             if (report != null
-                    && (report.hasDiverged() ? report.getDiverged() : report.getParked().startsWith(RELEASED_DIVERGENCE))) {
+                    && (report.hasDiverged()
+                            ? report.getDiverged()
+                            : report.getParked().startsWith(RELEASED_DIVERGENCE))) {
                 diverged.add(peer);
             }
         }

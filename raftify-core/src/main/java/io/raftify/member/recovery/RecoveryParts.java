@@ -23,7 +23,12 @@ public record RecoveryParts(
         SnapshotRenewal renewal = new SnapshotRenewal(apply.directory().path(), commands, snapshots);
         NewCluster newCluster = new NewCluster(settings, peers.identity(), consensus);
         FounderGuard founder = new FounderGuard(
-                settings, context.store().diskId(), peers.identity(), newCluster, peers.members()::now, context.failStop());
+                settings,
+                context.store().diskId(),
+                peers.identity(),
+                newCluster,
+                peers.members()::now,
+                context.failStop());
         ForcedRecovery forced = new ForcedRecovery(context, consensus, peers, newCluster);
         Backups backups = new Backups(settings, apply.directory(), apply.applier(), consensus, commands, snapshots);
         return new RecoveryParts(renewal, newCluster, founder, forced, backups);

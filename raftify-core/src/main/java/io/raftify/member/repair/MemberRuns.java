@@ -77,7 +77,8 @@ public final class MemberRuns {
             current = new Run(
                     member,
                     failStop,
-                    member.serveRepairs(own -> new RepairConsent(settings, member, own, setup.stateMachine(), failStop)));
+                    member.serveRepairs(
+                            own -> new RepairConsent(settings, member, own, setup.stateMachine(), failStop)));
             member.serveTrust(trustCalls);
         } catch (RuntimeException notStarted) {
             store.close();

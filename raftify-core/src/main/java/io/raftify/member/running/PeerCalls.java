@@ -41,7 +41,13 @@ final class PeerCalls implements MemberTransport.InboundHandler {
             (peer, kind, payload, responder) -> responder.refuse("this member is starting");
     private volatile MemberTransport.InboundHandler trustCalls = repairCalls;
 
-    PeerCalls(Consensus consensus, PeerParts peers, CallParts calls, ChangeParts changes, RecoveryParts recovery, BiFunction<String, MemberQuery, MemberReport.Builder> reports) {
+    PeerCalls(
+            Consensus consensus,
+            PeerParts peers,
+            CallParts calls,
+            ChangeParts changes,
+            RecoveryParts recovery,
+            BiFunction<String, MemberQuery, MemberReport.Builder> reports) {
         this.incompatible = peers.incompatible();
         this.calls = calls.commands();
         this.reads = calls.reads();

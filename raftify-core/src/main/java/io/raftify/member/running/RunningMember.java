@@ -123,8 +123,8 @@ public final class RunningMember implements Replica, PeerRules {
         this.apply = ApplyParts.create(
                 context, directory, setup.stateMachine(), members::now, this::peersShortOfRoom, listeners::parked);
         this.applier = apply.applier();
-        this.consensus = setup.engines()
-                .create(new Consensus.Parts(settings, store, transport, directory.path(), this, this));
+        this.consensus =
+                setup.engines().create(new Consensus.Parts(settings, store, transport, directory.path(), this, this));
         this.snapshots = apply.createSnapshots(context, consensus);
         this.peers = PeerParts.create(context, consensus, apply, members, announcements, setup.clock());
         this.keys = new KeyRetentionWatch(self, applier.state()::keys, peers.time()::millis);
@@ -132,7 +132,12 @@ public final class RunningMember implements Replica, PeerRules {
         this.changes = ChangeParts.create(context, consensus, peers, calls);
         this.recovery = RecoveryParts.create(context, consensus, apply, snapshots, peers, calls.commands());
         this.view = new StatusView(
-                context, consensus, apply, peers, listeners, () -> caughtUp && !peers.backlog().isBehind());
+                context,
+                consensus,
+                apply,
+                peers,
+                listeners,
+                () -> caughtUp && !peers.backlog().isBehind());
         this.peerCalls = new PeerCalls(consensus, peers, calls, changes, recovery, this::report);
     }
 
@@ -186,7 +191,9 @@ public final class RunningMember implements Replica, PeerRules {
             return new NodeStartException(NodeStartException.Reason.ENGINE, failure);
         }
         long first = consensus.state().firstIndex();
-        return first > applier.snapshotIndex() + 1 ? SnapshotFile.missing(apply.directory().path(), first) : notStarted;
+        return first > applier.snapshotIndex() + 1
+                ? SnapshotFile.missing(apply.directory().path(), first)
+                : notStarted;
     }
 
     /** What may block is done beside the clock, which has deadlines to keep. */
@@ -301,7 +308,8 @@ public final class RunningMember implements Replica, PeerRules {
 
     private MemberReport.Builder report(String peer, MemberQuery query) {
         members.queried(peer, query);
-        MemberReport.Builder report = view.report().setSupportedFormatLevel(calls.format().offered());
+        MemberReport.Builder report =
+                view.report().setSupportedFormatLevel(calls.format().offered());
         announcements.asked(peer, query, report);
         peers.time().describe(report);
         return report;
@@ -397,7 +405,9 @@ public final class RunningMember implements Replica, PeerRules {
     public List<CommittedCommand> commands(long from, int entries) {
         List<CommittedCommand> commands = new ArrayList<>();
         long first = Math.max(from, consensus.state().firstIndex());
-        long last = Math.min(first + Math.min(entries, RaftNode.MOST_ENTRIES) - 1, apply.applied().known());
+        long last = Math.min(
+                first + Math.min(entries, RaftNode.MOST_ENTRIES) - 1,
+                apply.applied().known());
         for (long index = first; index <= last; index++) {
             Consensus.Entry entry = consensus.entry(index);
             CommittedCommand command = entry == null ? null : ExactlyOnce.read(index, entry.term(), entry.bytes());
@@ -523,7 +533,9 @@ public final class RunningMember implements Replica, PeerRules {
     /** Members that return after a recovery must not resume the old cluster. Those that have served go on: it was a mistake. */
     private @Nullable String refusalAfterRecovery(PeerMessage request) {
         String restored = recovery.newCluster().refusal();
-        return restored == null && !caughtUp && request.seeksVote() ? peers.watch().replacement() : restored;
+        return restored == null && !caughtUp && request.seeksVote()
+                ? peers.watch().replacement()
+                : restored;
     }
 
     @Override

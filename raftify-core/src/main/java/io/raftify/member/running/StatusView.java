@@ -49,7 +49,13 @@ final class StatusView {
     private final KnownLeader leaderKnown;
     private final BooleanSupplier caughtUp;
 
-    StatusView(MemberContext context, Consensus consensus, ApplyParts apply, PeerParts peers, Listeners listeners, BooleanSupplier caughtUp) {
+    StatusView(
+            MemberContext context,
+            Consensus consensus,
+            ApplyParts apply,
+            PeerParts peers,
+            Listeners listeners,
+            BooleanSupplier caughtUp) {
         this.settings = context.settings();
         this.store = context.store();
         this.consensus = consensus;

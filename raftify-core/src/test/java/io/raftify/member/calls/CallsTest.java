@@ -93,7 +93,14 @@ class CallsTest {
 
     private Calls calls(RaftNodeSettings.Builder settings) {
         return new Calls(
-                new MemberContext(settings.build(), new InMemoryMemberStore(), new ScriptedTransport(), failStop, leader, clock, clock),
+                new MemberContext(
+                        settings.build(),
+                        new InMemoryMemberStore(),
+                        new ScriptedTransport(),
+                        failStop,
+                        leader,
+                        clock,
+                        clock),
                 () -> 7,
                 System::currentTimeMillis,
                 (entry, ended) -> ended.accept(Outcome.result(entry)),

@@ -23,11 +23,13 @@ class PeerRefusalTests {
 
     @Test
     void releasedRefusalIsRecognizedByItsPhrase() {
-        String otherCluster = "n1 belongs to another cluster than n2, which has the same name: a member joins with an empty"
-                + " data directory";
+        String otherCluster =
+                "n1 belongs to another cluster than n2, which has the same name: a member joins with an empty"
+                        + " data directory";
 
         assertThat(received(otherCluster)).isEqualTo(PeerRefusal.OTHER_CLUSTER);
-        assertThat(received(otherCluster + "; a recovery has replaced that cluster")).isEqualTo(PeerRefusal.RECOVERED);
+        assertThat(received(otherCluster + "; a recovery has replaced that cluster"))
+                .isEqualTo(PeerRefusal.RECOVERED);
         assertThat(received("n2 has its state from a backup, and waits to begin a new cluster"))
                 .isEqualTo(PeerRefusal.RESTORED);
     }
@@ -36,7 +38,8 @@ class PeerRefusalTests {
     void otherFailuresAreNotLasting() {
         assertThat(received("this member is starting")).isNull();
         assertThat(received("[code:of-a-later-version] other words")).isNull();
-        assertThat(PeerRefusal.of(new CallFailure(CallFailure.Kind.TIMED_OUT, "[code:restored]"))).isNull();
+        assertThat(PeerRefusal.of(new CallFailure(CallFailure.Kind.TIMED_OUT, "[code:restored]")))
+                .isNull();
     }
 
     private static @Nullable PeerRefusal received(String text) {

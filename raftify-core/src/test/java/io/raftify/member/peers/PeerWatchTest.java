@@ -95,7 +95,8 @@ class PeerWatchTest {
     @Test
     void divergenceIsRecognizedByItsFlagOrByTheReleasedPhrase() {
         MemberReport.Builder reworded = inTerm(3).toBuilder().setParked("its digest is wrong");
-        MemberReport.Builder released = inTerm(3).toBuilder().setParked("the state of member n3 differs from that of n1");
+        MemberReport.Builder released =
+                inTerm(3).toBuilder().setParked("the state of member n3 differs from that of n1");
         reports.put("n2", reworded.build().toByteString());
         reports.put("n3", released.build().toByteString());
         watch.ask(true);
