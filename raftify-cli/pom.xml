@@ -36,7 +36,6 @@
     <dependency>
       <groupId>io.raftify</groupId>
       <artifactId>raftify-lmdb</artifactId>
-      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>io.raftify</groupId>

@@ -9,6 +9,7 @@ import io.raftify.engine.MemberFiles;
 import io.raftify.storage.DamagedException;
 import io.raftify.storage.LogBounds;
 import io.raftify.storage.StoreReader;
+import io.raftify.storage.lmdb.NamedDatabases;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -24,13 +25,13 @@ public final class LegacyDirectory implements StoreReader {
                     + " directory: it receives the state from them.";
 
     private final Path dataDir;
-    private final DataFile file;
+    private final NamedDatabases file;
     private final LegacyStore store;
     private final LegacyRecords records;
     private final LegacyEntries entries;
     private final LogBounds bounds;
 
-    private LegacyDirectory(Path dataDir, DataFile file, boolean customStateMachine)
+    private LegacyDirectory(Path dataDir, NamedDatabases file, boolean customStateMachine)
             throws IOException, DamagedException {
         this.dataDir = dataDir;
         this.file = file;
@@ -49,7 +50,12 @@ public final class LegacyDirectory implements StoreReader {
         if (Files.notExists(data)) {
             throw damaged(dataDir, new DamagedException("log/data.mdb is missing"));
         }
-        DataFile file = new DataFile(data);
+        NamedDatabases file;
+        try {
+            file = new NamedDatabases(data);
+        } catch (DamagedException e) {
+            throw damaged(dataDir, e);
+        }
         try {
             LegacyDirectory directory = new LegacyDirectory(dataDir, file, customStateMachine);
             LegacySnapshot snapshot = new LegacySnapshot(directory.bounds.first() - 1, customStateMachine);

@@ -1,10 +1,11 @@
 package io.raftify.cli.legacy;
 
 import com.alipay.sofa.jraft.entity.LogEntry;
-import io.raftify.cli.legacy.DataFileCheck.Value;
 import io.raftify.storage.DamagedException;
 import io.raftify.storage.EntryLog;
 import io.raftify.storage.LogBounds;
+import io.raftify.storage.lmdb.NamedDatabases;
+import io.raftify.storage.lmdb.NamedDatabases.Entry;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -24,20 +25,14 @@ final class LegacyStore {
     /** An entry is a format byte, a kind byte, a checksum, and the engine's encoding. */
     private static final int CHECKSUM_AT = 2;
 
-    private final DataFile file;
+    private final NamedDatabases file;
     private final Map<String, byte[]> records = new HashMap<>();
-    private final List<Value> entries = new ArrayList<>();
+    private final List<Entry> entries = new ArrayList<>();
     private final long first;
 
-    LegacyStore(DataFile file) throws IOException, DamagedException {
+    LegacyStore(NamedDatabases file) throws IOException, DamagedException {
         this.file = file;
-        Map<String, List<Value>> databases = DataFileCheck.databases(file);
-        List<Value> meta = databases.get("meta");
-        List<Value> log = databases.get("log");
-        if (meta == null || log == null) {
-            throw new DamagedException("the database 'meta' or 'log' is missing");
-        }
-        for (Value record : meta) {
+        for (Entry record : file.entries("meta")) {
             records.put(record.key().toStringUtf8(), verified(record, 0, "a record"));
         }
         int format = record("format").readInt();
@@ -45,8 +40,10 @@ final class LegacyStore {
             throw new DamagedException("it has store format " + format + " instead of " + FORMAT);
         }
         this.first = record("first-index").readLong();
-        for (Value entry : log) {
-            DataFile.require(entry.key().size() == Long.BYTES, entry.page(), "has a key that is not an index");
+        for (Entry entry : file.entries("log")) {
+            if (entry.key().size() != Long.BYTES) {
+                throw new DamagedException("the log has a key that is not an index");
+            }
             long index = entry.key().asReadOnlyByteBuffer().getLong();
             verified(entry, CHECKSUM_AT, "entry " + index);
             // Compacted entries were deleted lazily.
@@ -86,15 +83,15 @@ final class LegacyStore {
     }
 
     /** Returns what follows the checksum, which covers the key and the rest of the value. */
-    private byte[] verified(Value value, int checksumAt, String what) throws IOException, DamagedException {
-        if (value.size() >= checksumAt + Integer.BYTES) {
-            byte[] page = file.read(value.page(), value.offset() + value.size()).array();
-            byte[] body = Arrays.copyOfRange(page, value.offset() + checksumAt + Integer.BYTES, page.length);
+    private byte[] verified(Entry entry, int checksumAt, String what) throws IOException, DamagedException {
+        byte[] value = file.value(entry);
+        if (value.length >= checksumAt + Integer.BYTES) {
+            byte[] body = Arrays.copyOfRange(value, checksumAt + Integer.BYTES, value.length);
             CRC32C checksum = new CRC32C();
-            checksum.update(value.key().toByteArray());
-            checksum.update(page, value.offset(), checksumAt);
+            checksum.update(entry.key().toByteArray());
+            checksum.update(value, 0, checksumAt);
             checksum.update(body);
-            if (ByteBuffer.wrap(page).getInt(value.offset() + checksumAt) == (int) checksum.getValue()) {
+            if (ByteBuffer.wrap(value).getInt(checksumAt) == (int) checksum.getValue()) {
                 return body;
             }
         }

@@ -98,7 +98,7 @@ final class BlockFileReader implements BlockFile {
             throws IOException, DamagedException {
         Page page = pages.get(number);
         if (page == null || page.isLeaf() != (height == 1)) {
-            page = file.blockPage(number, height == 1);
+            page = file.page(number, height == 1, Page.Content.BLOCKS);
             pages.put(number, page);
         }
         int node = page.ceiling(key);

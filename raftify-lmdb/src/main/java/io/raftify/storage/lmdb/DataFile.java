@@ -24,12 +24,18 @@ final class DataFile implements Closeable {
     private final FileChannel channel;
     private final int pageSize;
     private final String name;
+    private final int environmentFlags;
 
     DataFile(Path path) throws IOException, DamagedException {
+        this(path, Meta.NO_SUBDIRECTORY);
+    }
+
+    DataFile(Path path, int environmentFlags) throws IOException, DamagedException {
+        this.environmentFlags = environmentFlags;
         this.name = String.valueOf(path.getFileName());
         this.channel = FileChannel.open(path, StandardOpenOption.READ);
         try {
-            this.pageSize = Meta.parse(0, read(0, Meta.BYTES)).pageSize();
+            this.pageSize = Meta.parse(0, read(0, Meta.BYTES), environmentFlags).pageSize();
         } catch (IOException | DamagedException e) {
             channel.close();
             throw e;
@@ -40,8 +46,8 @@ final class DataFile implements Closeable {
     record Commits(Meta latest, Meta previous) {}
 
     Commits commits() throws IOException, DamagedException {
-        Meta even = Meta.parse(0, read(0, Meta.BYTES));
-        Meta odd = Meta.parse(1, read(pageSize, Meta.BYTES));
+        Meta even = Meta.parse(0, read(0, Meta.BYTES), environmentFlags);
+        Meta odd = Meta.parse(1, read(pageSize, Meta.BYTES), environmentFlags);
         Page.require(
                 odd.pageSize() == pageSize && even.transaction() % 2 == 0 && odd.transaction() % 2 == 1,
                 1,
@@ -54,11 +60,11 @@ final class DataFile implements Closeable {
     }
 
     Page page(long number, boolean leaf) throws IOException, DamagedException {
-        return new Page(number, read(offset(number), pageSize), leaf, false);
+        return page(number, leaf, Page.Content.NUMBERED);
     }
 
-    Page blockPage(long number, boolean leaf) throws IOException, DamagedException {
-        return new Page(number, read(offset(number), pageSize), leaf, true);
+    Page page(long number, boolean leaf, Page.Content content) throws IOException, DamagedException {
+        return new Page(number, read(offset(number), pageSize), leaf, content);
     }
 
     byte @Nullable [] get(Meta.Tree tree, long key) throws IOException, DamagedException {

@@ -23,10 +23,12 @@ record Meta(int pageSize, Tree free, Tree main, long lastPage, long transaction)
     private static final int MAIN_AT = 88;
     private static final int LAST_PAGE_AT = 136;
 
-    /** {@code MDB_INTEGERKEY}, and the environment's {@code MDB_NOSUBDIR}. */
-    private static final int FREE_FLAGS = 0x4008;
+    static final int NO_SUBDIRECTORY = 0x4000;
 
-    static Meta parse(int number, ByteBuffer page) throws DamagedException {
+    private static final int INTEGER_KEY = 8;
+
+    /** Parses a meta page. LMDB keeps the environment's flags with those of the free tree. */
+    static Meta parse(int number, ByteBuffer page, int environmentFlags) throws DamagedException {
         Page.requireType(number, page, Page.META);
         // LMDB stores the page size in a padding field of the free tree.
         int pageSize = page.getInt(FREE_AT);
@@ -44,7 +46,7 @@ record Meta(int pageSize, Tree free, Tree main, long lastPage, long transaction)
                 "is not a valid meta page");
         return new Meta(
                 pageSize,
-                Tree.parse(page, FREE_AT, FREE_FLAGS, ByteOrder.nativeOrder()),
+                Tree.parse(page, FREE_AT, INTEGER_KEY | environmentFlags, ByteOrder.nativeOrder()),
                 Tree.parse(page, MAIN_AT, 0, ByteOrder.BIG_ENDIAN),
                 lastPage,
                 page.getLong(TRANSACTION_AT));
@@ -57,9 +59,11 @@ record Meta(int pageSize, Tree free, Tree main, long lastPage, long transaction)
     /** The root of a B-tree: {@code MDB_db}. An empty tree has depth 0. */
     record Tree(long root, int depth, Size size, ByteOrder keyOrder) {
 
+        static final int BYTES = 48;
+
         private static final int MAX_DEPTH = 32;
 
-        private static Tree parse(ByteBuffer page, int at, int expectedFlags, ByteOrder keyOrder)
+        static Tree parse(ByteBuffer page, int at, int expectedFlags, ByteOrder keyOrder)
                 throws DamagedException {
             page.position(at + Integer.BYTES);
             int flags = page.getChar();

@@ -24,16 +24,24 @@ final class Page {
     private static final int NODE_KEY_SIZE_AT = 6;
     private static final int NODE_HEADER_BYTES = 8;
     private static final int NODE_OVERFLOWS = 1;
+    private static final int NODE_IS_TREE = 2;
+
+    /** What a tree holds. Only the first has keys of a fixed size. */
+    enum Content {
+        /** Values under keys of 8 bytes. */
+        NUMBERED,
+        VALUES,
+        /** Values that all overflow. */
+        BLOCKS,
+        /** The roots of named databases. */
+        TREES
+    }
 
     private final ByteBuffer bytes;
     private final boolean leaf;
 
-    /**
-     * Validates the page, so that no accessor reads outside it.
-     *
-     * @param blocks whether keys have any length instead of 8 bytes, and all values overflow
-     */
-    Page(long number, ByteBuffer bytes, boolean leaf, boolean blocks) throws DamagedException {
+    /** Validates the page, so that no accessor reads outside it. */
+    Page(long number, ByteBuffer bytes, boolean leaf, Content content) throws DamagedException {
         this.bytes = bytes;
         this.leaf = leaf;
         requireType(number, bytes, leaf ? LEAF : BRANCH);
@@ -51,14 +59,16 @@ final class Page {
                     number,
                     "has a misplaced node");
             int keySize = bytes.getChar(at + NODE_KEY_SIZE_AT);
-            boolean validKey = blocks ? keySize > 0 && keySize <= MAX_KEY_BYTES : keySize == Long.BYTES;
+            boolean validKey = content == Content.NUMBERED ? keySize == Long.BYTES : keySize > 0 && keySize <= MAX_KEY_BYTES;
             require(validKey || (keySize == 0 && !leaf && node == 0), number, "has an invalid key");
             long size = NODE_HEADER_BYTES + (long) keySize;
             if (leaf) {
-                require(
-                        blocks ? overflows(node) : flags(node) <= NODE_OVERFLOWS,
-                        number,
-                        "has a node of an unknown type");
+                boolean validType = switch (content) {
+                    case NUMBERED, VALUES -> flags(node) <= NODE_OVERFLOWS;
+                    case BLOCKS -> overflows(node);
+                    case TREES -> flags(node) == NODE_IS_TREE && valueSize(node) == Meta.Tree.BYTES;
+                };
+                require(validType, number, "has a node of an unknown type");
                 size += overflows(node) ? Long.BYTES : valueSize(node);
             }
             require(at + size <= bytes.limit(), number, "has an oversized node");
@@ -137,6 +147,10 @@ final class Page {
         byte[] value = new byte[(int) valueSize(node)];
         bytes.get(valueOffset(node), value);
         return value;
+    }
+
+    Meta.Tree tree(int node) throws DamagedException {
+        return Meta.Tree.parse(bytes, valueOffset(node), 0, ByteOrder.BIG_ENDIAN);
     }
 
     private int flags(int node) {

@@ -1,19 +1,30 @@
 package io.raftify.storage.lmdb;
 
+import com.google.protobuf.ByteString;
 import io.raftify.storage.DamagedException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Walks both trees of one commit, and checks key order, counts, and that no page is referenced twice. */
+/** Walks the trees of one commit, and checks key order, counts, and that no page is referenced twice. */
 final class StructureCheck {
 
     /** Receives the entries of a tree in key order. */
     interface Visitor {
         void visit(long key, byte[] value) throws DamagedException;
+    }
+
+    private interface LeafVisitor {
+        /** Returns the number of overflow pages that the node uses. */
+        long visit(long number, Page leaf, int node) throws IOException, DamagedException;
     }
 
     private final DataFile file;
@@ -35,13 +46,47 @@ final class StructureCheck {
     static void runOnBlocks(DataFile file, Meta meta) throws IOException, DamagedException {
         StructureCheck check = ofFreeTree(file, meta);
         Meta.Tree tree = meta.main();
-        requireSize(tree, check.walkBlocks(tree.root(), tree.depth(), new byte[0], null));
+        long filePages = file.pages();
+        LeafVisitor blocks = (number, leaf, node) -> {
+            long pages = Page.overflowPages(leaf.valueSize(node), meta.pageSize());
+            Page.require(
+                    leaf.overflowPage(node) <= filePages - pages, number, "has a value beyond the end of the file");
+            check.mark(leaf.overflowPage(node), pages);
+            return pages;
+        };
+        requireSize(tree, check.walkByBytes(Page.Content.BLOCKS, tree.root(), tree.depth(), new byte[0], null, blocks));
         check.checkPageCount();
     }
 
+    /** Checks a file of named databases without reading its values, and returns the entries of each in key order. */
+    static Map<String, List<NamedDatabases.Entry>> runOnDatabases(DataFile file, Meta meta)
+            throws IOException, DamagedException {
+        StructureCheck check = ofFreeTree(file, meta);
+        Map<String, List<NamedDatabases.Entry>> databases = new HashMap<>();
+        check.walkByBytes(meta.main(), Page.Content.TREES, (number, leaf, node) -> {
+            databases.put(new String(leaf.keyBytes(node), StandardCharsets.US_ASCII), check.entries(leaf.tree(node)));
+            return 0;
+        });
+        check.checkPageCount();
+        return databases;
+    }
+
+    private List<NamedDatabases.Entry> entries(Meta.Tree tree) throws IOException, DamagedException {
+        List<NamedDatabases.Entry> entries = new ArrayList<>();
+        walkByBytes(tree, Page.Content.VALUES, (number, leaf, node) -> {
+            entries.add(new NamedDatabases.Entry(ByteString.copyFrom(leaf.keyBytes(node)), number, node));
+            return markOverflow(leaf, node);
+        });
+        return entries;
+    }
+
+    /** Every transaction but the first frees at least the previous root, so the free tree confirms the ID. */
+    static long confirmedTransaction(DataFile file, Meta meta) throws IOException, DamagedException {
+        return meta.free().depth() == 0 ? 1 : file.lastKey(meta.free());
+    }
+
     private static StructureCheck ofFreeTree(DataFile file, Meta meta) throws IOException, DamagedException {
-        // Every transaction but the first frees at least the previous root, so the free tree confirms the ID.
-        long confirmed = meta.free().depth() == 0 ? 1 : file.lastKey(meta.free());
+        long confirmed = confirmedTransaction(file, meta);
         if (confirmed != meta.transaction()) {
             throw new DamagedException(
                     "the meta page of LMDB transaction " + confirmed + " has the ID " + meta.transaction());
@@ -82,22 +127,37 @@ final class StructureCheck {
                 size = size.plus(walk(tree, page.child(node), level + 1, key, next, visitor));
                 continue;
             }
-            if (page.overflows(node)) {
-                long pages = file.overflowPages(page.overflowPage(node));
-                mark(page.overflowPage(node), pages);
-                size = size.plus(new Meta.Size(0, 0, pages, 0));
-            }
+            size = size.plus(new Meta.Size(0, 0, markOverflow(page, node), 0));
             visitor.visit(key, file.value(page, node));
         }
         return size;
     }
 
-    private Meta.Size walkBlocks(long number, int height, byte[] low, byte @Nullable [] high)
+    private long markOverflow(Page leaf, int node) throws IOException, DamagedException {
+        if (!leaf.overflows(node)) {
+            return 0;
+        }
+        long pages = file.overflowPages(leaf.overflowPage(node));
+        mark(leaf.overflowPage(node), pages);
+        return pages;
+    }
+
+    private void walkByBytes(Meta.Tree tree, Page.Content content, LeafVisitor visitor)
+            throws IOException, DamagedException {
+        requireSize(
+                tree,
+                tree.depth() == 0
+                        ? Meta.Size.EMPTY
+                        : walkByBytes(content, tree.root(), tree.depth(), new byte[0], null, visitor));
+    }
+
+    /** Walks a subtree whose keys have any length. */
+    private Meta.Size walkByBytes(
+            Page.Content content, long number, int height, byte[] low, byte @Nullable [] high, LeafVisitor visitor)
             throws IOException, DamagedException {
         mark(number, 1);
-        Page page = file.blockPage(number, height == 1);
+        Page page = file.page(number, height == 1, content);
         Meta.Size size = page.isLeaf() ? new Meta.Size(0, 1, 0, page.nodes()) : new Meta.Size(1, 0, 0, 0);
-        long filePages = file.pages();
         for (int node = 0; node < page.nodes(); node++) {
             byte[] key = node == 0 && !page.isLeaf() ? low : page.keyBytes(node);
             byte[] next = node + 1 < page.nodes() ? page.keyBytes(node + 1) : high;
@@ -106,13 +166,9 @@ final class StructureCheck {
                     number,
                     "has keys out of order");
             if (page.isLeaf()) {
-                long pages = Page.overflowPages(page.valueSize(node), meta.pageSize());
-                Page.require(
-                        page.overflowPage(node) <= filePages - pages, number, "has a value beyond the end of the file");
-                mark(page.overflowPage(node), pages);
-                size = size.plus(new Meta.Size(0, 0, pages, 0));
+                size = size.plus(new Meta.Size(0, 0, visitor.visit(number, page, node), 0));
             } else {
-                size = size.plus(walkBlocks(page.child(node), height - 1, key, next));
+                size = size.plus(walkByBytes(content, page.child(node), height - 1, key, next, visitor));
             }
         }
         return size;
