@@ -17,7 +17,6 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <xchart.version>3.8.8</xchart.version>
     <jmh.version>1.37</jmh.version>
-    <ratis.version>3.3.0</ratis.version>
     <jgroups-raft.version>1.1.4.Final</jgroups-raft.version>
     <zookeeper.version>3.9.3</zookeeper.version>
     <snappy.version>1.1.10.5</snappy.version>
@@ -70,22 +69,6 @@
 
     <!-- What ours is measured against. SOFAJRaft as published has the class names of ours, so it lives in a module of
          its own and runs on a class path of its own. -->
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-server</artifactId>
-      <version>${ratis.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-grpc</artifactId>
-      <version>${ratis.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-metrics-default</artifactId>
-      <version>${ratis.version}</version>
-      <scope>runtime</scope>
-    </dependency>
     <dependency>
       <groupId>org.jgroups</groupId>
       <artifactId>jgroups-raft</artifactId>

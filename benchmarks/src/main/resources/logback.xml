@@ -8,7 +8,6 @@
   </appender>
   <logger name="com.alipay.sofa.jraft" level="WARN"/>
   <logger name="org.apache.zookeeper" level="WARN"/>
-  <logger name="org.apache.ratis" level="WARN"/>
   <root level="INFO">
     <appender-ref ref="ERR"/>
   </root>

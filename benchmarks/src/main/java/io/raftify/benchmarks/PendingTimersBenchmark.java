@@ -1,5 +1,6 @@
 package io.raftify.benchmarks;
 
+import io.raftify.benchmarks.process.Ports;
 import io.raftify.annotation.CommandContext;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
@@ -114,9 +115,7 @@ public final class PendingTimersBenchmark {
                 "raftify.read.timeout",
                 "60s"));
         for (int member = 0; member < MEMBERS; member++) {
-            try (ServerSocket free = new ServerSocket(0)) {
-                shared.put("raftify.cluster.peers.n" + member, "127.0.0.1:" + free.getLocalPort());
-            }
+            shared.put("raftify.cluster.peers.n" + member, Ports.nextAddress());
         }
         inParallel(
                 MEMBERS,

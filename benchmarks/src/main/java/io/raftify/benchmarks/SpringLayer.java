@@ -56,7 +56,7 @@ final class SpringLayer {
         if (local != null && interceptor != null) {
             facts.add(new Fact(
                     GROUP,
-                    "G9: local query ÷ call through one Spring interceptor (≤ 3; ≤ 1.3)",
+                    "local query ÷ call through one Spring interceptor",
                     String.format(Locale.ROOT, "%.2f", local / interceptor)));
         }
         return facts;

@@ -70,14 +70,6 @@ public enum Contender {
             "as published: RocksDB log, Bolt RPC",
             "synced, RocksDB (RaftOptions.sync, its default)",
             "the caller is in the leader's JVM; followers do not take writes"),
-    RATIS(
-            "Apache Ratis, tuned",
-            "gRPC, segmented log, set as its configuration reference suggests for writes",
-            "synced, segmented log (its default)",
-            "the caller is in the member's JVM, without its client; followers do not take writes; a read on the leader"
-                    + " asks no majority again as long as nothing was written since the last one that did"),
-    RATIS_DEFAULTS(
-            "Apache Ratis, defaults", "gRPC, segmented log", "synced, segmented log (its default)", "as the tuned one"),
     JGROUPS_RAFT(
             "jgroups-raft",
             "TCP, FileBasedLog",
@@ -161,8 +153,6 @@ public enum Contender {
             case NODE_WITHOUT_SNAPSHOTS -> new NodeMember(seat, NodeMember.Variant.WITHOUT_SNAPSHOTS);
             case NODE_IN_MEMORY -> new NodeMember(seat, NodeMember.Variant.IN_MEMORY);
             case SOFAJRAFT -> new SofaJRaftMember(seat);
-            case RATIS -> new RatisMember(seat, true);
-            case RATIS_DEFAULTS -> new RatisMember(seat, false);
             case JGROUPS_RAFT -> new JGroupsRaftMember(seat);
             case ZOOKEEPER -> new ZooKeeperMember(seat);
         };

@@ -31,7 +31,7 @@ public final class LogRestart {
                 String.format(Locale.ROOT, "%,d entries of 128 B, %,d MiB", entries, Files.size(file) >> 20),
                 String.format(
                         Locale.ROOT,
-                        "%.2f s until all are applied again; reading the file takes %.2f s; ratio %.1f (≤ 5; ≤ 2)",
+                        "%.2f s until all are applied again; reading the file takes %.2f s; ratio %.1f",
                         seconds,
                         read,
                         seconds / read)));

@@ -47,7 +47,7 @@ public final class SnapshotInstall {
                     String.format(
                             Locale.ROOT,
                             "%.1f s from the start of the member to the restored state; reading the file takes"
-                                    + " %.2f s, ratio %.1f (≤ 5; ≤ 2); heap at most, garbage included: the one that installs %s MiB, the"
+                                    + " %.2f s, ratio %.1f; heap at most, garbage included: the one that installs %s MiB, the"
                                     + " others %s and %s MiB",
                             seconds,
                             read,

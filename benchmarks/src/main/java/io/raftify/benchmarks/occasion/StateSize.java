@@ -41,7 +41,7 @@ public final class StateSize {
                         String.format(Locale.ROOT, "%,d %s", size, values),
                         String.format(
                                 Locale.ROOT,
-                                "%,.0f a second, %.2f of the first (≥ 0.8); longest wait %s ms (≤ 100); snapshots: %s",
+                                "%,.0f a second, %.2f of the first; longest wait %s ms; snapshots: %s",
                                 rate,
                                 rate / least,
                                 figures[1],

@@ -34,7 +34,7 @@ public final class ClassPaths {
         }
         try (Stream<Path> jars = Files.list(libraries)) {
             return Stream.concat(
-                            Stream.of("jraft", "core", "client", "autoconfigure")
+                            Stream.of("jraft", "core", "client", "spring", "autoconfigure")
                                     .map(name -> Path.of(checkout, "raftify-" + name, "target/classes")),
                             jars.filter(jar -> !jar.getFileName().toString().startsWith("raftify-")))
                     .map(Path::toString)

@@ -25,8 +25,6 @@ public final class Cluster implements AutoCloseable {
 
     private static final Duration ELECTION_PATIENCE = Duration.ofSeconds(60);
     private static final int PORTS = 12;
-    private static final int LAST_PORT = 32_000;
-    private static final AtomicInteger NEXT_PORT = new AtomicInteger(21_000);
 
     private final Contender contender;
     private final Path directory;
@@ -38,7 +36,10 @@ public final class Cluster implements AutoCloseable {
         this.contender = contender;
         this.directory = Files.createDirectories(
                 work.resolve(contender.id() + "-" + layout.name().toLowerCase(java.util.Locale.ROOT)));
-        List<Integer> ports = freePorts(PORTS);
+        List<Integer> ports = new ArrayList<>();
+        while (ports.size() < PORTS) {
+            ports.add(Ports.next());
+        }
         try {
             for (List<Integer> members : layout.members()) {
                 processes.add(new MemberProcess(classPaths, contender, members, ports, directory, layout.jvmOptions()));
@@ -135,21 +136,5 @@ public final class Cluster implements AutoCloseable {
     public void close() {
         processes.forEach(MemberProcess::close);
         threads.shutdownNow();
-    }
-
-    /** Below the ports that outgoing connections are given, so that none of these is taken before it is bound. */
-    private static List<Integer> freePorts(int count) {
-        List<Integer> ports = new ArrayList<>();
-        while (ports.size() < count) {
-            int port = NEXT_PORT.getAndIncrement();
-            try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-                ports.add(socket.getLocalPort());
-            } catch (IOException taken) {
-                if (port > LAST_PORT) {
-                    throw new IllegalStateException("No free port up to " + LAST_PORT, taken);
-                }
-            }
-        }
-        return ports;
     }
 }

@@ -48,7 +48,7 @@ public final class Report {
         machine.forEach((what, value) ->
                 text.append("- ").append(what).append(": ").append(value).append('\n'));
         contenders(text);
-        goals(text);
+        ratios(text);
         series.rows().keySet().stream()
                 .collect(Collectors.groupingBy(
                         row -> row.layout().text() + ": " + row.cell().text(), LinkedHashMap::new, Collectors.toList()))
@@ -82,21 +82,11 @@ public final class Report {
                         .append(" |\n"));
     }
 
-    private void goals(StringBuilder text) {
-        if (series.rows().isEmpty()) {
-            return;
-        }
-        text.append("\n### Goals, three processes\n\n")
-                .append("Ratios within a round: median (least to most).\n\n")
-                .append("| ratio | bar | measured |\n|---|---|---|\n");
-        for (Goals.Goal goal : new Goals(series).goals()) {
-            text.append("| ")
-                    .append(goal.what())
-                    .append(" | ")
-                    .append(goal.bar())
-                    .append(" | ")
-                    .append(goal.figure())
-                    .append(" |\n");
+    private void ratios(StringBuilder text) {
+        Map<String, String> ratios = new Ratios(series).measured();
+        if (!ratios.isEmpty()) {
+            text.append("\n### Ratios within a round, three processes\n\n| ratio | median (range) |\n|---|---|\n");
+            ratios.forEach((what, figure) -> text.append("| " + what + " | " + figure + " |\n"));
         }
     }
 
@@ -149,7 +139,7 @@ public final class Report {
         series.rows().forEach((row, measurements) -> rows.add(data(row, measurements)));
         Map<String, Object> data = new LinkedHashMap<>();
         data.put("machine", machine);
-        data.put("goals", series.rows().isEmpty() ? List.of() : new Goals(series).goals());
+        data.put("ratios", new Ratios(series).measured());
         data.put("load", rows);
         data.put("facts", facts);
         return data;

@@ -23,7 +23,7 @@ final class Comparisons {
         }
     }
 
-    private record Ratio(String figure, ToDoubleFunction<Measurement> value, Side above, Side below, String goal) {}
+    private record Ratio(String figure, ToDoubleFunction<Measurement> value, Side above, Side below) {}
 
     private final Settings settings;
     private final Target stored;
@@ -48,7 +48,7 @@ final class Comparisons {
                     etcd.start();
                     compareWithEtcd(etcd);
                 } else {
-                    table.add("etcd", "skipped: not on PATH", "");
+                    table.add("etcd", "skipped: not on PATH");
                 }
             }
             if (settings.rows().contains("atomic")) {
@@ -56,8 +56,7 @@ final class Comparisons {
                         "Median latency",
                         result -> result.micros(50),
                         new Side(stored, new Workload(Write.ATOMIC, false, 1)),
-                        new Side(stored, new Workload(Write.READ_MODIFY_WRITE, false, 1)),
-                        "<= 1.2");
+                        new Side(stored, new Workload(Write.READ_MODIFY_WRITE, false, 1)));
             }
             measure();
         }
@@ -68,8 +67,8 @@ final class Comparisons {
         Side below = side(heap, Write.READ_MODIFY_WRITE, false);
         for (boolean skewed : List.of(true, false)) {
             Side above = side(stored, Write.READ_MODIFY_WRITE, skewed);
-            compare("Throughput", Measurement::throughput, above, below, skewed ? ">= 0.8" : ">= 0.5");
-            compare("p99 latency", result -> result.micros(99), above, below, "<= 3");
+            compare("Throughput", Measurement::throughput, above, below);
+            compare("p99 latency", result -> result.micros(99), above, below);
         }
     }
 
@@ -81,8 +80,7 @@ final class Comparisons {
                         "Throughput",
                         Measurement::throughput,
                         side(stored, write, skewed),
-                        side(etcd, write, false),
-                        write == Write.PUT ? ">= 3" : ">= 10");
+                        side(etcd, write, false));
             }
         }
     }
@@ -91,8 +89,8 @@ final class Comparisons {
         return new Side(target, new Workload(write, skewed, settings.callers()));
     }
 
-    private void compare(String figure, ToDoubleFunction<Measurement> value, Side above, Side below, String goal) {
-        ratios.add(new Ratio(figure, value, above, below, goal));
+    private void compare(String figure, ToDoubleFunction<Measurement> value, Side above, Side below) {
+        ratios.add(new Ratio(figure, value, above, below));
         results.putIfAbsent(above, new ArrayList<>());
         results.putIfAbsent(below, new ArrayList<>());
     }
@@ -160,8 +158,7 @@ final class Comparisons {
                 Spread.text(rounds.stream()
                                 .mapToDouble(round -> round.throughput() / 1_000)
                                 .toArray()) + ", "
-                        + rounds.stream().mapToLong(Measurement::failures).sum() + " failed",
-                ""));
+                        + rounds.stream().mapToLong(Measurement::failures).sum() + " failed"));
         for (Ratio ratio : ratios) {
             double[] values = IntStream.range(0, settings.rounds())
                     .mapToDouble(round -> ratio.value()
@@ -172,8 +169,7 @@ final class Comparisons {
             table.add(
                     ratio.figure() + ": " + ratio.above().label() + " / "
                             + ratio.below().label(),
-                    Spread.text(values),
-                    ratio.goal());
+                    Spread.text(values));
         }
     }
 }

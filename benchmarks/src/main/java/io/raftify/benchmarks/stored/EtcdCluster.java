@@ -1,5 +1,6 @@
 package io.raftify.benchmarks.stored;
 
+import io.raftify.benchmarks.process.Ports;
 import io.grpc.StatusRuntimeException;
 import io.raftify.benchmarks.contender.Measurement;
 import java.io.File;

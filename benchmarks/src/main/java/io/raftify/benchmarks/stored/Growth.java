@@ -26,16 +26,14 @@ final class Growth {
                 table.add(
                         label + workload.label(),
                         Results.describe(
-                                cluster.measure(workload, settings.time().multipliedBy(2))),
-                        "");
+                                cluster.measure(workload, settings.time().multipliedBy(2))));
             }
             HostProcess member = cluster.leader();
             table.add(
                     label + "memory",
-                    "live heap %,d MB%s".formatted(member.call(Host::liveHeap) / 1_000_000, resident(member)),
-                    "");
-            table.add(label + "start to first answer", "%.1f s".formatted(cluster.restart(true)), "");
-            table.add(label + "files", fileSizes(cluster.directory(0)), "");
+                    "live heap %,d MB%s".formatted(member.call(Host::liveHeap) / 1_000_000, resident(member)));
+            table.add(label + "start to first answer", "%.1f s".formatted(cluster.restart(true)));
+            table.add(label + "files", fileSizes(cluster.directory(0)));
         }
     }
 

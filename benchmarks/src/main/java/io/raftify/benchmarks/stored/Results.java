@@ -10,10 +10,10 @@ import java.util.List;
 /** A Markdown table. Rows are also printed as they arrive. */
 final class Results {
 
-    private final List<String> lines = new ArrayList<>(List.of("| Figure | Measured | Target |", "|---|---|---|"));
+    private final List<String> lines = new ArrayList<>(List.of("| Figure | Measured |", "|---|---|"));
 
-    void add(String figure, String measured, String target) {
-        String line = "| " + figure + " | " + measured + " | " + target + " |";
+    void add(String figure, String measured) {
+        String line = "| " + figure + " | " + measured + " |";
         lines.add(line);
         System.out.println(line);
     }

@@ -48,8 +48,7 @@ public final class StoredBenchmark {
         table.add(
                 "Setup",
                 "Java %s, %d cores, %s"
-                        .formatted(Runtime.version(), Runtime.getRuntime().availableProcessors(), settings),
-                "");
+                        .formatted(Runtime.version(), Runtime.getRuntime().availableProcessors(), settings));
         try (stored) {
             if (settings.growth()) {
                 Growth.run(settings, stored, table);
@@ -62,13 +61,13 @@ public final class StoredBenchmark {
             });
             new Comparisons(settings, stored).run(table);
             if (settings.rows().contains("keys")) {
-                table.add("Retry with an idempotency key", stored.profile("keys", this::retry), "applied once");
+                table.add("Retry with an idempotency key", stored.profile("keys", this::retry));
             }
             if (settings.rows().contains("start")) {
                 start();
             }
             if (settings.rows().contains("join")) {
-                table.add("New member under " + writes.label(), stored.profile("join", this::join), "0 failed");
+                table.add("New member under " + writes.label(), stored.profile("join", this::join));
             }
         } finally {
             table.write(settings.work().resolve("results.md"));
@@ -108,11 +107,11 @@ public final class StoredBenchmark {
                 ratios[round] = seconds[round] / empty.restart(true);
             }
         }
-        table.add("Start to first answer after a shutdown, seconds", Spread.text(seconds), "");
-        table.add("The same / an empty member", Spread.text(ratios), "<= 1.3");
+        table.add("Start to first answer after a shutdown, seconds", Spread.text(seconds));
+        table.add("The same / an empty member", Spread.text(ratios));
         stored.measure(writes, settings.time());
         table.add(
-                "Start to first answer after writes and a kill, seconds", "%.2f".formatted(stored.restart(false)), "");
+                "Start to first answer after writes and a kill, seconds", "%.2f".formatted(stored.restart(false)));
     }
 
     private String join() throws Exception {

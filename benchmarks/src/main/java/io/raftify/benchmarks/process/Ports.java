@@ -1,4 +1,4 @@
-package io.raftify.benchmarks.stored;
+package io.raftify.benchmarks.process;
 
 import java.io.IOException;
 import java.net.BindException;
@@ -7,16 +7,20 @@ import java.net.ServerSocket;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** Free ports below the ephemeral range, so that no outgoing connection takes one first. */
-final class Ports {
+public final class Ports {
 
     private static int next = ThreadLocalRandom.current().nextInt(21_000, 31_000);
 
     private Ports() {}
 
-    static synchronized String nextAddress() throws IOException {
+    public static String nextAddress() throws IOException {
+        return "127.0.0.1:" + next();
+    }
+
+    static synchronized int next() throws IOException {
         while (true) {
             try (ServerSocket socket = new ServerSocket(next++, 1, InetAddress.getLoopbackAddress())) {
-                return "127.0.0.1:" + socket.getLocalPort();
+                return socket.getLocalPort();
             } catch (BindException taken) {
                 if (next > 32_000) {
                     throw taken;
