@@ -27,7 +27,7 @@ import tools.jackson.databind.json.JsonMapper;
 @Command(
         name = "migrate",
         description = {
-            "Converts a stopped member's data directory from release bc57241, or to another store type.",
+            "Converts a stopped member's data directory from preview 1, or to another store type.",
             "OLD is never modified. An interrupted run can be repeated."
         })
 final class Migrate implements Runnable {
@@ -52,7 +52,7 @@ final class Migrate implements Runnable {
     @Option(
             names = "--custom-state-machine",
             description =
-                    "For release bc57241: the application implements StateMachine instead of using replicated beans.")
+                    "For preview 1: the application implements StateMachine instead of using replicated beans.")
     private boolean customStateMachine;
 
     @Override
@@ -78,7 +78,8 @@ final class Migrate implements Runnable {
                     "Migration failed: " + failed + "\n" + oldDirectory
                             + " is unchanged. Check permissions and disk space, then run the same command again.");
         }
-        if (!customStateMachine && StoredType.isLegacy(oldDirectory)) {
+        boolean legacy = StoredType.isLegacy(oldDirectory);
+        if (legacy && !customStateMachine) {
             raftify.err()
                     .println(
                             "Commands that throw are no longer rolled back by default. To keep the rollback, set raftify.proposal.atomic=true on every member.");
@@ -86,7 +87,7 @@ final class Migrate implements Runnable {
         raftify.print(new JsonMapper().valueToTree(result), () -> {
             raftify.out()
                     .println("Migrated member " + result.nodeId() + " of cluster " + result.cluster() + " from "
-                            + result.from() + " to " + result.to() + ": "
+                            + (legacy ? "preview 1" : result.from()) + " to " + result.to() + ": "
                             + (result.snapshotIndex() == 0
                                     ? "no snapshot"
                                     : "a snapshot at index " + result.snapshotIndex())

@@ -109,7 +109,7 @@ record LegacySnapshot(long index, boolean customStateMachine) implements Source.
                 }
             } else if (type != 'S' && type != 'L') {
                 throw new MigrationException(
-                        "The snapshot has a section of type " + type + ", which release bc57241 does not write.");
+                        "The snapshot has a section of type " + type + ", which preview 1 does not write.");
             }
             sections.add(new Section(type == 'L', name, encoded.toByteString()));
         }
