@@ -3,6 +3,7 @@ package io.raftify.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.raftify.testing.Processes;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.member.FreePorts;
@@ -142,12 +143,8 @@ class RaftifyTests {
         Path data = directory.resolve("n1");
         FileSystemUtils.deleteRecursively(data);
         Files.createDirectory(data);
-        Path jar = Path.of(System.getProperty("java.home"), "bin", "jar");
-        assertThat(new ProcessBuilder(jar.toString(), "-xf", backup.toString())
-                        .directory(data.toFile())
-                        .start()
-                        .waitFor())
-                .isZero();
+        ProcessBuilder unpack = new ProcessBuilder(Processes.jdkTool("jar"), "-xf", backup.toString());
+        Processes.run(unpack.directory(data.toFile()), Duration.ofMinutes(2)).successfully();
 
         startTheFirst();
         assertThat(run("recover", "--keep", "n1").exitCode()).isZero();

@@ -2,6 +2,8 @@ package io.raftify.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
+import io.raftify.testing.Processes;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -229,25 +231,12 @@ class TypedArgumentsTests {
 
     @Test
     @Tag("slow")
-    void usageDoesNotShowCredentialsFromTheEnvironment(@TempDir Path directory) throws Exception {
-        Path output = directory.resolve("output");
-        ProcessBuilder builder = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        Raftify.class.getName(),
-                        "call")
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile());
-        builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
+    void usageDoesNotShowCredentialsFromTheEnvironment() throws Exception {
+        ProcessBuilder builder = Processes.java(List.of(), Raftify.class, List.of("call"));
         builder.environment().put("RAFTIFY_AT", "ann:hunter%32@" + address);
         builder.environment().put("RAFTIFY_SERVICE", "ann:hunter2@" + address);
-        Process process = builder.start();
-        try {
-            assertThat(process.waitFor(2, TimeUnit.MINUTES)).isTrue();
-        } finally {
-            process.destroyForcibly();
-        }
 
-        assertThat(output).content().contains("Usage: raftify call").doesNotContain("hunter");
+        assertThat(Processes.run(builder, Duration.ofMinutes(2)).output()).contains("Usage: raftify call").doesNotContain("hunter");
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.raftify.coordination;
 import static io.raftify.coordination.TestApplication.MINUTE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftify.testing.Processes;
 import io.raftify.member.FreePorts;
 import java.io.File;
 import java.nio.file.Files;
@@ -32,36 +33,23 @@ class OptionalLibrariesTests {
 
     @ParameterizedTest
     @CsvSource({"lock-registry,spring-integration", "shedlock,shedlock", "bucket4j,bucket4j"})
-    void adapterNeedsOnlyItsOwnLibrary(String adapter, String library, @TempDir Path work) throws Exception {
+    void adapterNeedsOnlyItsOwnLibrary(String adapter, String library) throws Exception {
         String classPath = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
                 .filter(entry -> OPTIONAL.stream()
                         .noneMatch(other -> !other.equals(library)
                                 && new File(entry).getName().contains(other)))
                 .collect(Collectors.joining(File.pathSeparator));
         assertThat(classPath).contains(library).doesNotContain("spring-boot-actuator");
-        Path output = work.resolve("output");
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        classPath,
-                        Main.class.getName(),
+        List<String> arguments = List.of(
                         adapter,
                         "--raftify.cluster.peers.n1=127.0.0.1:" + FreePorts.one(),
                         "--raftify.node-id=n1",
                         "--raftify.storage.type=memory",
                         "--raftify.proposal.timeout=60s",
                         "--raftify.coordination." + adapter + ".enabled=true",
-                        "--raftify.coordination.metadata-store.enabled=" + adapter.equals("lock-registry"))
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        try {
-            assertThat(process.waitFor(3, TimeUnit.MINUTES)).isTrue();
-            assertThat(Files.readString(output)).contains("The adapter works: true");
-        } finally {
-            process.destroyForcibly();
-        }
+                        "--raftify.coordination.metadata-store.enabled=" + adapter.equals("lock-registry"));
+        ProcessBuilder jvm = Processes.java(List.of("-XX:TieredStopAtLevel=1"), classPath, Main.class, arguments);
+        assertThat(Processes.run(jvm, Duration.ofMinutes(3)).output()).contains("The adapter works: true");
     }
 
     /** Each library is used by its own class, which is loaded only when it is called. */

@@ -3,6 +3,7 @@ package io.raftify.sample;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.raftify.testing.Processes;
 import io.raftify.node.RaftException;
 import java.io.IOException;
 import java.net.URI;
@@ -45,18 +46,9 @@ class PrometheusTests {
 
     @Test
     @Tag("slow")
-    void rulesPassPromtool(@TempDir Path work) throws Exception {
-        Path output = work.resolve("output");
-        Process promtool = new ProcessBuilder(LocalTool.findOrSkip("promtool"), "test", "rules", RULE_TESTS.toString())
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        try {
-            await().atMost(TIMEOUT).until(() -> !promtool.isAlive());
-            assertThat(promtool.exitValue()).as("%s", Files.readString(output)).isZero();
-        } finally {
-            promtool.destroyForcibly();
-        }
+    void rulesPassPromtool() throws Exception {
+        String promtool = LocalTool.findOrSkip("promtool");
+        Processes.run(new ProcessBuilder(promtool, "test", "rules", RULE_TESTS.toString()), TIMEOUT).successfully();
     }
 
     @Test

@@ -2,6 +2,8 @@ package io.raftify.chaos.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
+import io.raftify.testing.Processes;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -50,33 +52,13 @@ class IoErrorSweepTests {
         ProcessRounds.need("the I/O error sweep", PreloadedLibrary.missing());
         Path root = directory.toRealPath();
         Files.write(root.resolve("control"), new byte[SweptDisk.COUNT * SweptDisk.RECORD_BYTES]);
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xms768m",
-                "-Xmx768m",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-Djava.io.tmpdir=" + root,
-                "-cp",
-                System.getProperty("java.class.path"),
-                main.getName(),
-                root.toString()));
-        command.addAll(List.of(arguments));
-        Path output = root.resolve("output");
-        ProcessBuilder builder =
-                new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
+        List<String> options = List.of("-Xms768m", "-Xmx768m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Djava.io.tmpdir=" + root);
+        ProcessBuilder builder = Processes.java(options, main, List.of(root));
+        builder.command().addAll(List.of(arguments));
         builder.environment().put(PreloadedLibrary.VARIABLE, PreloadedLibrary.compile("iosweep", root));
         builder.environment().put("IO_SWEEP_ROOT", root.toString());
-        Process process = builder.start();
-        try {
-            boolean ended = process.waitFor(15, TimeUnit.MINUTES);
-            String printed = Files.readString(output);
-            System.out.print(printed);
-            assertThat(ended).as("ended in time").isTrue();
-            assertThat(process.exitValue()).as(printed).isZero();
-            return printed;
-        } finally {
-            process.destroyForcibly().waitFor();
-        }
+        Processes.Exited sweep = Processes.run(builder, Duration.ofMinutes(15));
+        System.out.print(sweep.output());
+        return sweep.successfully();
     }
 }

@@ -3,6 +3,7 @@ package io.raftify.storage.lmdb;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.raftify.testing.Processes;
 import io.raftify.member.FreePorts;
 import io.raftify.node.PeerAddress;
 import io.raftify.node.RaftNode;
@@ -45,27 +46,9 @@ class DeniedUnsafeTests {
     }
 
     private String run(String... options) throws Exception {
-        Path output = root.resolve("output");
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "--sun-misc-unsafe-memory-access=deny"));
-        command.addAll(List.of(options));
-        command.addAll(List.of(
-                "-cp",
-                System.getProperty("java.class.path"),
-                Member.class.getName(),
-                root.resolve("n1").toString()));
-        Process jvm = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        try {
-            assertThat(jvm.waitFor(3, TimeUnit.MINUTES)).isTrue();
-            return Files.readString(output);
-        } finally {
-            jvm.destroyForcibly();
-        }
+        List<String> all = new ArrayList<>(List.of("-XX:TieredStopAtLevel=1", "--sun-misc-unsafe-memory-access=deny"));
+        all.addAll(List.of(options));
+        return Processes.run(Processes.java(all, Member.class, List.of(root.resolve("n1"))), Duration.ofMinutes(3)).output();
     }
 
     static final class Member {

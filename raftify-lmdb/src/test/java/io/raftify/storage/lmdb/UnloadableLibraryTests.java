@@ -2,6 +2,9 @@ package io.raftify.storage.lmdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
+import java.time.Duration;
+import io.raftify.testing.Processes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,26 +21,9 @@ class UnloadableLibraryTests {
 
     @Test
     void tablesStayInTheHeapAndMoveToDiskOnceTheLibraryLoads(@TempDir Path root) throws Exception {
-        Path output = root.resolve("output");
-        Process jvm = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-Dlmdbjava.extract.dir=" + root.resolve("absent"),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        WithoutLibrary.class.getName(),
-                        root.toString())
-                .directory(root.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        try {
-            assertThat(jvm.waitFor(2, TimeUnit.MINUTES)).isTrue();
-            assertThat(jvm.exitValue()).as(Files.readString(output)).isZero();
-        } finally {
-            jvm.destroyForcibly();
-        }
-        assertThat(output).content().contains("stay in the heap", "-Djava.io.tmpdir");
+        List<String> options = List.of("-XX:TieredStopAtLevel=1", "-Dlmdbjava.extract.dir=" + root.resolve("absent"));
+        ProcessBuilder jvm = Processes.java(options, WithoutLibrary.class, List.of(root)).directory(root.toFile());
+        assertThat(Processes.run(jvm, Duration.ofMinutes(2)).successfully()).contains("stay in the heap", "-Djava.io.tmpdir");
         assertThat(root.resolve("tables")).doesNotExist();
 
         try (TableFixture member = new TableFixture(root, true)) {
