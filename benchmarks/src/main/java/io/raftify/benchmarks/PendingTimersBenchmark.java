@@ -1,15 +1,14 @@
 package io.raftify.benchmarks;
 
-import io.raftify.benchmarks.process.Ports;
 import io.raftify.annotation.CommandContext;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.annotation.ReplicatedTimer;
+import io.raftify.benchmarks.process.Ports;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.PendingTimers;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

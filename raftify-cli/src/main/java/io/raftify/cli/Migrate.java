@@ -51,8 +51,7 @@ final class Migrate implements Runnable {
 
     @Option(
             names = "--custom-state-machine",
-            description =
-                    "For preview 1: the application implements StateMachine instead of using replicated beans.")
+            description = "For preview 1: the application implements StateMachine instead of using replicated beans.")
     private boolean customStateMachine;
 
     @Override

@@ -2,17 +2,16 @@ package io.raftify.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
-import io.raftify.testing.Processes;
 import com.sun.net.httpserver.HttpServer;
+import io.raftify.testing.Processes;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -21,7 +20,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -236,7 +234,9 @@ class TypedArgumentsTests {
         builder.environment().put("RAFTIFY_AT", "ann:hunter%32@" + address);
         builder.environment().put("RAFTIFY_SERVICE", "ann:hunter2@" + address);
 
-        assertThat(Processes.run(builder, Duration.ofMinutes(2)).output()).contains("Usage: raftify call").doesNotContain("hunter");
+        assertThat(Processes.run(builder, Duration.ofMinutes(2)).output())
+                .contains("Usage: raftify call")
+                .doesNotContain("hunter");
     }
 
     @Test

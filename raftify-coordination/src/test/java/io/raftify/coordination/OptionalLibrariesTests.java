@@ -3,21 +3,17 @@ package io.raftify.coordination;
 import static io.raftify.coordination.TestApplication.MINUTE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftify.testing.Processes;
 import io.raftify.member.FreePorts;
+import io.raftify.testing.Processes;
 import java.io.File;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.SpringApplication;
@@ -41,13 +37,13 @@ class OptionalLibrariesTests {
                 .collect(Collectors.joining(File.pathSeparator));
         assertThat(classPath).contains(library).doesNotContain("spring-boot-actuator");
         List<String> arguments = List.of(
-                        adapter,
-                        "--raftify.cluster.peers.n1=127.0.0.1:" + FreePorts.one(),
-                        "--raftify.node-id=n1",
-                        "--raftify.storage.type=memory",
-                        "--raftify.proposal.timeout=60s",
-                        "--raftify.coordination." + adapter + ".enabled=true",
-                        "--raftify.coordination.metadata-store.enabled=" + adapter.equals("lock-registry"));
+                adapter,
+                "--raftify.cluster.peers.n1=127.0.0.1:" + FreePorts.one(),
+                "--raftify.node-id=n1",
+                "--raftify.storage.type=memory",
+                "--raftify.proposal.timeout=60s",
+                "--raftify.coordination." + adapter + ".enabled=true",
+                "--raftify.coordination.metadata-store.enabled=" + adapter.equals("lock-registry"));
         ProcessBuilder jvm = Processes.java(List.of("-XX:TieredStopAtLevel=1"), classPath, Main.class, arguments);
         assertThat(Processes.run(jvm, Duration.ofMinutes(3)).output()).contains("The adapter works: true");
     }

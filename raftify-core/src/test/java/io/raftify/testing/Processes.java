@@ -55,7 +55,9 @@ public final class Processes {
     public static Exited run(ProcessBuilder builder, Duration timeout) throws IOException, InterruptedException {
         Path file = Files.createTempFile("process", ".log");
         try {
-            Process process = builder.redirectErrorStream(true).redirectOutput(file.toFile()).start();
+            Process process = builder.redirectErrorStream(true)
+                    .redirectOutput(file.toFile())
+                    .start();
             boolean exited;
             try {
                 exited = process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS);

@@ -3,8 +3,8 @@ package io.raftify.sample;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.raftify.testing.Processes;
 import io.raftify.node.RaftException;
+import io.raftify.testing.Processes;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -48,7 +48,8 @@ class PrometheusTests {
     @Tag("slow")
     void rulesPassPromtool() throws Exception {
         String promtool = LocalTool.findOrSkip("promtool");
-        Processes.run(new ProcessBuilder(promtool, "test", "rules", RULE_TESTS.toString()), TIMEOUT).successfully();
+        Processes.run(new ProcessBuilder(promtool, "test", "rules", RULE_TESTS.toString()), TIMEOUT)
+                .successfully();
     }
 
     @Test

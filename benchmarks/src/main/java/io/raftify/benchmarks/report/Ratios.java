@@ -23,9 +23,15 @@ final class Ratios {
         for (Contender other : List.of(Contender.SOFAJRAFT, Contender.JGROUPS_RAFT, Contender.FLOOR)) {
             compare("p50", each -> each.micros(50), one, Contender.NODE, other);
         }
-        compare("p50", each -> each.micros(50), new Cell(Operation.READ_ON_LEADER, 0, 1), Contender.NODE, Contender.FLOOR);
+        compare(
+                "p50",
+                each -> each.micros(50),
+                new Cell(Operation.READ_ON_LEADER, 0, 1),
+                Contender.NODE,
+                Contender.FLOOR);
         Cell many = new Cell(Operation.WRITE, 128, 256);
-        for (Contender other : List.of(Contender.BEAN_BASELINE, Contender.ZOOKEEPER, Contender.NODE, Contender.NODE_THREADS)) {
+        for (Contender other :
+                List.of(Contender.BEAN_BASELINE, Contender.ZOOKEEPER, Contender.NODE, Contender.NODE_THREADS)) {
             rate(many, Contender.BEAN, other);
         }
         for (Contender variant : List.of(Contender.NODE_LMDB, Contender.NODE_THREADS, Contender.BEAN_ASYNC)) {
@@ -53,7 +59,8 @@ final class Ratios {
         compare("per second", Measurement::throughput, cell, above, below);
     }
 
-    private void compare(String unit, ToDoubleFunction<Measurement> figure, Cell cell, Contender above, Contender below) {
+    private void compare(
+            String unit, ToDoubleFunction<Measurement> figure, Cell cell, Contender above, Contender below) {
         add(
                 cell.text() + ": " + unit + ", " + above.text() + " ÷ " + below.text(),
                 new Series.Row(Layout.PROCESSES, cell, above),
@@ -63,7 +70,11 @@ final class Ratios {
     }
 
     private void add(
-            String what, Series.Row above, ToDoubleFunction<Measurement> of, Series.Row below, ToDoubleFunction<Measurement> by) {
+            String what,
+            Series.Row above,
+            ToDoubleFunction<Measurement> of,
+            Series.Row below,
+            ToDoubleFunction<Measurement> by) {
         List<String> forks = series.ratioByFork(above, of, below, by).stream()
                 .map(fork -> String.format(Locale.ROOT, "%.2f", fork.median()))
                 .toList();

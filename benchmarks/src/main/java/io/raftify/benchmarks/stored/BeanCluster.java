@@ -1,7 +1,7 @@
 package io.raftify.benchmarks.stored;
 
-import io.raftify.benchmarks.process.Ports;
 import io.raftify.benchmarks.contender.Measurement;
+import io.raftify.benchmarks.process.Ports;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -76,11 +76,7 @@ final class Comparisons {
         for (Write write : List.of(Write.PUT, Write.READ_MODIFY_WRITE)) {
             for (boolean skewed : List.of(true, false)) {
                 // Uniform keys give etcd the fewest conflicts.
-                compare(
-                        "Throughput",
-                        Measurement::throughput,
-                        side(stored, write, skewed),
-                        side(etcd, write, false));
+                compare("Throughput", Measurement::throughput, side(stored, write, skewed), side(etcd, write, false));
             }
         }
     }

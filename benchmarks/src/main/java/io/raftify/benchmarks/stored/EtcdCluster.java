@@ -1,8 +1,8 @@
 package io.raftify.benchmarks.stored;
 
-import io.raftify.benchmarks.process.Ports;
 import io.grpc.StatusRuntimeException;
 import io.raftify.benchmarks.contender.Measurement;
+import io.raftify.benchmarks.process.Ports;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

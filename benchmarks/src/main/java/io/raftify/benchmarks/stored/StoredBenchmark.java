@@ -110,8 +110,7 @@ public final class StoredBenchmark {
         table.add("Start to first answer after a shutdown, seconds", Spread.text(seconds));
         table.add("The same / an empty member", Spread.text(ratios));
         stored.measure(writes, settings.time());
-        table.add(
-                "Start to first answer after writes and a kill, seconds", "%.2f".formatted(stored.restart(false)));
+        table.add("Start to first answer after writes and a kill, seconds", "%.2f".formatted(stored.restart(false)));
     }
 
     private String join() throws Exception {

@@ -2,13 +2,11 @@ package io.raftify.chaos.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
 import io.raftify.testing.Processes;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -52,7 +50,8 @@ class IoErrorSweepTests {
         ProcessRounds.need("the I/O error sweep", PreloadedLibrary.missing());
         Path root = directory.toRealPath();
         Files.write(root.resolve("control"), new byte[SweptDisk.COUNT * SweptDisk.RECORD_BYTES]);
-        List<String> options = List.of("-Xms768m", "-Xmx768m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Djava.io.tmpdir=" + root);
+        List<String> options = List.of(
+                "-Xms768m", "-Xmx768m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Djava.io.tmpdir=" + root);
         ProcessBuilder builder = Processes.java(options, main, List.of(root));
         builder.command().addAll(List.of(arguments));
         builder.environment().put(PreloadedLibrary.VARIABLE, PreloadedLibrary.compile("iosweep", root));

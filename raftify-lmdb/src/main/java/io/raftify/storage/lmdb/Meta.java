@@ -63,8 +63,7 @@ record Meta(int pageSize, Tree free, Tree main, long lastPage, long transaction)
 
         private static final int MAX_DEPTH = 32;
 
-        static Tree parse(ByteBuffer page, int at, int expectedFlags, ByteOrder keyOrder)
-                throws DamagedException {
+        static Tree parse(ByteBuffer page, int at, int expectedFlags, ByteOrder keyOrder) throws DamagedException {
             page.position(at + Integer.BYTES);
             int flags = page.getChar();
             int depth = page.getChar();

@@ -59,7 +59,8 @@ final class Page {
                     number,
                     "has a misplaced node");
             int keySize = bytes.getChar(at + NODE_KEY_SIZE_AT);
-            boolean validKey = content == Content.NUMBERED ? keySize == Long.BYTES : keySize > 0 && keySize <= MAX_KEY_BYTES;
+            boolean validKey =
+                    content == Content.NUMBERED ? keySize == Long.BYTES : keySize > 0 && keySize <= MAX_KEY_BYTES;
             require(validKey || (keySize == 0 && !leaf && node == 0), number, "has an invalid key");
             long size = NODE_HEADER_BYTES + (long) keySize;
             if (leaf) {

@@ -3,19 +3,17 @@ package io.raftify.storage.lmdb;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.raftify.testing.Processes;
 import io.raftify.member.FreePorts;
 import io.raftify.node.PeerAddress;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.StorageType;
+import io.raftify.testing.Processes;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -48,7 +46,8 @@ class DeniedUnsafeTests {
     private String run(String... options) throws Exception {
         List<String> all = new ArrayList<>(List.of("-XX:TieredStopAtLevel=1", "--sun-misc-unsafe-memory-access=deny"));
         all.addAll(List.of(options));
-        return Processes.run(Processes.java(all, Member.class, List.of(root.resolve("n1"))), Duration.ofMinutes(3)).output();
+        return Processes.run(Processes.java(all, Member.class, List.of(root.resolve("n1"))), Duration.ofMinutes(3))
+                .output();
     }
 
     static final class Member {

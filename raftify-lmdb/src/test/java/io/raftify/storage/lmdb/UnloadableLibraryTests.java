@@ -2,13 +2,11 @@ package io.raftify.storage.lmdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
-import java.time.Duration;
 import io.raftify.testing.Processes;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,8 +20,10 @@ class UnloadableLibraryTests {
     @Test
     void tablesStayInTheHeapAndMoveToDiskOnceTheLibraryLoads(@TempDir Path root) throws Exception {
         List<String> options = List.of("-XX:TieredStopAtLevel=1", "-Dlmdbjava.extract.dir=" + root.resolve("absent"));
-        ProcessBuilder jvm = Processes.java(options, WithoutLibrary.class, List.of(root)).directory(root.toFile());
-        assertThat(Processes.run(jvm, Duration.ofMinutes(2)).successfully()).contains("stay in the heap", "-Djava.io.tmpdir");
+        ProcessBuilder jvm =
+                Processes.java(options, WithoutLibrary.class, List.of(root)).directory(root.toFile());
+        assertThat(Processes.run(jvm, Duration.ofMinutes(2)).successfully())
+                .contains("stay in the heap", "-Djava.io.tmpdir");
         assertThat(root.resolve("tables")).doesNotExist();
 
         try (TableFixture member = new TableFixture(root, true)) {
