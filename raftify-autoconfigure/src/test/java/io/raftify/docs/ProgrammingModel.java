@@ -2,7 +2,6 @@ package io.raftify.docs;
 
 import io.raftify.annotation.CommandContext;
 import io.raftify.annotation.Deterministic;
-import io.raftify.annotation.Formerly;
 import io.raftify.annotation.IdempotencyKey;
 import io.raftify.annotation.ReadConsistency;
 import io.raftify.annotation.ReplicatedCommand;
@@ -142,8 +141,6 @@ final class ProgrammingModel {
     }
 
     record Account(long cents) {}
-
-    record Sale(String buyer, @Formerly("cents") long price) {}
 
     static class Theatre {
 

@@ -1,0 +1,42 @@
+package io.raftify.schema;
+
+import io.raftify.annotation.ReplicatedCommand;
+import io.raftify.annotation.ReplicatedState;
+import java.util.Map;
+import java.util.TreeMap;
+import org.springframework.stereotype.Component;
+
+/** The bean before the changes. */
+@Component
+class Theatre {
+
+    record Buyer(String name) {}
+
+    record Sale(String buyer, long cents) {}
+
+    record Show(String title, String sponsor) {}
+
+    @ReplicatedState
+    private final Map<Integer, String> seats = new TreeMap<>();
+
+    @ReplicatedState
+    private final Map<Integer, Buyer> buyers = new TreeMap<>();
+
+    @ReplicatedState
+    private final Map<Integer, Sale> sales = new TreeMap<>();
+
+    @ReplicatedState
+    private final Map<Integer, Show> shows = new TreeMap<>();
+
+    @ReplicatedState
+    private final Map<String, Integer> visits = new TreeMap<>();
+
+    @ReplicatedCommand("theatre.sell")
+    public void sell(int seat, String buyer) {
+        seats.put(seat, buyer);
+        buyers.put(seat, new Buyer(buyer));
+        sales.put(seat, new Sale(buyer, 1_500));
+        shows.put(seat, new Show("Hamlet", "Acme"));
+        visits.merge(buyer, 1, Integer::sum);
+    }
+}

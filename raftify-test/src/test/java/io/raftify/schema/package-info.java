@@ -1,0 +1,5 @@
+/** The two sides of the schema changes in docs/state.md. */
+@NullMarked
+package io.raftify.schema;
+
+import org.jspecify.annotations.NullMarked;
