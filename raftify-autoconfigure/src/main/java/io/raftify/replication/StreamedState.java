@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
  * reads it back, for state that is too large, or of too special a form, for fields marked
  * {@link io.raftify.annotation.ReplicatedState}. It may have such fields beside it.
  *
- * <p>The bytes go to the disk as they are written and come from there as they are read: neither side holds them in memory,
+ * <p>The bytes go to the disk as they are written and come from there as they are read: a snapshot does not hold them in memory,
  * and there may be as many as the disk has room for. They are part of the persistent format, so begin them with a version
- * of your own.
+ * of your own. An atomic command that can reach the bean first copies all of them into the heap.
  *
  * <pre>{@code
  * @Component
