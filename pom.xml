@@ -31,6 +31,7 @@
     <module>raftify-chaos</module>
     <module>sample-app</module>
     <module>raftify-system-tests</module>
+    <module>tutorial</module>
     <module>raftify-compatibility</module>
   </modules>
 

@@ -57,6 +57,8 @@ class DocumentedSnippetsTests {
         pages.add(Path.of("../README.md"));
         // OtherProgramsTests runs the programs of this page directly.
         pages.remove(Path.of("../docs/remote-clients.md"));
+        // TutorialCodeTests compares this page with its own module.
+        pages.remove(Path.of("../docs/tutorial.md"));
         List<String> missing = new ArrayList<>();
         int found = 0;
         for (Path page : pages) {

@@ -41,14 +41,16 @@ class SchemaChangeExamplesTests {
 
         assertThatBean(Venue.class)
                 .withProperties("raftify.state.discard=Show.sponsor")
-                .replays(directory, venue -> assertThat(venue.fields())
-                        .containsExactly(
-                                Map.of(7, "Ada"),
-                                Map.of(7, new Venue.Buyer("Ada", null)),
-                                Map.of(7, new Venue.Sale("Ada", 1_500)),
-                                Map.of(7, new Venue.Show("Hamlet")),
-                                Map.of("Ada", 1L),
-                                Map.of()));
+                .replays(
+                        directory,
+                        venue -> assertThat(venue.fields())
+                                .containsExactly(
+                                        Map.of(7, "Ada"),
+                                        Map.of(7, new Venue.Buyer("Ada", null)),
+                                        Map.of(7, new Venue.Sale("Ada", 1_500)),
+                                        Map.of(7, new Venue.Show("Hamlet")),
+                                        Map.of("Ada", 1L),
+                                        Map.of()));
         assertThatThrownBy(() -> assertThatBean(Venue.class).replays(directory)).hasMessageContaining("Show.sponsor");
     }
 
