@@ -58,7 +58,7 @@ public class SpringLayerBenchmark {
         context = new AnnotationConfigApplicationContext(Application.class);
         replicated = context.getBean(StockBean.class);
         ReplicatedBeans beans = context.getBean(ReplicatedBeans.class);
-        codec = beans.codecs().primary();
+        codec = beans.parts().codecs.primary();
         reserve = beans.commands().get(0);
         node = context.getBean(ImmediateNode.class);
         call = codec.encodeCall(reserve, ARGUMENTS);

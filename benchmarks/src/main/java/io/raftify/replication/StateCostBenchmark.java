@@ -53,7 +53,7 @@ public class StateCostBenchmark {
     public void start() {
         context = new AnnotationConfigApplicationContext(Application.class);
         // Not through commands, which would each cost what is to be measured.
-        Sales bean = (Sales) BeanCheck.target(context.getBean(Sales.class));
+        Sales bean = (Sales) Proxies.target(context.getBean(Sales.class));
         List<Basket> shared = IntStream.range(0, SHARED).mapToObj(Basket::new).toList();
         for (int i = 0; i < entries; i++) {
             String key = "sale-" + i;
@@ -67,8 +67,8 @@ public class StateCostBenchmark {
             }
         }
         ReplicatedBeans beans = context.getBean(ReplicatedBeans.class);
-        image = new StateImage(beans.state(), List.of());
-        digests = new StateDigests(beans.state());
+        image = new StateImage(beans.parts().state, List.of());
+        digests = new StateDigests(beans.parts().state);
     }
 
     @TearDown

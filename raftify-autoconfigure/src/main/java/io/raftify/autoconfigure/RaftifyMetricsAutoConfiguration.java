@@ -102,7 +102,7 @@ public final class RaftifyMetricsAutoConfiguration {
             if (!context.equals(event.getApplicationContext())) {
                 return; // A child context can be refreshed before the beans are known.
             }
-            BeanStatistics statistics = new BeanStatistics(replicated);
+            BeanStatistics statistics = context.getBean(BeanStatistics.class);
             new BeanMetrics(registry).register(statistics.queries(), statistics::stateSizes);
             for (ReplicatedMethod command : replicated.commands()) {
                 for (CommandListener.Outcome outcome : CommandListener.Outcome.values()) {

@@ -8,6 +8,7 @@ import io.raftify.console.RaftConsoleEndpoint;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.BeanStatistics;
 import io.raftify.replication.CallObserver;
+import io.raftify.replication.CommandWatch;
 import io.raftify.replication.ReplicatedBeans;
 import io.raftify.replication.ReplicatedStateMachine;
 import io.raftify.replication.SlowCallLog;
@@ -38,9 +39,9 @@ import org.springframework.context.annotation.Lazy;
 public final class RaftifyMonitoringAutoConfiguration {
 
     @Bean
-    CallObserver raftSlowCallLog(RaftNode node, ReplicatedBeans beans, MonitoringProperties properties) {
+    CallObserver raftSlowCallLog(RaftNode node, CommandWatch watch, MonitoringProperties properties) {
         SlowCallLog log = new SlowCallLog(
-                beans, properties.slowCallThreshold(), node.status().leaderId());
+                watch, properties.slowCallThreshold(), node.status().leaderId());
         node.addListener(log);
         node.addTimingListener(log);
         return log;
@@ -73,7 +74,7 @@ public final class RaftifyMonitoringAutoConfiguration {
         @ConditionalOnAvailableEndpoint
         RaftConsoleEndpoint raftConsoleEndpoint(
                 RaftNode node,
-                ReplicatedBeans beans,
+                BeanStatistics statistics,
                 ObjectProvider<ReplicatedStateMachine> stateMachine,
                 ActivityHistory history,
                 ObjectProvider<HeapWatch> heap,
@@ -81,7 +82,7 @@ public final class RaftifyMonitoringAutoConfiguration {
             HeapWatch watch = heap.getIfAvailable();
             return new RaftConsoleEndpoint(
                     node,
-                    new BeanStatistics(beans),
+                    statistics,
                     stateMachine.getIfAvailable(),
                     history,
                     () -> watch == null ? null : watch.warning(),

@@ -1,5 +1,7 @@
 package io.raftify.replication;
 
+import java.util.List;
+
 /** The extension point after apply. It is called outside the state lock, never blocks, and runs no listener. */
 record AfterApply(EventQueue events, StateWaiters waiters) {
 
@@ -7,8 +9,8 @@ record AfterApply(EventQueue events, StateWaiters waiters) {
         this(new EventQueue(exits::event), new StateWaiters(gate, exits));
     }
 
-    void applied(long index, CommandEffects effects) {
-        events.applied(index, effects.events());
+    void applied(long index, List<Object> published) {
+        events.applied(index, published);
         waiters.stateChanged();
     }
 

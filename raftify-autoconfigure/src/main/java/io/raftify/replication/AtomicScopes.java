@@ -47,7 +47,7 @@ final class AtomicScopes {
     AtomicScopes(ApplicationState whole, Collection<ReplicatedBean> beans) {
         List<BeanState> application = new ArrayList<>();
         for (ReplicatedBean bean : beans) {
-            if (CallRules.isLibrary(bean.type())) {
+            if (ReplicatedBean.isLibrary(bean.type())) {
                 libraries.put(bean.name(), whole.only(List.of(bean.state())));
             } else {
                 application.add(bean.state());

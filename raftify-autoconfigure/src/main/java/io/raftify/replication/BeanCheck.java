@@ -8,7 +8,6 @@ import java.lang.reflect.Modifier;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.util.StringValueResolver;
 
@@ -87,7 +86,7 @@ final class BeanCheck {
     /** What can be said of the bean itself. */
     ReplicatedBean check(Object proxy) {
         new ProxyCheck(bean, scan.methods()).check(proxy);
-        Object target = target(proxy);
+        Object target = Proxies.target(proxy);
         Map<Method, ReplicatedMethod> commands = new LinkedHashMap<>();
         scan.commands().forEach((method, command) -> commands.put(method, signatures.command(command, method)));
         Map<Method, Freshness> queries = new LinkedHashMap<>();
@@ -110,17 +109,6 @@ final class BeanCheck {
         } catch (UnfitStateException unfit) {
             throw bean.refused(null, unfit.problem(), unfit.remedy());
         }
-    }
-
-    /** The object behind all proxies. */
-    static Object target(Object bean) {
-        Object layer = bean;
-        Object inner = AopProxyUtils.getSingletonTarget(layer);
-        while (inner != null) {
-            layer = inner;
-            inner = AopProxyUtils.getSingletonTarget(layer);
-        }
-        return layer;
     }
 
     private @Nullable Method firstMarked() {

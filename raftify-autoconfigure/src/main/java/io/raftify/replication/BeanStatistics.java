@@ -1,5 +1,6 @@
 package io.raftify.replication;
 
+import io.raftify.replication.state.ApplicationState;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Map;
@@ -7,20 +8,22 @@ import java.util.Map;
 /** What monitoring may know about the replicated beans, once all singletons exist. Takes no lock on the state. Internal to raftify. */
 public final class BeanStatistics {
 
-    private final ReplicatedBeans beans;
+    private final BeanCatalog catalog;
+    private final ApplicationState state;
 
-    public BeanStatistics(ReplicatedBeans beans) {
-        this.beans = beans;
+    BeanStatistics(BeanCatalog catalog, ApplicationState state) {
+        this.catalog = catalog;
+        this.state = state;
     }
 
     /** Bytes by bean, as of the last time that its state was serialized or restored. */
     public Map<String, Long> stateSizes() {
-        return beans.state().sizes().byBean();
+        return state.sizes().byBean();
     }
 
     /** The names under which queries are observed. */
     public List<String> queries() {
-        return beans.beans().stream()
+        return catalog.beans().stream()
                 .flatMap(bean -> bean.queries().keySet().stream())
                 .map(this::queryName)
                 .distinct()
@@ -30,7 +33,7 @@ public final class BeanStatistics {
     /** Bean and method; type and method if several beans inherit it. */
     String queryName(Method method) {
         Class<?> type = method.getDeclaringClass();
-        List<ReplicatedBean> owners = beans.beans().stream()
+        List<ReplicatedBean> owners = catalog.beans().stream()
                 .filter(bean -> type.isInstance(bean.target()))
                 .toList();
         return (owners.size() == 1 ? owners.get(0).name() : type.getSimpleName()) + "." + method.getName();

@@ -29,8 +29,7 @@ final class BusinessExceptions {
     }
 
     private static BusinessException.Builder writeAlone(Throwable thrown) {
-        BusinessException.Builder builder =
-                BusinessException.newBuilder().setType(type(thrown).getName());
+        BusinessException.Builder builder = BusinessException.newBuilder().setType(typeName(thrown));
         String message = message(thrown);
         if (message != null) {
             String shortened = shorten(message);
@@ -47,8 +46,12 @@ final class BusinessExceptions {
      * A class that cannot be initialised is one error at the first use and another one at the next, and members may be at
      * different uses of it, some after a restart; they must come to the same outcome.
      */
-    private static Class<?> type(Throwable thrown) {
-        return thrown instanceof NoClassDefFoundError ? ExceptionInInitializerError.class : thrown.getClass();
+    private static String typeName(Throwable thrown) {
+        if (thrown instanceof UnencodableResultException) {
+            return UnencodableResultException.STORED_NAME;
+        }
+        return (thrown instanceof NoClassDefFoundError ? ExceptionInInitializerError.class : thrown.getClass())
+                .getName();
     }
 
     private static @Nullable String message(Throwable thrown) {
@@ -108,7 +111,7 @@ final class BusinessExceptions {
     private static Exception traced(Exception told, Throwable thrown) {
         StackTraceElement[] there = thrown.getStackTrace();
         int called = 0;
-        while (called < there.length && !there[called].getClassName().equals(ReplicatedBeans.Target.class.getName())) {
+        while (called < there.length && !there[called].getClassName().equals(BeanCatalog.Target.class.getName())) {
             called++;
         }
         boolean elsewhere = called == there.length;
@@ -144,6 +147,9 @@ final class BusinessExceptions {
     }
 
     private static @Nullable Class<? extends Exception> exceptionType(ReplicatedMethod method, String name) {
+        if (name.equals(UnencodableResultException.STORED_NAME)) {
+            return UnencodableResultException.class;
+        }
         Class<?> type;
         try {
             // Not initialised: no code of the class runs before it is known to be an exception.

@@ -39,7 +39,7 @@ public final class CallerPosition implements AutoCloseable {
 
     /** Like {@link #wrap(Callable)}, for a task without a result. */
     public Runnable wrap(Runnable task) {
-        return () -> session.run(task);
+        return () -> session.position().run(task);
     }
 
     /** See {@link SessionToken#wrap(Callable)}. */

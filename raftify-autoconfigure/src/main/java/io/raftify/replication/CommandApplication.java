@@ -1,17 +1,17 @@
 package io.raftify.replication;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.raftify.node.UnsupportedEntryException;
+import io.raftify.replication.CommandReader.Prepared;
 import io.raftify.replication.encoding.WrittenForms;
+import io.raftify.replication.state.ApplicationState;
 import io.raftify.replication.state.MigratedRollback;
 import io.raftify.replication.state.StateImage;
 import io.raftify.replication.state.UnwritableStateException;
 import io.raftify.replication.stored.StoredMaps;
-import io.raftify.replication.wire.CommandEnvelope;
 import io.raftify.replication.wire.CommandOutcome;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,71 +25,33 @@ final class CommandApplication {
 
     private static final Logger log = LoggerFactory.getLogger(CommandApplication.class);
 
-    private final ReplicatedBeans beans;
-    private final CommandWatch watch;
+    /**
+     * Bytes of the written value. Members decide by it what a command came to, so it is part of the format and equal on all of
+     * them; the smallest frame that a member can be told to use has room for it.
+     */
+    private static final int LARGEST_RESULT = 1_000_000;
 
-    private final DataLossCheck dataLoss;
+    private final ApplicationState state;
+    private final StateGate gate;
+    private final Supplier<AtomicScopes> scopes;
+    private final TimerAccess timers;
+    private final ThrownHere thrownHere;
+    private final CommandWatch watch;
     private final WrittenForms forms = new WrittenForms();
 
-    CommandApplication(ReplicatedBeans beans, CommandWatch watch) {
-        this.beans = beans;
+    CommandApplication(
+            ApplicationState state,
+            StateGate gate,
+            Supplier<AtomicScopes> scopes,
+            TimerAccess timers,
+            ThrownHere thrownHere,
+            CommandWatch watch) {
+        this.state = state;
+        this.gate = gate;
+        this.scopes = scopes;
+        this.timers = timers;
+        this.thrownHere = thrownHere;
         this.watch = watch;
-        this.dataLoss = new DataLossCheck(beans);
-    }
-
-    /**
-     * A command that can be run.
-     *
-     * @param seed of the call
-     * @param atomic as the entry says, whatever this build declares
-     * @param arguments as they were written
-     */
-    record Prepared(
-            ReplicatedBeans.Target target,
-            CommandCodec codec,
-            ByteString seed,
-            boolean atomic,
-            boolean migrated,
-            CommandEnvelope envelope,
-            @Nullable Object[] arguments) {
-
-        ReplicatedMethod method() {
-            return target.method();
-        }
-    }
-
-    /** @throws UnsupportedEntryException if this application cannot run it; nothing was touched then */
-    Prepared prepare(long index, String proposer, CommandEnvelope envelope) {
-        ReplicatedBeans.Target target = beans.command(envelope.getCommand());
-        if (target == null) {
-            throw new UnsupportedEntryException("Entry " + index + " holds the command '" + envelope.getCommand()
-                    + "' version " + envelope.getVersion()
-                    + ", which this application does not have. It was proposed by '" + proposer
-                    + "', probably by another version of the application: deploy here a version that has the command.");
-        }
-        CommandCodec codec = beans.codecs().find(envelope.getCodec());
-        if (codec == null) {
-            throw new UnsupportedEntryException("Entry " + index + " was written by the codec '" + envelope.getCodec()
-                    + "', which this application does not have: deploy here a version that has it.");
-        }
-        ReplicatedMethod method = target.method();
-        beans.build().keyOrders().check(index, proposer, method, envelope.getKeyOrders());
-        // Constructors and upcasters are the application's code, and may hang like the method itself.
-        watch.reads(method, index);
-        try {
-            return new Prepared(
-                    target,
-                    codec,
-                    envelope.getSeed(),
-                    envelope.getAtomic(),
-                    envelope.getMigrated(),
-                    envelope,
-                    dataLoss.arguments(
-                            index,
-                            () -> beans.build().upcasters().arguments(index, proposer, envelope, method, codec)));
-        } finally {
-            watch.ended();
-        }
     }
 
     /** Runs it, alone. */
@@ -102,7 +64,7 @@ final class CommandApplication {
                 .setCodec(command.codec().id());
         watch.waits(method, context.index());
         try {
-            byte[] value = beans.gate().alone(context, () -> {
+            byte[] value = gate.alone(context, () -> {
                 watch.begun();
                 return runOrCondemn(command, context);
             });
@@ -132,14 +94,15 @@ final class CommandApplication {
             String what = ofThisMember instanceof MemberBreakdownError ours
                     ? String.valueOf(ours.getMessage())
                     : ofThisMember.getClass().getName();
-            beans.gate().condemn("applying entry " + context.index() + " failed: " + what);
+            gate.condemn("applying entry " + context.index() + " failed: " + what);
             throw ofThisMember;
         }
     }
 
     private byte[] withEffects(Prepared command, AppliedContext context) throws ThrownException {
         CommandEffects effects = context.effects();
-        if (!effects.begin(beans, command, context)) {
+        effects.begin(command.method(), timers);
+        if (!timers.admit(command.method(), command.arguments(), context)) {
             return encode(command, null);
         }
         byte[] result;
@@ -154,7 +117,7 @@ final class CommandApplication {
     }
 
     private byte[] withStoredMaps(Prepared command, AppliedContext context) throws ThrownException {
-        StoredMaps maps = beans.state().storedMaps();
+        StoredMaps maps = state.storedMaps();
         maps.begin(command.atomic() && !command.migrated());
         byte[] result;
         try {
@@ -171,8 +134,8 @@ final class CommandApplication {
         StateImage.Replacement before;
         try {
             before = command.migrated()
-                    ? new MigratedRollback(beans.state())
-                    : beans.atomicScopes().copy(command.method(), command.envelope());
+                    ? new MigratedRollback(state)
+                    : scopes.get().copy(command.method(), command.envelope());
         } catch (UnwritableStateException cannotBePutBack) {
             // The state alone decides that, so it is so on every member.
             throw new ThrownException(cannotBePutBack);
@@ -182,7 +145,7 @@ final class CommandApplication {
         } catch (ThrownException thrown) {
             context.effects().rollBack();
             // First, because a StreamedState may rebuild itself from a stored map.
-            beans.state().storedMaps().rollBack();
+            state.storedMaps().rollBack();
             putBack(before);
             throw thrown;
         }
@@ -208,12 +171,12 @@ final class CommandApplication {
 
     private @Nullable Object invoke(Prepared command, AppliedContext context) throws ThrownException {
         try {
-            return command.target().invoke(command.method().called(command.arguments(), context));
+            return command.target().invoke(Signatures.called(command.method(), command.arguments(), context));
         } catch (InvocationTargetException thrown) {
             Throwable cause = thrown.getTargetException();
             stopAtBreakdown(command, cause);
             // Before an atomic command is undone: it says what there was.
-            beans.thrownHere().threw(command.seed(), cause);
+            thrownHere.threw(command.seed(), cause);
             throw new ThrownException(cause);
         }
     }
@@ -249,9 +212,9 @@ final class CommandApplication {
             throw new ThrownException(new UnencodableResultException(
                     message != null ? message : unwritable.getClass().getName()));
         }
-        if (value.length > ResultTooLargeException.LARGEST) {
+        if (value.length > LARGEST_RESULT) {
             throw new ThrownException(new ResultTooLargeException("The result of the " + command.method() + " has "
-                    + value.length + " bytes, but at most " + ResultTooLargeException.LARGEST
+                    + value.length + " bytes, but at most " + LARGEST_RESULT
                     + " are carried back to its caller and kept. Let it return less, and a query the rest."));
         }
         return value;
@@ -272,16 +235,6 @@ final class CommandApplication {
         @Override
         public synchronized Throwable getCause() {
             return thrown;
-        }
-    }
-
-    /** A value that its own codec cannot write. */
-    static final class UnencodableResultException extends Exception {
-
-        private static final long serialVersionUID = 1L;
-
-        UnencodableResultException(String message) {
-            super(message);
         }
     }
 }

@@ -1,16 +1,11 @@
 package io.raftify.replication;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
-import io.raftify.node.CallKey;
 import io.raftify.node.NodeStoppedException;
 import io.raftify.node.OutcomeUnknownException;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.CommandListener.Outcome;
-import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.encoding.Sha256;
-import io.raftify.replication.state.ApplicationState;
-import io.raftify.replication.wire.CommandEnvelope;
 import io.raftify.replication.wire.CommandOutcome;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -20,32 +15,24 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Takes a call of a command to the log and brings back what became of it. */
-final class CommandCaller {
-
-    static final String NO_MEMBER = "this application runs without a member (raftify.enabled is false, or there is no"
-            + " RaftNode bean), and a call must not stay local without a word.";
+final class CommandCaller implements TaskProposer {
 
     private static final int SEED_LENGTH = 16;
     private static final Duration LEAST = Duration.ofMillis(1);
 
     private final @Nullable RaftNode node;
-    private final ApplicationState state;
-    private final HoldBack holdBack;
-    private final CommandOutcomes outcomes;
-    private final CommandCodec codec;
+    private final CommandAdmission admission;
+    private final OutcomeResolver outcomes;
+    private final CommandWriter writer;
     private final OutcomeReader reader;
     private final ThrownHere thrownHere;
     private final RollbackPolicy rollback;
-    private final Supplier<AtomicScopes> scopes;
-    private final Supplier<ApplicationBuild> build;
     private final Duration timeout;
     private final List<CommandListener> listeners;
     private List<CallObserver> observers = List.of();
-    private final KeyedCalls keyed = new KeyedCalls(new CborFormat());
 
     /** {@link SecureRandom} serves one caller after the other, and is asked once here for all commands. */
     private final byte[] secret = new byte[32];
@@ -55,20 +42,20 @@ final class CommandCaller {
     /** @param node null if this application runs without a member */
     CommandCaller(
             @Nullable RaftNode node,
-            HoldBack holdBack,
-            ReplicatedBeans beans,
+            CommandAdmission admission,
+            CommandWriter writer,
+            OutcomeReader reader,
+            ThrownHere thrownHere,
+            RollbackPolicy rollback,
             Duration timeout,
-            CommandOutcomes outcomes,
+            OutcomeResolver outcomes,
             List<CommandListener> listeners) {
         this.node = node;
-        this.state = beans.state();
-        this.holdBack = holdBack;
-        this.codec = beans.codecs().primary();
-        this.reader = new OutcomeReader(beans.codecs());
-        this.thrownHere = beans.thrownHere();
-        this.rollback = beans.rollback();
-        this.scopes = beans::atomicScopes;
-        this.build = beans::build;
+        this.admission = admission;
+        this.writer = writer;
+        this.reader = reader;
+        this.thrownHere = thrownHere;
+        this.rollback = rollback;
         this.timeout = timeout;
         this.outcomes = outcomes;
         this.listeners = listeners;
@@ -127,6 +114,16 @@ final class CommandCaller {
         return promise;
     }
 
+    @Override
+    public CompletableFuture<?> propose(ReplicatedMethod command, @Nullable Object[] arguments) {
+        return start(command, arguments);
+    }
+
+    @Override
+    public @Nullable String heldBack(ReplicatedMethod command) {
+        return admission.reason(command);
+    }
+
     /** Randomness for one command, which nobody can guess from that of others. */
     private byte[] seed() {
         MessageDigest digest = Sha256.begin();
@@ -142,7 +139,7 @@ final class CommandCaller {
         private final ReplicatedMethod method;
         private final Duration timeout;
         private final ObservedCall observed;
-        private final @Nullable SessionToken position = SessionToken.current();
+        private final @Nullable SessionPosition position = SessionPosition.current();
 
         /** Also for a command without a context: it may call one that has it, inline. */
         private final ByteString seed = ByteString.copyFrom(seed());
@@ -156,64 +153,13 @@ final class CommandCaller {
 
         CompletableFuture<byte[]> propose(@Nullable Object[] arguments) {
             if (node == null) {
-                throw new NodeStoppedException("The " + method + " cannot be called: " + NO_MEMBER);
+                throw new NodeStoppedException("The " + method + " cannot be called: " + OutcomeResolver.NO_MEMBER);
             }
-            holdBack.check(method);
-            @Nullable Object[] written = method.written(arguments);
-            byte[] payload;
-            CallKey key;
-            try {
-                payload = codec.encodeCall(method, written);
-                // What cannot be read back would stop every member once it is in the log; here it only costs its
-                // caller.
-                @Nullable Object[] decoded = codec.decodeCall(method, payload);
-                if (codec instanceof CborCommandCodec) {
-                    CborCommandCodec.requireSameArguments(method, written, decoded);
-                }
-                key = key(written, payload);
-            } catch (IllegalArgumentException unwritable) {
-                throw new UnsupportedArgumentException(unwritable);
-            }
-            if (codec.id().equals(CborCommandCodec.ID)) {
-                holdBack.checkNames(method, payload);
-            }
-            CommandEnvelope.Builder command = CommandEnvelope.newBuilder()
-                    .setCodec(codec.id())
-                    .setCommand(method.command())
-                    .setVersion(method.version())
-                    .setSeed(seed)
-                    .setAtomic(method.atomic())
-                    .setPayload(UnsafeByteOperations.unsafeWrap(payload));
-            Object declaredKey = method.keyArgument() < 0 ? null : written[method.keyArgument()];
-            if (declaredKey != null) {
-                command.setKeyDigest(UnsafeByteOperations.unsafeWrap(
-                        keyed.digest(method.keyType().getType(), declaredKey)));
-            }
-            if (!state.isBegun()) {
-                command.setBeginning(UnsafeByteOperations.unsafeWrap(state.beginning()));
-            }
-            command.setExactValues(holdBack.allMembersCheckValues(node));
-            CallerTrace.attach(command);
-            command.setArgumentsForm(build.get().upcasters().form(method));
-            command.setKeyOrders(build.get().keyOrders().recordedBy(method));
+            admission.check(method);
+            CommandWriter.Entry entry = writer.write(method, arguments, seed, node);
             observed.prepared();
-            scopes.get().describe(method, command, node);
             thrownHere.await(seed);
-            byte[] bytes = command.build().toByteArray();
-            return key != null && declaredKey == null && KeyedCalls.isShortLived(JsonCalls.key())
-                    ? node.proposeWithShortLivedKey(bytes, key, timeout)
-                    : node.propose(bytes, key, timeout);
-        }
-
-        private @Nullable CallKey key(@Nullable Object[] written, byte[] payload) {
-            int at = method.keyArgument();
-            byte[] name = at < 0 ? null : keyed.name(method, method.keyType().getType(), written[at]);
-            if (name == null) {
-                name = keyed.name(method, String.class, JsonCalls.key());
-            }
-            return name == null
-                    ? null
-                    : new CallKey(name, method.version(), keyed.arguments(method.argumentTypes(), written, payload));
+            return entry.propose(node, timeout);
         }
 
         CommandOutcome parse(byte[] answer) {
@@ -265,13 +211,12 @@ final class CommandCaller {
         }
 
         /** There is no outcome. */
-        @SuppressWarnings("deprecation")
         RuntimeException failed(RuntimeException why) {
             boolean unknown = why instanceof OutcomeUnknownException;
             ended(unknown ? Outcome.UNKNOWN : Outcome.REJECTED, why);
             return unknown
                     ? outcomes.unknown(method.toString(), (OutcomeUnknownException) why)
-                    : IdempotencyKeyReusedException.adapt(why);
+                    : OutcomeResolver.adapt(why);
         }
 
         /** On the caller's thread, or beside the member's: those have commands to apply. */

@@ -10,30 +10,14 @@ final class CommandEffects {
 
     private final List<Object> events = new ArrayList<>();
 
-    private record Running(ReplicatedBeans beans, ReplicatedMethod command) {}
+    private record Running(TimerAccess access, ReplicatedMethod command) {}
 
     private @Nullable Running running;
     private @Nullable TimerChanges timers;
     private String resultProblem = "";
 
-    /**
-     * Starts a command. The entry of a timer consumes its row.
-     *
-     * @return false for a timer that has fired, was cancelled or is not due, whatever its proposer believed
-     */
-    boolean begin(ReplicatedBeans beans, CommandApplication.Prepared command, AppliedContext context) {
-        running = new Running(beans, command.method());
-        String task = command.method().command();
-        if (beans.tasks().timer(task) == null) {
-            return true;
-        }
-        TimerTable table = beans.tasks().table();
-        TimerRow row = command.arguments()[0] instanceof String key ? table.get(new TimerRow.Name(task, key)) : null;
-        if (row == null || row.due() > context.time().toEpochMilli()) {
-            return false;
-        }
-        table.remove(row.name());
-        return true;
+    void begin(ReplicatedMethod command, TimerAccess access) {
+        running = new Running(access, command);
     }
 
     /** The outermost command. */
@@ -42,13 +26,13 @@ final class CommandEffects {
     }
 
     TimerChanges timers() {
-        if (CallRules.isLibrary(command().beanClass())) {
+        if (ReplicatedBean.isLibrary(command().beanClass())) {
             throw new IllegalStateException(
                     "The " + command()
                             + " belongs to a @LibraryBean, which cannot use the application's timers. Keep deadlines in the bean's own state.");
         }
         if (timers == null) {
-            timers = new TimerChanges(Objects.requireNonNull(running).beans());
+            timers = Objects.requireNonNull(running).access().newChanges();
         }
         return timers;
     }

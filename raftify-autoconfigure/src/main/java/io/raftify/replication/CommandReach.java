@@ -79,8 +79,8 @@ final class CommandReach {
             before = reach.reached.size();
             for (BeanFootprint bean : beans) {
                 // Nothing passes between a library bean and any other.
-                if (!CallRules.isLibrary(method.beanClass())
-                        && !CallRules.isLibrary(bean.bean().type())
+                if (!ReplicatedBean.isLibrary(method.beanClass())
+                        && !ReplicatedBean.isLibrary(bean.bean().type())
                         && reach.mayShareWith(bean)) {
                     reach.addObject(bean.bean().target());
                 }

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Written by the thread that applies commands, read by any.
  */
-final class CommandWatch implements AutoCloseable {
+public final class CommandWatch implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(CommandWatch.class);
 

@@ -3,6 +3,7 @@ package io.raftify.replication;
 import io.raftify.replication.encoding.UnknownFields;
 import io.raftify.replication.state.StateImage;
 import io.raftify.replication.state.UnclaimedData;
+import io.raftify.replication.upgrade.AppliedCommands;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -10,10 +11,12 @@ import org.jspecify.annotations.Nullable;
 /** Parks the member instead of dropping stored data that this version of the application has no field for. */
 final class DataLossCheck {
 
-    private final ReplicatedBeans beans;
+    private final AppliedCommands appliedCommands;
+    private final Supplier<HistorySettings> settings;
 
-    DataLossCheck(ReplicatedBeans beans) {
-        this.beans = beans;
+    DataLossCheck(AppliedCommands appliedCommands, Supplier<HistorySettings> settings) {
+        this.appliedCommands = appliedCommands;
+        this.settings = settings;
     }
 
     /** Checks a snapshot that was just read. A stream that no command has written holds only its initial state. */
@@ -21,8 +24,8 @@ final class DataLossCheck {
         require(
                 "The snapshot",
                 state.unclaimed().stream()
-                        .filter(data -> data.kind() != UnclaimedData.Kind.STREAM
-                                || beans.appliedCommands().snapshotUses(data.name())));
+                        .filter(data ->
+                                data.kind() != UnclaimedData.Kind.STREAM || appliedCommands.snapshotUses(data.name())));
     }
 
     /** Checks only the values in an image, for one whose bean fields are rebuilt by the replay. */
@@ -46,6 +49,6 @@ final class DataLossCheck {
 
     private void require(String source, Stream<UnclaimedData> unclaimed) {
         UnclaimedData.requireDiscarded(
-                source, unclaimed.toList(), beans.historySettings().discard());
+                source, unclaimed.toList(), settings.get().discard());
     }
 }

@@ -1,15 +1,20 @@
 package io.raftify.replication;
 
 import java.lang.reflect.Field;
+import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.Type;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.support.AopUtils;
+import org.springframework.core.GenericTypeResolver;
 
 /** Where one and the same method of a bean may stand: in its class, in what that extends, in every interface of any of them. */
 final class Declarations {
@@ -86,5 +91,22 @@ final class Declarations {
             }
         }
         return places;
+    }
+
+    /** The type with the bean class's type variables resolved, also in an array of one. */
+    static Type resolve(Type declared, Class<?> beanClass) {
+        if (declared instanceof GenericArrayType array
+                && resolve(array.getGenericComponentType(), beanClass) instanceof Class<?> component) {
+            return component.arrayType();
+        }
+        return GenericTypeResolver.resolveType(declared, beanClass);
+    }
+
+    /** A method as a person writes it: {@code reserve(String, int)}. */
+    static String describe(Method method) {
+        return method.getName()
+                + Arrays.stream(method.getParameterTypes())
+                        .map(Class::getSimpleName)
+                        .collect(Collectors.joining(", ", "(", ")"));
     }
 }

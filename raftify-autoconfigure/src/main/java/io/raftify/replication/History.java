@@ -10,12 +10,14 @@ import io.raftify.replication.divergence.DigestSampler;
 import io.raftify.replication.divergence.PeerVersions;
 import io.raftify.replication.replay.ReplayCheck;
 import io.raftify.replication.replay.ReplayRecord;
+import io.raftify.replication.state.ApplicationState;
 import io.raftify.replication.state.CodeVersion;
 import io.raftify.replication.state.FieldForm;
 import io.raftify.replication.state.StateDigests;
 import io.raftify.replication.wire.CommandOutcome;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -31,7 +33,9 @@ final class History {
 
     private static final Logger log = LoggerFactory.getLogger(History.class);
 
-    private final ReplicatedBeans beans;
+    private final ApplicationState state;
+    private final StateGate gate;
+    private final KeyOrderCheck keyOrders;
     private final HistorySettings settings;
     private final StateDigests digests;
     private final Checkpoints checkpoints;
@@ -51,16 +55,25 @@ final class History {
 
     private volatile @Nullable String unconfirmedReplay;
 
-    History(ReplicatedBeans beans, StateDigests digests, Checkpoints checkpoints) {
-        this.beans = beans;
-        this.settings = beans.historySettings();
+    History(
+            Collection<ReplicatedBean> beans,
+            ApplicationState state,
+            StateGate gate,
+            KeyOrderCheck keyOrders,
+            DataLossCheck dataLoss,
+            HistorySettings settings,
+            StateDigests digests,
+            Checkpoints checkpoints) {
+        this.state = state;
+        this.gate = gate;
+        this.keyOrders = keyOrders;
+        this.settings = settings;
         this.digests = digests;
         this.checkpoints = checkpoints;
-        this.copies = new StateCopies(beans, digests);
+        this.copies = new StateCopies(state, gate, dataLoss, digests);
         this.version = new CodeVersion(
-                CodeFingerprint.of(beans.beans().stream()
-                        .<Class<?>>map(ReplicatedBean::type)
-                        .toList()),
+                CodeFingerprint.of(
+                        beans.stream().<Class<?>>map(ReplicatedBean::type).toList()),
                 digests.forms());
         this.sampler = new DigestSampler(digests, checkpoints, this::withoutUnusedNewFields, this::recordDigests);
     }
@@ -78,8 +91,7 @@ final class History {
 
     /** Lets members of other versions compare their state with this one's. */
     void announce(PeerVersions versions) {
-        versions.announce(
-                version, digests.looseForms(), beans.build().keyOrders().all());
+        versions.announce(version, digests.looseForms(), keyOrders.all());
         checkpoints.compareSizesFor(versions);
     }
 
@@ -107,8 +119,8 @@ final class History {
             ReplayCheck replay = new ReplayCheck(opened, first.index(), version, digests, copies, settings.discard());
             if (replay.lastIndex() >= first.index()) {
                 check = replay;
-                beans.build().keyOrders().leaveToReplayCheck(replay.lastIndex());
-                beans.gate().holdStaleQueries();
+                keyOrders.leaveToReplayCheck(replay.lastIndex());
+                gate.holdStaleQueries();
             } else if (opened.isEmpty() && first.time() < startedAt) {
                 log.info(
                         "This member has no replay record yet, so the entries from {} on are not checked against edited code",
@@ -138,7 +150,7 @@ final class History {
             try {
                 verify(replay, command, outcome);
             } catch (UnsupportedEntryException rejected) {
-                beans.gate().condemn(String.valueOf(rejected.getMessage()));
+                gate.condemn(String.valueOf(rejected.getMessage()));
                 throw rejected;
             }
             if (command.index() >= replay.lastIndex()) {
@@ -190,8 +202,8 @@ final class History {
 
     private void endReplay() {
         check = null;
-        beans.build().keyOrders().leaveToReplayCheck(0);
-        beans.gate().releaseStaleQueries();
+        keyOrders.leaveToReplayCheck(0);
+        gate.releaseStaleQueries();
     }
 
     /** The state was replaced by a snapshot. The next entry starts a new check from there. */
@@ -231,12 +243,11 @@ final class History {
         record().ifPresent(open -> open.add(index, withoutUnusedNewFields(fields)));
     }
 
-    /** Different initial values of a new field can still be fixed by a deployment; {@link HoldBack} reports them. */
+    /** Different initial values of a new field can still be fixed by a deployment; {@link CommandAdmission} reports them. */
     private Map<String, byte[]> withoutUnusedNewFields(Map<String, byte[]> fields) {
         Map<String, byte[]> kept = new LinkedHashMap<>(fields);
         for (FieldForm field : version.fields()) {
-            if (beans.state().isNew(field.name())
-                    && StateDigests.shortened(fields.get(field.name())) == field.initial()) {
+            if (state.isNew(field.name()) && StateDigests.shortened(fields.get(field.name())) == field.initial()) {
                 kept.remove(field.name());
             }
         }

@@ -1,12 +1,14 @@
 package io.raftify.replication;
 
 import io.raftify.node.RaftNode;
+import io.raftify.replication.divergence.Divergence;
 import io.raftify.replication.divergence.DivergenceWatch;
 import io.raftify.replication.replay.ReplayRecord;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
@@ -24,7 +26,9 @@ public final class HistoryGuard implements AutoCloseable {
     private static final int TICKS_PER_SYNC = 10;
 
     private final BeanFactory context;
-    private final ReplicatedBeans beans;
+    private final Divergence divergence;
+    private final CommandAdmission admission;
+    private final Supplier<HistorySettings> settings;
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread thread = new Thread(task, "raftify-history");
         thread.setDaemon(true);
@@ -40,9 +44,15 @@ public final class HistoryGuard implements AutoCloseable {
     /** The command after which the latest background digest failed; negative if it succeeded. */
     private volatile long failedIndex = -1;
 
-    HistoryGuard(BeanFactory context, ReplicatedBeans beans) {
+    HistoryGuard(
+            BeanFactory context,
+            Divergence divergence,
+            CommandAdmission admission,
+            Supplier<HistorySettings> settings) {
         this.context = context;
-        this.beans = beans;
+        this.divergence = divergence;
+        this.admission = admission;
+        this.settings = settings;
     }
 
     /** Starts checking and recording. Does nothing if the application has its own state machine. */
@@ -68,8 +78,7 @@ public final class HistoryGuard implements AutoCloseable {
                     () -> failedIndex < 0
                             ? null
                             : "A background digest of the replicated state failed, so divergence may go unnoticed. Fix the cause that the log names.");
-            shutdownSnapshot = new ShutdownSnapshot(
-                    node, machine, context.getBean(HoldBack.class), beans.historySettings(), closeRecord);
+            shutdownSnapshot = new ShutdownSnapshot(node, machine, admission, settings.get(), closeRecord);
             var unused = timer.scheduleWithFixedDelay(
                     () -> tick(node, machine, started), TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
         });
@@ -105,7 +114,7 @@ public final class HistoryGuard implements AutoCloseable {
     }
 
     private void flush(ReplayRecord record) {
-        if (beans.divergence().reason() != null) {
+        if (divergence.reason() != null) {
             // What a diverged member produced is no standard for the code that fixes it.
             record.clear();
         }

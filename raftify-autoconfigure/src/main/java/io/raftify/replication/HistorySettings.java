@@ -21,8 +21,6 @@ public record HistorySettings(
     /** The name of {@link #directory()} within a member's data directory. */
     public static final String DIRECTORY_NAME = "replay";
 
-    static final HistorySettings NONE = new HistorySettings(null, 0, Set.of(), Duration.ZERO);
-
     public HistorySettings {
         if (acceptThrough < 0) {
             throw new InvalidSettingException(

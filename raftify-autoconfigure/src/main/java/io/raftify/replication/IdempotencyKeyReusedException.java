@@ -11,14 +11,12 @@ public final class IdempotencyKeyReusedException extends io.raftify.node.Idempot
 
     private static final long serialVersionUID = 1L;
 
-    private IdempotencyKeyReusedException(String message) {
+    /**
+     * Creates the exception.
+     *
+     * @since 0.1.0
+     */
+    public IdempotencyKeyReusedException(String message) {
         super(message);
-    }
-
-    /** Converts the superclass to this type, and returns any other exception unchanged. */
-    static RuntimeException adapt(RuntimeException failure) {
-        return failure instanceof io.raftify.node.IdempotencyKeyReusedException
-                ? new IdempotencyKeyReusedException(String.valueOf(failure.getMessage()))
-                : failure;
     }
 }

@@ -50,7 +50,7 @@ final class JsonArguments {
             read = parse(lenient, method, beanClass, arguments);
         }
         if (!unknown.isEmpty()) {
-            String called = ReplicatedBeanException.describe(method);
+            String called = Declarations.describe(method);
             String misspelling = unknown.misspellingIn(json.readTree(arguments));
             if (misspelling != null) {
                 throw refused("An argument of " + called + " has " + misspelling);
@@ -90,7 +90,7 @@ final class JsonArguments {
 
     /** By the declared types, and straight from the text: a tree in between would make doubles of decimals. */
     private @Nullable Object[] parse(ObjectReader reader, Method method, Class<?> beanClass, String arguments) {
-        String called = ReplicatedBeanException.describe(method);
+        String called = Declarations.describe(method);
         Parameter[] parameters = method.getParameters();
         @Nullable Object[] read = new @Nullable Object[parameters.length];
         String reading = "The arguments";
@@ -106,7 +106,7 @@ final class JsonArguments {
                 if (parser.nextToken() == JsonToken.END_ARRAY) {
                     throw refused(reading + " of " + called + " is missing.");
                 }
-                Type type = ReplicatedMethod.resolve(parameters[i].getParameterizedType(), beanClass);
+                Type type = Declarations.resolve(parameters[i].getParameterizedType(), beanClass);
                 read[i] = reader.forType(json.constructType(type))
                         .without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
                         .readValue(parser);

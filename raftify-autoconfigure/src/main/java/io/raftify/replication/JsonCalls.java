@@ -5,7 +5,6 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -22,25 +21,17 @@ import tools.jackson.databind.json.JsonMapper;
  */
 public final class JsonCalls {
 
-    /** Of the call that is made on this thread. */
-    private static final ThreadLocal<@Nullable String> KEY = new ThreadLocal<>();
-
-    private final ReplicatedBeans beans;
+    private final BeanCatalog catalog;
     private final BeanFactory beanFactory;
     private final JsonMapper json;
     private final JsonArguments reader;
 
     /** @param json reads and writes, but never by types that the JSON names */
     public JsonCalls(ReplicatedBeans beans, BeanFactory beanFactory, JsonMapper json) {
-        this.beans = beans;
+        this.catalog = beans.parts().catalog;
         this.beanFactory = beanFactory;
         this.json = RemoteJson.mapper(json);
         this.reader = new JsonArguments(this.json);
-    }
-
-    /** By which the command that is called on this thread is known to its caller; null if each call is a new one. */
-    static @Nullable String key() {
-        return KEY.get();
     }
 
     /**
@@ -54,7 +45,7 @@ public final class JsonCalls {
      * @throws Exception as if the method was called
      */
     public String command(String name, String arguments, String key) throws Exception {
-        ReplicatedBeans.Target target = beans.command(name);
+        BeanCatalog.Target target = catalog.command(name);
         if (target == null || !CallRules.isRemote(target.method().beanClass())) {
             throw refused("There is no command '" + name + "'. Its name is what its @ReplicatedCommand says.");
         }
@@ -65,20 +56,9 @@ public final class JsonCalls {
                     "The " + command + " is @Async, and its key would not follow it to another thread. Remove @Async:"
                             + " a command that returns a CompletableFuture does not wait for its result anyway.");
         }
-        return withKey(
+        return CallScope.withKey(
                 key.isEmpty() ? null : key,
                 () -> call(command.beanName(), command.beanClass(), command.method(), arguments));
-    }
-
-    /** Runs a call on this thread with the given {@link #key()}. */
-    static <T> T withKey(@Nullable String key, Callable<T> call) throws Exception {
-        String outer = KEY.get();
-        KEY.set(key);
-        try {
-            return call.call();
-        } finally {
-            KEY.set(outer);
-        }
     }
 
     /**
@@ -93,7 +73,7 @@ public final class JsonCalls {
     public String query(String name, String arguments) throws Exception {
         List<Method> named = new ArrayList<>();
         ReplicatedBean of = null;
-        for (ReplicatedBean bean : beans.beans()) {
+        for (ReplicatedBean bean : catalog.beans()) {
             for (Method query : bean.queries().keySet()) {
                 if (CallRules.isRemote(bean.type()) && name.equals(bean.name() + "." + query.getName())) {
                     named.add(query);

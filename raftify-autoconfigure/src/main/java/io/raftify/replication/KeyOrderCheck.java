@@ -16,7 +16,7 @@ import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Keeps a command from running with two key orders, as a poll of a queue would during a rollout that reorders its enum. The proposer
- * records the orders that the command can reach in its entry, and a member that sorts differently parks. {@link HoldBack} avoids most of
+ * records the orders that the command can reach in its entry, and a member that sorts differently parks. {@link CommandAdmission} avoids most of
  * these entries, but not those that were committed while the member was down.
  */
 @NullMarked
@@ -39,7 +39,7 @@ final class KeyOrderCheck {
 
     KeyOrderCheck(Collection<ReplicatedBean> beans) {
         List<ReplicatedBean> application = beans.stream()
-                .filter(bean -> !CallRules.isLibrary(bean.type()) && bean.type() != TimerTable.class)
+                .filter(bean -> !ReplicatedBean.isLibrary(bean.type()) && bean.type() != TimerTable.class)
                 .toList();
         Scope sorted = new Scope(application.stream()
                 .filter(bean -> !ordersOf(List.of(bean)).isEmpty())

@@ -204,7 +204,7 @@ final class LeaderOnlyBean {
     }
 
     private BeanInitializationException rejected(Method method, String reason) {
-        return rejected(ReplicatedBeanException.describe(method) + " " + reason);
+        return rejected(Declarations.describe(method) + " " + reason);
     }
 
     private BeanInitializationException rejected(String reason) {

@@ -44,7 +44,7 @@ public final class LeaderOnlyCheck
     /** A mock is returned without its proxies: stubbing must reach it on any member. */
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        Object target = BeanCheck.target(bean);
+        Object target = Proxies.target(bean);
         if (hasLeaderOnlyMethods(ClassUtils.getUserClass(target)) && Mocks.isMock(target)) {
             return target;
         }

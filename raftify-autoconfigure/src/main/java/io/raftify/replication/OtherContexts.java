@@ -17,6 +17,9 @@ import org.springframework.util.ClassUtils;
  */
 final class OtherContexts implements ApplicationListener<ContextRefreshedEvent> {
 
+    /** The name of the bean that marks a context with replicated beans. */
+    static final String REPLICATED_BEANS = "replicatedBeans";
+
     private final ApplicationContext own;
 
     OtherContexts(ApplicationContext own) {
@@ -44,7 +47,7 @@ final class OtherContexts implements ApplicationListener<ContextRefreshedEvent> 
     }
 
     private static void refuseIn(ConfigurableListableBeanFactory beanFactory) {
-        if (beanFactory.containsLocalBean(ReplicatedBeans.BEAN_NAME)) {
+        if (beanFactory.containsLocalBean(REPLICATED_BEANS)) {
             // It has a member of its own.
             return;
         }

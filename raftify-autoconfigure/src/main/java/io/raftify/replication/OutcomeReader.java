@@ -22,7 +22,7 @@ final class OutcomeReader {
      * @param position of the caller, who sees the command's effect from now on; null if it has none
      * @throws OutcomeUnknownException if it cannot be read
      */
-    static CommandOutcome parse(byte[] bytes, @Nullable SessionToken position) {
+    static CommandOutcome parse(byte[] bytes, @Nullable SessionPosition position) {
         CommandOutcome outcome;
         try {
             outcome = CommandOutcome.parseFrom(bytes);

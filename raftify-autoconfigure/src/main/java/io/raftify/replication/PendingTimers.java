@@ -42,9 +42,9 @@ public final class PendingTimers {
     private final ClusterClock clock;
     private final TaskCounts counts;
 
-    PendingTimers(ReplicatedBeans beans, ClusterClock clock, TaskCounts counts) {
-        this.handlers = beans.tasks();
-        this.gate = beans.gate();
+    PendingTimers(TaskHandlers handlers, StateGate gate, ClusterClock clock, TaskCounts counts) {
+        this.handlers = handlers;
+        this.gate = gate;
         this.clock = clock;
         this.counts = counts;
     }

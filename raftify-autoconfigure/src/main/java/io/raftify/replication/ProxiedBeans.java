@@ -28,7 +28,7 @@ final class ProxiedBeans implements InstantiationAwareBeanPostProcessor {
         if (isAnnotated(bean)) {
             synchronized (this) {
                 if (!started) {
-                    instantiated.put(beanName, ClassUtils.getUserClass(BeanCheck.target(bean)));
+                    instantiated.put(beanName, ClassUtils.getUserClass(Proxies.target(bean)));
                 }
             }
         }
@@ -36,7 +36,7 @@ final class ProxiedBeans implements InstantiationAwareBeanPostProcessor {
     }
 
     private boolean isAnnotated(Object bean) {
-        Object target = BeanCheck.target(bean);
+        Object target = Proxies.target(bean);
         // The target of a scoped proxy is a bean of its own.
         return !(bean instanceof ScopedObject)
                 && annotated.computeIfAbsent(ClassUtils.getUserClass(target), BeanScan::isAnnotated)
@@ -57,7 +57,7 @@ final class ProxiedBeans implements InstantiationAwareBeanPostProcessor {
                         + " Declare it as a singleton bean with its class as the declared type.");
             }
         }
-        Object target = BeanCheck.target(bean);
+        Object target = Proxies.target(bean);
         if (Mocks.isMock(target)) {
             return target;
         }
@@ -87,7 +87,7 @@ final class ProxiedBeans implements InstantiationAwareBeanPostProcessor {
             }
         });
         instantiated.forEach((name, type) -> {
-            if (!knownNames.contains(ReplicatedBeans.displayName(name))) {
+            if (!knownNames.contains(Proxies.displayName(name))) {
                 throw new ReplicatedBeanException(
                         name,
                         type,

@@ -53,7 +53,7 @@ final class ProxyCheck {
                             + " for example through an ObjectProvider. Declare the bean by its class or a method instead"
                             + " of registering an object.");
         }
-        if (BeanCheck.target(proxy) instanceof SpringProxy) {
+        if (Proxies.target(proxy) instanceof SpringProxy) {
             throw bean.refused(
                     null,
                     "The object behind the bean's proxy may change while the application runs, so there is no one object"

@@ -23,7 +23,7 @@ final class QueryCaller {
     private static final CompletableFuture<Long> AS_IT_STANDS = CompletableFuture.completedFuture(0L);
 
     private final @Nullable RaftNode node;
-    private final HoldBack holdBack;
+    private final CommandAdmission admission;
     private final StateGate gate;
     private final Duration timeout;
     private List<CallObserver> observers = List.of();
@@ -31,17 +31,17 @@ final class QueryCaller {
     private final Map<Method, String> names = new ConcurrentHashMap<>();
 
     /** @param node null if this application runs without a member */
-    QueryCaller(@Nullable RaftNode node, HoldBack holdBack, StateGate gate, Duration timeout) {
-        this.holdBack = holdBack;
+    QueryCaller(@Nullable RaftNode node, CommandAdmission admission, StateGate gate, Duration timeout) {
+        this.admission = admission;
         this.node = node;
         this.gate = gate;
         this.timeout = timeout;
     }
 
     /** To be called before the first call. */
-    QueryCaller observedBy(List<CallObserver> observers, ReplicatedBeans beans) {
+    QueryCaller observedBy(List<CallObserver> observers, BeanStatistics statistics) {
         this.observers = observers;
-        this.naming = new BeanStatistics(beans)::queryName;
+        this.naming = statistics::queryName;
         return this;
     }
 
@@ -72,13 +72,13 @@ final class QueryCaller {
 
         private final Freshness wanted;
         private final RaftNode member;
-        private final @Nullable SessionToken position = SessionToken.current();
+        private final @Nullable SessionPosition position = SessionPosition.current();
         private final ObservedCall observed;
 
         Read(Freshness wanted, Method method) {
             if (node == null) {
-                throw new ReadUnavailableException("The query " + ReplicatedBeanException.describe(method)
-                        + " cannot be answered: " + CommandCaller.NO_MEMBER);
+                throw new ReadUnavailableException("The query " + Declarations.describe(method)
+                        + " cannot be answered: " + OutcomeResolver.NO_MEMBER);
             }
             this.wanted = wanted;
             this.member = node;
@@ -123,7 +123,7 @@ final class QueryCaller {
         }
 
         private @Nullable Object runInGate(Reading<Throwable> query) throws Throwable {
-            String different = holdBack.differentStart();
+            String different = admission.differentStart();
             if (different != null) {
                 throw new ReadUnavailableException("The replicated state cannot be read yet: " + different + ".");
             }

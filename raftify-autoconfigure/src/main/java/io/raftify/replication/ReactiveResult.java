@@ -24,11 +24,11 @@ record ReactiveResult(ReactiveAdapter adapter) {
      * caller's session token and idempotency key are captured now. The subscriber's own token takes precedence.
      */
     Object defer(Supplier<CompletableFuture<@Nullable Object>> call) {
-        SessionToken session = SessionToken.current();
-        String key = JsonCalls.key();
-        Callable<CompletableFuture<@Nullable Object>> keyed = () -> JsonCalls.withKey(key, call::get);
-        return adapter.fromPublisher(Mono.fromCallable(
-                        () -> (session != null && SessionToken.current() == null ? session.wrap(keyed) : keyed).call())
+        SessionPosition session = SessionPosition.current();
+        String key = CallScope.key();
+        Callable<CompletableFuture<@Nullable Object>> keyed = () -> CallScope.withKey(key, call::get);
+        return adapter.fromPublisher(Mono.fromCallable(() ->
+                        (session != null && SessionPosition.current() == null ? session.wrap(keyed) : keyed).call())
                 .flatMap(future -> Mono.fromFuture(future, true)));
     }
 

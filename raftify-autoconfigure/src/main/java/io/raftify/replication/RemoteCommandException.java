@@ -12,7 +12,12 @@ public final class RemoteCommandException extends RuntimeException {
     private final String originalType;
     private final @Nullable String originalMessage;
 
-    RemoteCommandException(
+    /**
+     * Creates the exception; the accessors describe the parameters.
+     *
+     * @since 0.1.0
+     */
+    public RemoteCommandException(
             String command, String originalType, @Nullable String originalMessage, @Nullable Throwable cause) {
         super(
                 "Command '" + command + "' threw " + originalType

@@ -1,5 +1,6 @@
 package io.raftify.replication;
 
+import io.raftify.annotation.LibraryBean;
 import io.raftify.replication.state.BeanState;
 import java.lang.reflect.Method;
 import java.util.Map;
@@ -15,4 +16,9 @@ record ReplicatedBean(
         Object target,
         Map<Method, ReplicatedMethod> commands,
         Map<Method, Freshness> queries,
-        BeanState state) {}
+        BeanState state) {
+
+    static boolean isLibrary(Class<?> beanClass) {
+        return beanClass.isAnnotationPresent(LibraryBean.class);
+    }
+}

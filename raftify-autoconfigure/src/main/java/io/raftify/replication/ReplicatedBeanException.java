@@ -1,8 +1,6 @@
 package io.raftify.replication;
 
 import java.lang.reflect.Method;
-import java.util.Arrays;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** A bean cannot be replicated as it stands. Thrown while the application starts, never later. */
@@ -14,10 +12,15 @@ public final class ReplicatedBeanException extends RuntimeException {
     private final String problem;
     private final String remedy;
 
-    ReplicatedBeanException(
+    /**
+     * Creates the exception; the accessors describe the parameters.
+     *
+     * @since 0.1.0
+     */
+    public ReplicatedBeanException(
             String beanName, Class<?> beanClass, @Nullable Method method, String problem, String remedy) {
         super("Bean '" + beanName + "' (" + beanClass.getName() + ")"
-                + (method != null ? ", method " + describe(method) : "") + ": " + problem + " " + remedy);
+                + (method != null ? ", method " + Declarations.describe(method) : "") + ": " + problem + " " + remedy);
         this.beanName = beanName;
         this.beanClass = beanClass;
         this.method = method;
@@ -48,13 +51,5 @@ public final class ReplicatedBeanException extends RuntimeException {
     /** What to change. */
     public String remedy() {
         return remedy;
-    }
-
-    /** A method as a person writes it: {@code reserve(String, int)}. */
-    static String describe(Method method) {
-        return method.getName()
-                + Arrays.stream(method.getParameterTypes())
-                        .map(Class::getSimpleName)
-                        .collect(Collectors.joining(", ", "(", ")"));
     }
 }

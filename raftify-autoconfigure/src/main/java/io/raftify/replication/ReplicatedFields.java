@@ -1,5 +1,6 @@
 package io.raftify.replication;
 
+import io.raftify.replication.state.ApplicationState;
 import io.raftify.replication.state.StateDigests;
 import io.raftify.replication.wire.CommandOutcome;
 import java.util.ArrayList;
@@ -39,7 +40,8 @@ public final class ReplicatedFields {
      * @param reader must not keep the values, nor change them
      */
     public static <R> R read(ReplicatedBeans beans, Function<List<ReplicatedField>, R> reader) {
-        return beans.gate().shared(() -> reader.apply(fields(beans)));
+        ReplicationParts parts = beans.parts();
+        return parts.gate.shared(() -> reader.apply(fields(parts.catalog, parts.state)));
     }
 
     /**
@@ -50,14 +52,15 @@ public final class ReplicatedFields {
      */
     public static @Nullable Object result(ReplicatedBeans beans, byte[] outcome) throws Exception {
         CommandOutcome read = OutcomeReader.parse(outcome, null);
-        ReplicatedBeans.Target target = Objects.requireNonNull(beans.command(read.getCommand()), read.getCommand());
-        return new OutcomeReader(beans.codecs()).value(target.method(), read, null);
+        BeanCatalog.Target target =
+                Objects.requireNonNull(beans.parts().catalog.command(read.getCommand()), read.getCommand());
+        return beans.parts().outcomeReader.value(target.method(), read, null);
     }
 
-    private static List<ReplicatedField> fields(ReplicatedBeans beans) {
-        Map<String, byte[]> digests = new StateDigests(beans.state()).capture().digests();
+    private static List<ReplicatedField> fields(BeanCatalog catalog, ApplicationState state) {
+        Map<String, byte[]> digests = new StateDigests(state).capture().digests();
         List<ReplicatedField> fields = new ArrayList<>();
-        for (ReplicatedBean bean : beans.beans()) {
+        for (ReplicatedBean bean : catalog.beans()) {
             bean.state().values().forEach((field, value) -> {
                 byte[] digest = Objects.requireNonNull(digests.get(bean.name() + "." + field), field);
                 fields.add(new ReplicatedField(

@@ -3,6 +3,7 @@ package io.raftify.replication;
 import io.raftify.annotation.CommandContext;
 import io.raftify.replication.StateGate.Inside;
 import io.raftify.replication.stored.RangeMap;
+import io.raftify.replication.upgrade.AppliedCommands;
 import io.raftify.replication.upgrade.AppliedCommands.Applied;
 import java.lang.reflect.Method;
 import java.util.Objects;
@@ -13,7 +14,6 @@ import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
-import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Decides what a call of a command or query means where it is made: through the log, through a read index, or inline
@@ -21,67 +21,75 @@ import org.springframework.util.function.SingletonSupplier;
  */
 final class ReplicatedMethodInterceptor implements MethodInterceptor {
 
-    private final SingletonSupplier<ReplicatedBeans> beans;
-    private final SingletonSupplier<CommandCaller> caller;
-    private final SingletonSupplier<QueryCaller> reader;
+    private final BeanCalls calls;
+    private final CallRules rules;
+    private final StateGate gate;
+    private final StateExits exits;
+    private final AppliedCommands appliedCommands;
+    private final Supplier<CommandCaller> caller;
+    private final Supplier<QueryCaller> reader;
 
-    /** All of them are looked up at the first call: advice is made before the beans it serves. */
+    /** The callers are supplied at each call: they need the member, which is created after the beans. */
     ReplicatedMethodInterceptor(
-            Supplier<ReplicatedBeans> beans, Supplier<CommandCaller> caller, Supplier<QueryCaller> reader) {
-        this.beans = SingletonSupplier.of(beans);
-        this.caller = SingletonSupplier.of(caller);
-        this.reader = SingletonSupplier.of(reader);
-    }
-
-    CommandCaller caller() {
-        return caller.obtain();
+            BeanCalls calls,
+            CallRules rules,
+            StateGate gate,
+            StateExits exits,
+            AppliedCommands appliedCommands,
+            Supplier<CommandCaller> caller,
+            Supplier<QueryCaller> reader) {
+        this.calls = calls;
+        this.rules = rules;
+        this.gate = gate;
+        this.exits = exits;
+        this.appliedCommands = appliedCommands;
+        this.caller = caller;
+        this.reader = reader;
     }
 
     @Override
     public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
-        ReplicatedBeans known = beans.obtain();
-        if (!known.isReady() && noteEarlyAccess(known, invocation)) {
+
+        if (!calls.isReady() && noteEarlyAccess(invocation)) {
             return invocation.proceed();
         }
-        ReplicatedBeans.Call call = known.call(invocation.getThis(), invocation.getMethod());
+        BeanCalls.Call call = calls.call(invocation.getThis(), invocation.getMethod());
         if (call.accessor() != null) {
             // The method itself runs without the lock, because it may block or call commands.
-            return known.exits().copyUnderLock(call.accessor(), invocation.proceed());
+            return exits.copyUnderLock(call.accessor(), invocation.proceed());
         }
         if (call.command() != null) {
             CallProgress.markStarted();
         }
         if (call.form().isPromise()) {
             ReactiveResult reactive = call.form().reactive();
-            return reactive != null
-                    ? reactive.defer(() -> begin(known, call, invocation))
-                    : begin(known, call, invocation);
+            return reactive != null ? reactive.defer(() -> begin(call, invocation)) : begin(call, invocation);
         }
-        if (isInline(known, call, invocation)) {
-            return inline(known, call, invocation);
+        if (isInline(call, invocation)) {
+            return inline(call, invocation);
         }
         return call.command() != null
-                ? caller.obtain().call(call.command(), invocation.getArguments())
-                : reader.obtain().call(query(call, invocation), invocation.getMethod(), () -> read(call, invocation));
+                ? caller.get().call(call.command(), invocation.getArguments())
+                : reader.get().call(query(call, invocation), invocation.getMethod(), () -> read(call, invocation));
     }
 
     /** Returns false for a command or query. */
-    private static boolean noteEarlyAccess(ReplicatedBeans known, MethodInvocation invocation) {
-        Class<?> type = ClassUtils.getUserClass(BeanCheck.target(Objects.requireNonNull(invocation.getThis())));
+    private boolean noteEarlyAccess(MethodInvocation invocation) {
+        Class<?> type = ClassUtils.getUserClass(Proxies.target(Objects.requireNonNull(invocation.getThis())));
         Method own = Declarations.own(invocation.getMethod(), type);
         boolean accessor = !BeanScan.marked(type).contains(own);
         if (accessor) {
-            known.exits().calledEarly(type, own);
+            exits.calledEarly(type, own);
         }
         return accessor;
     }
 
     /** Runs the query, while commands wait. */
-    private static @Nullable Object read(ReplicatedBeans.Call call, MethodInvocation invocation) throws Throwable {
+    private static @Nullable Object read(BeanCalls.Call call, MethodInvocation invocation) throws Throwable {
         Object value = Objects.requireNonNull(call.isolation())
                 .run(invocation.getArguments(), () -> call.form().settle(invocation.proceed()));
         if (RangeMap.isView(value instanceof Optional<?> optional ? optional.orElse(null) : value)) {
-            throw new IllegalStateException("The query " + ReplicatedBeanException.describe(invocation.getMethod())
+            throw new IllegalStateException("The query " + Declarations.describe(invocation.getMethod())
                     + " returned a StoredMap or a view of one, which can be read only within the query. Return a copy of the entries that"
                     + " the caller needs, such as List.copyOf(map.subMap(from, to).values()).");
         }
@@ -89,28 +97,26 @@ final class ReplicatedMethodInterceptor implements MethodInterceptor {
     }
 
     /** For a caller who holds a promise: whatever goes wrong is in it. */
-    private CompletableFuture<@Nullable Object> begin(
-            ReplicatedBeans known, ReplicatedBeans.Call call, MethodInvocation invocation) {
+    private CompletableFuture<@Nullable Object> begin(BeanCalls.Call call, MethodInvocation invocation) {
         try {
-            if (isInline(known, call, invocation)) {
+            if (isInline(call, invocation)) {
                 // Unwrapped now: a command that waits for an inner command's promise would block for ever.
-                return CompletableFuture.completedFuture(call.form().settle(inline(known, call, invocation)));
+                return CompletableFuture.completedFuture(call.form().settle(inline(call, invocation)));
             }
             return call.command() != null
-                    ? caller.obtain().start(call.command(), invocation.getArguments())
-                    : reader.obtain()
-                            .start(query(call, invocation), invocation.getMethod(), () -> read(call, invocation));
+                    ? caller.get().start(call.command(), invocation.getArguments())
+                    : reader.get().start(query(call, invocation), invocation.getMethod(), () -> read(call, invocation));
         } catch (Throwable failure) {
             return CompletableFuture.failedFuture(failure);
         }
     }
 
     /** Whether the call is part of what its caller is in the middle of; refused where it must be neither that nor new. */
-    private static boolean isInline(ReplicatedBeans beans, ReplicatedBeans.Call call, MethodInvocation invocation) {
-        StateGate gate = beans.gate();
+    private boolean isInline(BeanCalls.Call call, MethodInvocation invocation) {
+
         Inside inside = gate.inside();
         if (inside == Inside.NOTHING && call.command() != null) {
-            CallRules.checkProposal(beans, call.command());
+            rules.checkProposal(call.command());
         }
         if (inside == Inside.COMMAND && gate.context() instanceof AppliedContext context) {
             CallRules.checkNested(context.effects().command(), Objects.requireNonNull(invocation.getThis()));
@@ -128,7 +134,7 @@ final class ReplicatedMethodInterceptor implements MethodInterceptor {
         Freshness wanted = query(call, invocation);
         if (outer != null && !outer.covers(wanted)) {
             throw new IllegalStateException("The " + wanted + " query "
-                    + ReplicatedBeanException.describe(invocation.getMethod()) + " was called inside a " + outer
+                    + Declarations.describe(invocation.getMethod()) + " was called inside a " + outer
                     + " one, whose state may be older; make the outer query at least as strict as the inner one, or the"
                     + " inner one as lax.");
         }
@@ -136,13 +142,12 @@ final class ReplicatedMethodInterceptor implements MethodInterceptor {
     }
 
     /** A command within a command is part of it, and has its context. */
-    private static @Nullable Object inline(
-            ReplicatedBeans beans, ReplicatedBeans.Call call, MethodInvocation invocation) throws Throwable {
+    private @Nullable Object inline(BeanCalls.Call call, MethodInvocation invocation) throws Throwable {
         ReplicatedMethod command = call.command();
-        CommandContext context = beans.gate().context();
+        CommandContext context = gate.context();
         if (command != null && context != null) {
             // What it does stays in the state of its bean.
-            beans.appliedCommands().add(Applied.within(command.command(), command.beanName()), context.index());
+            appliedCommands.add(Applied.within(command.command(), command.beanName()), context.index());
         }
         if (command != null && command.contextParameter() >= 0) {
             invocation.getArguments()[command.contextParameter()] = context;
@@ -150,7 +155,7 @@ final class ReplicatedMethodInterceptor implements MethodInterceptor {
         return invocation.proceed();
     }
 
-    private static Freshness query(ReplicatedBeans.Call call, MethodInvocation invocation) {
+    private static Freshness query(BeanCalls.Call call, MethodInvocation invocation) {
         Freshness query = call.query();
         if (query == null) {
             throw new IllegalStateException(invocation.getMethod() + " is intercepted, but neither command nor query");

@@ -11,8 +11,12 @@ import io.raftify.node.StateTables;
 import io.raftify.node.StoredSnapshot;
 import io.raftify.node.UnsupportedEntryException;
 import io.raftify.replication.divergence.Checkpoints;
+import io.raftify.replication.divergence.Divergence;
+import io.raftify.replication.encoding.Waiver;
+import io.raftify.replication.state.ApplicationState;
 import io.raftify.replication.state.StateDigests;
 import io.raftify.replication.state.StateImage;
+import io.raftify.replication.upgrade.AppliedCommands;
 import io.raftify.replication.upgrade.AppliedCommands.Applied;
 import io.raftify.replication.wire.CommandEnvelope;
 import io.raftify.replication.wire.CommandOutcome;
@@ -24,7 +28,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,7 +58,16 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
     /** Whether a repair has discarded the state on disk, so that every further snapshot comes from another member. */
     private boolean invalidated;
 
-    private final ReplicatedBeans beans;
+    private final ApplicationState applicationState;
+    private final StateGate gate;
+    private final Divergence divergence;
+    private final AppliedCommands appliedCommands;
+    private final Waiver waiver;
+    private final CommandWatch watch;
+    private final AfterApply afterApply;
+    private final Supplier<RetiredBeans> retired;
+    private final BiFunction<StateDigests, Checkpoints, History> histories;
+    private final CommandReader reader;
     private final CommandApplication application;
     private final StateImage image;
     private final DataLossCheck dataLoss;
@@ -64,17 +79,27 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
     private volatile @Nullable History history;
 
     public ReplicatedStateMachine(ReplicatedBeans beans) {
-        this.beans = beans;
-        this.dataLoss = new DataLossCheck(beans);
-        this.application = new CommandApplication(beans, beans.watch());
-        this.digests = new StateDigests(beans.state());
-        this.checkpoints = new Checkpoints(digests, beans.divergence(), HASHING);
+        ReplicationParts parts = beans.parts();
+        this.applicationState = parts.state;
+        this.gate = parts.gate;
+        this.divergence = parts.divergence;
+        this.appliedCommands = parts.appliedCommands;
+        this.waiver = parts.codecs.waiver();
+        this.watch = parts.watch;
+        this.afterApply = parts.afterApply;
+        this.retired = parts::retired;
+        this.histories = parts::history;
+        this.dataLoss = parts.dataLoss;
+        this.reader = parts.commandReader();
+        this.application = parts.commandApplication();
+        this.digests = new StateDigests(applicationState);
+        this.checkpoints = new Checkpoints(digests, divergence, HASHING);
         this.origin = new StateOrigin(checkpoints);
-        this.image = new StateImage(beans.state(), List.of(beans.appliedCommands(), origin));
+        this.image = new StateImage(applicationState, List.of(appliedCommands, origin));
     }
 
     synchronized History guardHistory() {
-        History guarded = new History(beans, digests, checkpoints);
+        History guarded = histories.apply(digests, checkpoints);
         origin.runs(guarded.version().fingerprint());
         history = guarded;
         return guarded;
@@ -97,7 +122,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
 
     @Override
     public synchronized void attach(StateTables tables) {
-        beans.state().storedMaps().attach(tables);
+        applicationState.storedMaps().attach(tables);
     }
 
     @Override
@@ -113,13 +138,13 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
 
     @Override
     public StateAgreement agreement() {
-        return beans.divergence().agreement();
+        return divergence.agreement();
     }
 
     @Override
     public synchronized void invalidate(String reason) {
         invalidated = true;
-        beans.gate().condemn(reason);
+        gate.condemn(reason);
         checkpoints.withdraw();
         if (history != null) {
             history.restored();
@@ -129,30 +154,30 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
     @Override
     public synchronized void acceptState() {
         checkpoints.withdraw();
-        beans.divergence().replaced(true);
+        divergence.replaced(true);
     }
 
     /** Why this member's state must not be served, as a clause; null if it may. Any thread may ask. */
     public @Nullable String refusal() {
-        String diverged = beans.divergence().reason();
-        return diverged != null ? diverged : beans.gate().broken();
+        String diverged = divergence.reason();
+        return diverged != null ? diverged : gate.broken();
     }
 
     /** The command that is being applied now; null if there is none. Any thread may ask. */
     public @Nullable CommandInProgress inProgress() {
-        return beans.watch().inProgress();
+        return watch.inProgress();
     }
 
     @Override
     public synchronized byte[] apply(CommittedCommand command) {
         CommandEffects effects = new CommandEffects();
         byte[] outcome = applyOrStop(command, effects);
-        beans.afterApply().applied(command.index(), effects);
+        afterApply.applied(command.index(), effects.events());
         return outcome;
     }
 
     private byte[] applyOrStop(CommittedCommand command, CommandEffects effects) {
-        String diverged = beans.divergence().reason();
+        String diverged = divergence.reason();
         if (diverged != null) {
             // Every further outcome could be wrong. It goes on keeping the log, and votes, but does not lead.
             throw new UnsupportedEntryException(diverged);
@@ -172,10 +197,10 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
             return outcome.toByteArray();
         } catch (UnsupportedEntryException unsupported) {
             // Unless a replay was rejected, what is here is whole, only behind, and LOCAL queries may go on reading it.
-            beans.gate().releaseStaleQueries();
+            gate.releaseStaleQueries();
             throw unsupported;
         } catch (RuntimeException | Error failure) {
-            beans.gate().condemn("applying entry " + command.index() + " failed: " + failure.getMessage());
+            gate.condemn("applying entry " + command.index() + " failed: " + failure.getMessage());
             throw failure;
         }
     }
@@ -204,26 +229,25 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         CommandEnvelope envelope = read(committed);
         return envelope.getExactValues()
                 ? applyNow(committed, envelope, effects)
-                : beans.codecs().waiver().apply(() -> applyNow(committed, envelope, effects));
+                : waiver.apply(() -> applyNow(committed, envelope, effects));
     }
 
     private CommandOutcome applyNow(CommittedCommand committed, CommandEnvelope envelope, CommandEffects effects) {
-        if (!beans.state().isBegun()) {
+        if (!applicationState.isBegun()) {
             begin(committed.index(), envelope.getBeginning());
         }
         if (envelope.getGivenUp()) {
             return MigratedCommands.givenUp(committed.index(), envelope);
         }
-        CommandOutcome skipped = beans.retired().skip(committed.index(), envelope);
+        CommandOutcome skipped = retired.get().skip(committed.index(), envelope);
         if (skipped != null) {
             return skipped;
         }
-        CommandApplication.Prepared command = application.prepare(committed.index(), committed.proposer(), envelope);
+        CommandReader.Prepared command = reader.prepare(committed.index(), committed.proposer(), envelope);
         ReplicatedMethod method = command.method();
-        beans.appliedCommands()
-                .add(
-                        new Applied(method.command(), envelope.getVersion(), envelope.getCodec(), method.beanName()),
-                        committed.index());
+        appliedCommands.add(
+                new Applied(method.command(), envelope.getVersion(), envelope.getCodec(), method.beanName()),
+                committed.index());
         AppliedContext context =
                 new AppliedContext(committed, envelope.getSeed().toByteArray(), effects);
         return CallerTrace.within(envelope, () -> application.run(command, context));
@@ -231,17 +255,16 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
 
     /** What the beans begin with here may be an id, a time or a setting of this member, or of a later build. */
     private void begin(long index, ByteString beginning) {
-        boolean same = !restored
-                && Arrays.equals(beginning.toByteArray(), beans.state().beginning());
+        boolean same = !restored && Arrays.equals(beginning.toByteArray(), applicationState.beginning());
         if (same || beginning.isEmpty()) {
-            beans.state().begun(Set.of());
+            applicationState.begun(Set.of());
             return;
         }
         try {
-            StateImage.Replacement state = new StateImage(beans.state(), List.of()).read(beginning::newInput);
+            StateImage.Replacement state = new StateImage(applicationState, List.of()).read(beginning::newInput);
             dataLoss.values("Entry " + index, state);
-            beans.gate().alone(() -> replace(state));
-            beans.state().begun(state.added());
+            gate.alone(() -> replace(state));
+            applicationState.begun(state.added());
         } catch (IOException unreadable) {
             throw new UnsupportedEntryException(
                     "Entry " + index + " says what the beans began with, which this application cannot read: "
@@ -256,7 +279,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
             throw new IllegalStateException(
                     "The log is still being replayed and verified. Retry when the member is ready.");
         }
-        return beans.gate().shared(image::capture);
+        return gate.shared(image::capture);
     }
 
     /**
@@ -272,25 +295,25 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
             state = image.read(snapshot);
             dataLoss.snapshot(state);
         } catch (UnsupportedEntryException unsupported) {
-            if (!beans.state().isBegun()) {
+            if (!applicationState.isBegun()) {
                 // The state is not one that was behind, but none at all.
-                beans.gate().condemn(String.valueOf(unsupported.getMessage()));
+                gate.condemn(String.valueOf(unsupported.getMessage()));
             }
             throw unsupported;
         }
-        boolean another = invalidated || beans.state().isBegun();
-        beans.gate().alone(() -> replace(state));
-        beans.state().storedMaps().restored(snapshot);
+        boolean another = invalidated || applicationState.isBegun();
+        gate.alone(() -> replace(state));
+        applicationState.storedMaps().restored(snapshot);
         restored = true;
         if (history != null) {
             history.restored();
         }
-        if (!beans.appliedCommands().isEmpty()) {
-            beans.state().begun(state.added());
+        if (!appliedCommands.isEmpty()) {
+            applicationState.begun(state.added());
         }
         // Whatever was wrong with the state that was here, it is another one now.
-        beans.divergence().replaced(another);
-        beans.afterApply().restored();
+        divergence.replaced(another);
+        afterApply.restored();
     }
 
     private Boolean replace(StateImage.Replacement state) throws IOException {
@@ -298,7 +321,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
             state.putInPlace();
             return Boolean.TRUE;
         } catch (IOException | RuntimeException | Error halfway) {
-            beans.gate().condemn("it was only partly restored: " + halfway.getMessage());
+            gate.condemn("it was only partly restored: " + halfway.getMessage());
             throw halfway;
         }
     }

@@ -7,6 +7,7 @@ import io.raftify.replication.encoding.CborFormat;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
@@ -32,30 +33,12 @@ public final class ReplicationConfiguration {
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static ReplicatedMethodAdvisor replicatedMethodAdvisor(
-            ObjectProvider<ReplicatedBeans> beans,
-            ObjectProvider<RaftNode> node,
-            ObjectProvider<ReplicationSettings> settings,
-            ObjectProvider<CommandOutcomes> outcomes,
-            ObjectProvider<HoldBack> holdBack,
-            ObjectProvider<CallObserver> observers,
-            ObjectProvider<CommandListener> listeners) {
-        return new ReplicatedMethodAdvisor(new ReplicatedMethodInterceptor(
-                beans::getObject,
-                () -> new CommandCaller(
-                                node.getIfAvailable(),
-                                holdBack.getObject(),
-                                beans.getObject(),
-                                settings.getObject().proposalTimeout(),
-                                outcomes.getObject(),
-                                listeners.orderedStream().toList())
-                        .observedBy(observers.orderedStream().toList()),
-                () -> new QueryCaller(
-                                node.getIfAvailable(),
-                                holdBack.getObject(),
-                                beans.getObject().gate(),
-                                settings.getObject().readTimeout())
-                        .observedBy(observers.orderedStream().toList(), beans.getObject())));
+    static ReplicatedMethodAdvisor replicatedMethodAdvisor(ObjectProvider<ReplicatedBeans> beans) {
+        // Looked up at the first call: an advisor is created before the beans that it serves.
+        SingletonSupplier<MethodInterceptor> interceptor =
+                SingletonSupplier.of(() -> beans.getObject().parts().interceptor());
+        return new ReplicatedMethodAdvisor(
+                (MethodInterceptor) invocation -> interceptor.obtain().invoke(invocation));
     }
 
     @Bean
@@ -71,15 +54,13 @@ public final class ReplicationConfiguration {
     }
 
     @Bean
-    static CommandOutcomes commandOutcomes(
-            ObjectProvider<RaftNode> node, ReplicatedBeans beans, ObjectProvider<ReplicationSettings> settings) {
-        return new CommandOutcomes(node, beans, settings);
+    static CommandOutcomes commandOutcomes(ReplicatedBeans beans) {
+        return new CommandOutcomes(beans.parts().outcomes);
     }
 
     @Bean
-    static HoldBack holdBack(ObjectProvider<RaftNode> node, ReplicatedBeans beans) {
-        // Asked for with every command, so the bean factory is not.
-        return new HoldBack(SingletonSupplier.of(node::getIfAvailable), beans);
+    static HoldBack holdBack(ReplicatedBeans beans) {
+        return new HoldBack(beans.parts().admission);
     }
 
     /** Null without a member: there is nobody to be compared with. */
@@ -87,7 +68,6 @@ public final class ReplicationConfiguration {
     static @Nullable DivergenceWatch divergenceWatch(
             ObjectProvider<RaftNode> node,
             ReplicatedBeans beans,
-            HoldBack holdBack,
             ObjectProvider<ReplicationSettings> settings,
             ApplicationEventPublisher events) {
         RaftNode member = node.getIfAvailable();
@@ -96,12 +76,12 @@ public final class ReplicationConfiguration {
         }
         Path diverged = settings.getObject().diverged();
         if (diverged != null) {
-            beans.divergence().keepIn(diverged);
+            beans.parts().divergence.keepIn(diverged);
         }
         DivergenceWatch watch = new DivergenceWatch(
                 member,
-                beans.divergence(),
-                holdBack::runsSameBuild,
+                beans.parts().divergence,
+                beans.parts().admission::runsSameBuild,
                 (index, members, fields) -> events.publishEvent(new StateDivergence(index, members, fields)));
         watch.begin();
         return watch;
@@ -111,39 +91,48 @@ public final class ReplicationConfiguration {
     @Bean
     @Fallback
     static ClusterClock raftClusterClock(ObjectProvider<RaftNode> node, ReplicatedBeans beans) {
-        return new CommandAwareClock(node, beans.gate());
+        return new CommandAwareClock(node, beans.parts().gate);
     }
 
     @Bean
     static StateWatch raftStateWatch(ReplicatedBeans beans) {
-        return beans.afterApply().waiters();
+        return beans.parts().afterApply.waiters();
     }
 
     @Bean
     static EventDelivery raftEventDelivery(ApplicationContext context, ReplicatedBeans beans) {
-        return new EventDelivery(context, beans.afterApply());
+        return new EventDelivery(context, beans.parts().afterApply);
     }
 
     @Bean
-    static TimerLifecycle raftTimerLifecycle(ConfigurableListableBeanFactory beanFactory, ReplicatedBeans beans) {
-        return new TimerLifecycle(beanFactory, beans);
+    static TimerLifecycle raftTimerLifecycle(ObjectProvider<RaftNode> node, ReplicatedBeans beans) {
+        ReplicationParts parts = beans.parts();
+        return new TimerLifecycle(node, parts.tasks, parts.gate, parts.commandCaller);
     }
 
     @Bean
     static PendingTimers raftPendingTimers(
             ObjectProvider<RaftNode> node, ReplicatedBeans beans, TimerLifecycle lifecycle) {
-        return new PendingTimers(beans, new CommandAwareClock(node, beans.gate()), lifecycle.counts());
+        ReplicationParts parts = beans.parts();
+        return new PendingTimers(parts.tasks, parts.gate, new CommandAwareClock(node, parts.gate), lifecycle.counts());
     }
 
     @Bean
     static HistoryGuard raftHistoryGuard(ConfigurableListableBeanFactory beanFactory, ReplicatedBeans beans) {
-        return new HistoryGuard(beanFactory, beans);
+        ReplicationParts parts = beans.parts();
+        return new HistoryGuard(beanFactory, parts.divergence, parts.admission, parts::historySettings);
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static BeanStatistics raftBeanStatistics(ReplicatedBeans beans) {
+        return beans.parts().statistics;
     }
 
     @Bean
     static CommandWatch commandWatch(ReplicatedBeans beans, ObjectProvider<ReplicationSettings> settings) {
-        beans.watch().begin(settings.getObject().proposalTimeout());
-        return beans.watch();
+        beans.parts().watch.begin(settings.getObject().proposalTimeout());
+        return beans.parts().watch;
     }
 
     @Bean(ReplicatedBeans.BEAN_NAME)
@@ -151,7 +140,11 @@ public final class ReplicationConfiguration {
             ConfigurableListableBeanFactory beanFactory,
             ObjectProvider<CommandCodec> codecs,
             ProxiedBeans proxied,
-            Environment environment) {
+            Environment environment,
+            ObjectProvider<RaftNode> node,
+            ObjectProvider<ReplicationSettings> settings,
+            ObjectProvider<CallObserver> observers,
+            ObjectProvider<CommandListener> listeners) {
         CborFormat format = new CborFormat();
         CommandCodec cbor = new CborCommandCodec(format);
         List<CommandCodec> all = new ArrayList<>(codecs.orderedStream().toList());
@@ -161,11 +154,12 @@ public final class ReplicationConfiguration {
                     + " entries @Primary, the others will read what they wrote.");
         }
         all.add(cbor);
-        return new ReplicatedBeans(
-                beanFactory,
+        return new ReplicatedBeans(new ReplicationParts(
+                new ReplicationParts.Context(beanFactory, node, settings, observers, listeners),
                 new Codecs(own != null ? own : cbor, all),
                 format,
                 proxied,
-                new RollbackPolicy(environment));
+                new RollbackPolicy(environment),
+                ReplicatedStateMachine.class));
     }
 }

@@ -34,8 +34,8 @@ record ResultForm(
 
     /** The form of a method's result. */
     static ResultForm of(Method method, Class<?> beanClass) {
-        String words = beanClass.getSimpleName() + "." + ReplicatedBeanException.describe(method);
-        Type declared = ReplicatedMethod.resolve(method.getGenericReturnType(), beanClass);
+        String words = beanClass.getSimpleName() + "." + Declarations.describe(method);
+        Type declared = Declarations.resolve(method.getGenericReturnType(), beanClass);
         ResolvableType type = ResolvableType.forType(declared);
         if (!isPromise(type.toClass())) {
             return new ResultForm(words, declared, false, null);

@@ -6,12 +6,6 @@ package io.raftify.replication;
  */
 public final class ResultTooLargeException extends RuntimeException {
 
-    /**
-     * Bytes of the written value. Members decide by it what a command came to, so it is part of the format and equal on all of
-     * them; the smallest frame that a member can be told to use has room for it.
-     */
-    static final int LARGEST = 1_000_000;
-
     private static final long serialVersionUID = 1L;
 
     public ResultTooLargeException(String message) {

@@ -21,8 +21,4 @@ public record RetiredBean(String bean, @Nullable String commandPrefix) {
     public RetiredBean(String bean) {
         this(bean, null);
     }
-
-    boolean skips(String command) {
-        return commandPrefix != null && command.startsWith(commandPrefix);
-    }
 }

@@ -21,7 +21,7 @@ record RetiredBeans(List<RetiredBean> all) {
                 if (bean.name().equals(retired.bean())
                         || bean.commands().values().stream()
                                 .map(ReplicatedMethod::command)
-                                .anyMatch(retired::skips)) {
+                                .anyMatch(command -> skips(retired, command))) {
                     throw new CheckedBean(name, RetiredBean.class)
                             .refused(
                                     null,
@@ -39,7 +39,12 @@ record RetiredBeans(List<RetiredBean> all) {
     }
 
     boolean skips(String command) {
-        return all.stream().anyMatch(retired -> retired.skips(command));
+        return all.stream().anyMatch(retired -> skips(retired, command));
+    }
+
+    private static boolean skips(RetiredBean retired, String command) {
+        String prefix = retired.commandPrefix();
+        return prefix != null && command.startsWith(prefix);
     }
 
     /** The settings, with the state of these beans among the data that may be discarded. */
@@ -52,7 +57,7 @@ record RetiredBeans(List<RetiredBean> all) {
     /** The outcome of an entry that is skipped; null if it must be applied. */
     @Nullable CommandOutcome skip(long index, CommandEnvelope envelope) {
         for (RetiredBean retired : all) {
-            if (retired.skips(envelope.getCommand())) {
+            if (skips(retired, envelope.getCommand())) {
                 return CommandOutcome.newBuilder()
                         .setIndex(index)
                         .setCommand(envelope.getCommand())

@@ -1,7 +1,6 @@
 package io.raftify.replication;
 
 import java.util.concurrent.Callable;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -31,19 +30,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SessionToken implements AutoCloseable {
 
-    private static final ThreadLocal<@Nullable SessionToken> CURRENT = new ThreadLocal<>();
-
     /** With a version of its own, since it lives in the hands of clients. */
     private static final Pattern TOKEN = Pattern.compile("v1-(0|[1-9][0-9]{0,17})");
 
-    private final AtomicLong index;
-    private final @Nullable SessionToken outer;
-    private final Thread opener = Thread.currentThread();
+    private final SessionPosition position;
 
     private SessionToken(long seen) {
-        this.outer = CURRENT.get();
-        this.index = new AtomicLong(outer != null ? Math.max(seen, outer.index()) : seen);
-        CURRENT.set(this);
+        this.position = SessionPosition.open(seen);
+    }
+
+    SessionPosition position() {
+        return position;
     }
 
     /** Opens a position at the beginning of the log: of a caller that has seen nothing yet. */
@@ -68,19 +65,9 @@ public final class SessionToken implements AutoCloseable {
         return new SessionToken(Long.parseLong(parts.group(1)));
     }
 
-    /** The position of what runs on this thread; null if there is none. */
-    static @Nullable SessionToken current() {
-        return CURRENT.get();
-    }
-
-    /** The caller has seen the effect of this entry, and so of all before it. */
-    void seen(long entry) {
-        index.accumulateAndGet(entry, Math::max);
-    }
-
     /** The last entry whose effect the caller may have seen; 0 if none. */
     public long index() {
-        return index.get();
+        return position.index();
     }
 
     /** The position as a short text of letters, digits and a hyphen, for a header, a cookie or a message. */
@@ -90,34 +77,7 @@ public final class SessionToken implements AutoCloseable {
 
     /** A task for another thread that has this position as its own. */
     public <T extends @Nullable Object> Callable<T> wrap(Callable<T> task) {
-        return () -> {
-            SessionToken before = CURRENT.get();
-            CURRENT.set(this);
-            try {
-                return task.call();
-            } finally {
-                restore(before);
-            }
-        };
-    }
-
-    /** Runs a task on this thread with this token as the current one. */
-    void run(Runnable task) {
-        SessionToken before = CURRENT.get();
-        CURRENT.set(this);
-        try {
-            task.run();
-        } finally {
-            restore(before);
-        }
-    }
-
-    private static void restore(@Nullable SessionToken before) {
-        if (before != null) {
-            CURRENT.set(before);
-        } else {
-            CURRENT.remove();
-        }
+        return position.wrap(task);
     }
 
     /**
@@ -127,21 +87,6 @@ public final class SessionToken implements AutoCloseable {
      */
     @Override
     public void close() {
-        if (Thread.currentThread() != opener) {
-            throw new IllegalStateException("A position in the log is closed by the thread that opened it");
-        }
-        SessionToken current = CURRENT.get();
-        if (current == this) {
-            if (outer != null) {
-                outer.seen(index());
-            }
-            restore(outer);
-            return;
-        }
-        for (SessionToken open = current; open != null; open = open.outer) {
-            if (open == this) {
-                throw new IllegalStateException("A position in the log that was opened inside this one is still open");
-            }
-        }
+        position.close();
     }
 }

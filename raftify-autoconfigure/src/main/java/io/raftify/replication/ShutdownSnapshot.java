@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 record ShutdownSnapshot(
         RaftNode node,
         ReplicatedStateMachine machine,
-        HoldBack holdBack,
+        CommandAdmission admission,
         HistorySettings settings,
         Runnable closeRecord)
         implements Runnable {
@@ -60,7 +60,7 @@ record ShutdownSnapshot(
                 && status.parked() == null
                 && machine.refusal() == null
                 && machine.canSnapshot()
-                && holdBack.differentStart() == null
+                && admission.differentStart() == null
                 && (running == null || running.duration().compareTo(CATCH_UP_WAIT) < 0);
     }
 

@@ -36,11 +36,11 @@ final class SignatureCheck {
                     "Keep the annotation on one of them, or make them one argument, such as a record.");
         }
         checkForm(method);
-        ReplicatedMethod command = ReplicatedMethod.of(
+        ReplicatedMethod command = Signatures.of(
                 declared.value(),
                 declared.version(),
                 timeout(declared, method),
-                CallRules.isLibrary(bean.type()) ? declared.atomic() : rollback.isAtomic(declared),
+                ReplicatedBean.isLibrary(bean.type()) ? declared.atomic() : rollback.isAtomic(declared),
                 bean.name(),
                 bean.type(),
                 method);
@@ -91,7 +91,7 @@ final class SignatureCheck {
 
     private List<String> keys(Method method) {
         Parameter[] parameters = method.getParameters();
-        return ReplicatedMethod.keyParameters(method, bean.type()).stream()
+        return Signatures.keyParameters(method, bean.type()).stream()
                 .map(index -> parameters[index].getName())
                 .toList();
     }

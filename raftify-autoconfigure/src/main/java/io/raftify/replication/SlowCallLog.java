@@ -36,8 +36,8 @@ public final class SlowCallLog implements CallObserver, TimingListener, RaftNode
     private record Leader(@Nullable String id, long since) {}
 
     /** Creates a log that is still to be added to the member's listeners. A threshold of zero disables it. */
-    public SlowCallLog(ReplicatedBeans beans, Duration threshold, @Nullable String leaderId) {
-        this.watch = beans.watch();
+    public SlowCallLog(CommandWatch watch, Duration threshold, @Nullable String leaderId) {
+        this.watch = watch;
         this.thresholdNanos = threshold.isZero() ? Long.MAX_VALUE : TimeUnit.NANOSECONDS.convert(threshold);
         this.leader = new Leader(leaderId, System.nanoTime());
     }

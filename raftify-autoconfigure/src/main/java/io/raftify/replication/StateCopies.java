@@ -3,6 +3,7 @@ package io.raftify.replication;
 import io.raftify.replication.replay.RecordedState;
 import io.raftify.replication.replay.ReplayCheck;
 import io.raftify.replication.replay.ReplayRecord;
+import io.raftify.replication.state.ApplicationState;
 import io.raftify.replication.state.StateDigests;
 import io.raftify.replication.state.StateImage;
 import io.raftify.replication.state.UnwritableStateException;
@@ -17,20 +18,24 @@ final class StateCopies implements ReplayCheck.CopyReader {
 
     private static final Logger log = LoggerFactory.getLogger(StateCopies.class);
 
-    private final ReplicatedBeans beans;
+    private final ApplicationState state;
+    private final StateGate gate;
+    private final DataLossCheck dataLoss;
     private final StateDigests digests;
     private final StateImage image;
 
-    StateCopies(ReplicatedBeans beans, StateDigests digests) {
-        this.beans = beans;
+    StateCopies(ApplicationState state, StateGate gate, DataLossCheck dataLoss, StateDigests digests) {
+        this.state = state;
+        this.gate = gate;
+        this.dataLoss = dataLoss;
         this.digests = digests;
-        this.image = new StateImage(beans.state(), List.of());
+        this.image = new StateImage(state, List.of());
     }
 
     /** Copies a small state to the record. Streamed state may have any size, and rules a copy out. */
     void copy(long index, ReplayRecord record) {
         try {
-            if (!image.isStreamed() && beans.state().storedMaps().isSmall()) {
+            if (!image.isStreamed() && state.storedMaps().isSmall()) {
                 RecordedState.of(index, image.captureUnverified()).ifPresent(record::add);
             }
         } catch (UnwritableStateException reportedByTheDigests) {
@@ -41,13 +46,13 @@ final class StateCopies implements ReplayCheck.CopyReader {
     /** Puts the copy in place for as long as it takes to hash it. */
     @Override
     public Map<String, byte[]> digestsOf(RecordedState copy) throws IOException {
-        if (!beans.state().storedMaps().isSmall()) {
+        if (!state.storedMaps().isSmall()) {
             throw new IOException("the stored maps are too large to compare");
         }
         StateImage.Replacement recorded = image.read(copy.image()::newInput);
-        new DataLossCheck(beans).values("The state after entry " + copy.index(), recorded);
+        dataLoss.values("The state after entry " + copy.index(), recorded);
         StateImage.Replacement replayed = image.copy();
-        return beans.gate().alone(() -> {
+        return gate.alone(() -> {
             try {
                 recorded.putInPlace();
                 return digests.capture().digests();

@@ -135,7 +135,7 @@ final class StateExits {
     }
 
     private static String name(Class<?> beanClass, Method method) {
-        return beanClass.getSimpleName() + "." + ReplicatedBeanException.describe(method);
+        return beanClass.getSimpleName() + "." + Declarations.describe(method);
     }
 
     private Ready ready() {

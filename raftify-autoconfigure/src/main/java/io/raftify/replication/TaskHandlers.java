@@ -34,7 +34,7 @@ final class TaskHandlers {
     private static final int MAX_NAME_LENGTH = 256;
 
     /** Removes the row of an effect that has run, or of a retired task. */
-    static final ReplicatedMethod COMPLETE = ReplicatedMethod.of(
+    static final ReplicatedMethod COMPLETE = Signatures.of(
             "raftify.timers.complete",
             1,
             null,
@@ -204,7 +204,7 @@ final class TaskHandlers {
                     "Declare it as void " + method.getName()
                             + "(String key, CommandContext context), without @IdempotencyKey.");
         }
-        if (CallRules.isLibrary(bean.type())) {
+        if (ReplicatedBean.isLibrary(bean.type())) {
             throw bean.refused(method, "A @LibraryBean cannot have a timer.", "Remove one of the two annotations.");
         }
         timers.put(command.command(), command);

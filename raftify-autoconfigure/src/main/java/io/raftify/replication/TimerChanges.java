@@ -1,6 +1,7 @@
 package io.raftify.replication;
 
 import io.raftify.node.CommittedCommand;
+import io.raftify.replication.upgrade.AppliedCommands;
 import io.raftify.replication.upgrade.AppliedCommands.Applied;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -8,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Validates and buffers the {@code schedule} and {@code cancel} calls of one command, so that a rollback needs no copy of the table. */
@@ -16,7 +18,9 @@ final class TimerChanges {
     private static final int MAX_KEY_BYTES = 256;
     private static final Duration MAX_DELAY = Duration.ofDays(365_250);
 
-    private final ReplicatedBeans beans;
+    private final TaskHandlers tasks;
+    private final AppliedCommands appliedCommands;
+    private final Predicate<String> announcedByPeer;
     private final TimerTable table;
 
     /** An empty value is a cancellation. */
@@ -25,9 +29,11 @@ final class TimerChanges {
     private int growth;
     private @Nullable String missingHere;
 
-    TimerChanges(ReplicatedBeans beans) {
-        this.beans = beans;
-        this.table = beans.tasks().table();
+    TimerChanges(TaskHandlers tasks, AppliedCommands appliedCommands, Predicate<String> announcedByPeer) {
+        this.tasks = tasks;
+        this.appliedCommands = appliedCommands;
+        this.announcedByPeer = announcedByPeer;
+        this.table = tasks.table();
     }
 
     void schedule(String task, String key, Duration delay, CommittedCommand command) {
@@ -64,13 +70,13 @@ final class TimerChanges {
     }
 
     private TimerRow.Name name(String task, String key) {
-        if (!beans.tasks().has(Objects.requireNonNull(task, "The task must not be null."))) {
-            if (beans.isAnnouncedByPeer(TaskHandlers.announcedName(task))) {
+        if (!tasks.has(Objects.requireNonNull(task, "The task must not be null."))) {
+            if (announcedByPeer.test(TaskHandlers.announcedName(task))) {
                 missingHere = task;
             }
             throw new IllegalArgumentException("No bean has a @ReplicatedTimer or @LeaderEffect named '" + task
                     + "'. Correct the name, or add the handler's bean. Known tasks: "
-                    + beans.tasks().names());
+                    + tasks.names());
         }
         return new TimerRow.Name(task, Objects.requireNonNull(key, "The key must not be null."));
     }
@@ -98,7 +104,7 @@ final class TimerChanges {
 
     private void put(TimerRow row) {
         // A version without this handler, or without timers, must park instead of dropping the row from a snapshot.
-        beans.appliedCommands().add(Applied.task(row.task()), row.index());
+        appliedCommands.add(Applied.task(row.task()), row.index());
         table.put(row);
     }
 }

@@ -1,23 +1,32 @@
 package io.raftify.replication;
 
 import io.raftify.node.RaftNode;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.SmartLifecycle;
 
 /** Runs timers and effects from the last phase of startup to the first of shutdown, when the beans that effects need are running. */
 final class TimerLifecycle implements SmartLifecycle, DisposableBean {
 
-    private final BeanFactory context;
-    private final ReplicatedBeans beans;
+    private final ObjectProvider<RaftNode> member;
+    private final TaskHandlers tasks;
+    private final StateGate gate;
+    private final Supplier<? extends TaskProposer> proposer;
     private final TaskCounts counts = new TaskCounts();
     private @Nullable TimerRunner runner;
     private boolean running;
 
-    TimerLifecycle(BeanFactory context, ReplicatedBeans beans) {
-        this.context = context;
-        this.beans = beans;
+    TimerLifecycle(
+            ObjectProvider<RaftNode> member,
+            TaskHandlers tasks,
+            StateGate gate,
+            Supplier<? extends TaskProposer> proposer) {
+        this.member = member;
+        this.tasks = tasks;
+        this.gate = gate;
+        this.proposer = proposer;
     }
 
     TaskCounts counts() {
@@ -27,15 +36,12 @@ final class TimerLifecycle implements SmartLifecycle, DisposableBean {
     @Override
     public synchronized void start() {
         running = true;
-        RaftNode node = context.getBeanProvider(RaftNode.class).getIfUnique();
-        if (node == null || beans.tasks().names().isEmpty()) {
+        RaftNode node = member.getIfUnique();
+        if (node == null || tasks.names().isEmpty()) {
             return;
         }
         if (runner == null) {
-            CommandCaller caller = ((ReplicatedMethodInterceptor)
-                            context.getBean(ReplicatedMethodAdvisor.class).getAdvice())
-                    .caller();
-            runner = new TimerRunner(node, beans, caller, context.getBean(HoldBack.class), counts);
+            runner = new TimerRunner(node, tasks, gate, proposer.get(), counts);
         }
         runner.start();
     }

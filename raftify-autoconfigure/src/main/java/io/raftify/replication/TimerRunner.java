@@ -37,10 +37,10 @@ final class TimerRunner implements AutoCloseable {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(2);
 
     private final RaftNode node;
-    private final ReplicatedBeans beans;
+    private final TaskHandlers tasks;
+    private final StateGate gate;
     private final TimerTable table;
-    private final CommandCaller caller;
-    private final HoldBack holdBack;
+    private final TaskProposer proposer;
     private final TaskCounts counts;
     private final ScheduledExecutorService thread = DaemonThreads.executor("raftify-timers", 1);
     private final EffectExecutor effects = new EffectExecutor();
@@ -54,12 +54,12 @@ final class TimerRunner implements AutoCloseable {
     private int proposals;
     private int runningEffects;
 
-    TimerRunner(RaftNode node, ReplicatedBeans beans, CommandCaller caller, HoldBack holdBack, TaskCounts counts) {
+    TimerRunner(RaftNode node, TaskHandlers tasks, StateGate gate, TaskProposer proposer, TaskCounts counts) {
         this.node = node;
-        this.beans = beans;
-        this.table = beans.tasks().table();
-        this.caller = caller;
-        this.holdBack = holdBack;
+        this.tasks = tasks;
+        this.gate = gate;
+        this.table = tasks.table();
+        this.proposer = proposer;
         this.counts = counts;
     }
 
@@ -118,7 +118,7 @@ final class TimerRunner implements AutoCloseable {
     /** A new leader first applies its predecessors' entries, or it would repeat effects that they have completed. */
     private boolean leadsWithCurrentState() {
         NodeStatus status = node.status();
-        if (!status.leading() || beans.gate().broken() != null) {
+        if (!status.leading() || gate.broken() != null) {
             return false;
         }
         if (status.term() != term) {
@@ -133,7 +133,7 @@ final class TimerRunner implements AutoCloseable {
         List<String> effectTasks = new ArrayList<>();
         List<String> timerTasks = new ArrayList<>();
         for (String task : table.readyTasks(now)) {
-            if (beans.tasks().effect(task) != null) {
+            if (tasks.effect(task) != null) {
                 effectTasks.add(task);
             } else if (!isHeldBack(task)) {
                 timerTasks.add(task);
@@ -152,8 +152,8 @@ final class TimerRunner implements AutoCloseable {
     }
 
     private boolean isHeldBack(String task) {
-        ReplicatedMethod timer = beans.tasks().timer(task);
-        String reason = timer == null ? null : holdBack.reason(timer);
+        ReplicatedMethod timer = tasks.timer(task);
+        String reason = timer == null ? null : proposer.heldBack(timer);
         if (reason == null) {
             reportedHeldBack.remove(task);
         } else if (reportedHeldBack.add(task)) {
@@ -171,7 +171,7 @@ final class TimerRunner implements AutoCloseable {
         Attempt attempt = new Attempt(row.id().toString(), term);
         runningEffects++;
         effects.run(
-                Objects.requireNonNull(beans.tasks().effect(row.task())),
+                Objects.requireNonNull(tasks.effect(row.task())),
                 row.key(),
                 attempt,
                 failure -> thread.execute(() -> attemptEnded(slot, failure)));
@@ -205,12 +205,12 @@ final class TimerRunner implements AutoCloseable {
     /** Fires a timer, or removes the row of a performed effect or a retired task. */
     private void propose(TimerTable.Slot slot) {
         TimerRow row = slot.row;
-        ReplicatedMethod timer = beans.tasks().timer(row.task());
+        ReplicatedMethod timer = tasks.timer(row.task());
         CompletableFuture<?> outcome;
         try {
             outcome = timer == null
-                    ? caller.start(TaskHandlers.COMPLETE, new Object[] {row.task(), row.key(), row.index()})
-                    : caller.start(timer, arguments(timer, row.key()));
+                    ? proposer.propose(TaskHandlers.COMPLETE, new Object[] {row.task(), row.key(), row.index()})
+                    : proposer.propose(timer, arguments(timer, row.key()));
         } catch (RuntimeException ofAListener) {
             outcome = CompletableFuture.failedFuture(ofAListener);
         }
@@ -239,7 +239,7 @@ final class TimerRunner implements AutoCloseable {
                     "The timer '" + task + "' with the key '" + slot.row.key().replaceAll("\\p{Cc}", "?")
                             + "' has failed. A handler that throws does not run again; to retry, catch the exception and schedule another timer.",
                     failure);
-        } else if (beans.tasks().timer(task) != null && !slot.row.equals(table.get(slot.row.name()))) {
+        } else if (tasks.timer(task) != null && !slot.row.equals(table.get(slot.row.name()))) {
             counts.completed(task).increment();
         }
     }

@@ -10,7 +10,12 @@ public final class UnsupportedArgumentException extends ProposalRejectedExceptio
 
     private static final long serialVersionUID = 1L;
 
-    UnsupportedArgumentException(IllegalArgumentException why) {
+    /**
+     * Creates the exception with the message of its cause.
+     *
+     * @since 0.1.0
+     */
+    public UnsupportedArgumentException(IllegalArgumentException why) {
         super(String.valueOf(why.getMessage()));
         initCause(why);
     }

@@ -16,7 +16,12 @@ public final class UnsupportedCommandException extends ProposalRejectedException
     private final List<String> lacking;
     private final List<String> unheard;
 
-    UnsupportedCommandException(
+    /**
+     * Creates the exception; the accessors describe the parameters.
+     *
+     * @since 0.1.0
+     */
+    public UnsupportedCommandException(
             String command, int version, String message, List<String> lacking, List<String> unheard) {
         super(message);
         this.command = command;

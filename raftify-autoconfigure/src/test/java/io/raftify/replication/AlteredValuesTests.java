@@ -390,12 +390,16 @@ class AlteredValuesTests {
             SingleMemberNode node = node(context);
             site.page("ab");
             node.seenAs(HoldBackTests.with(true, List.of(HoldBackTests.peer("n2", true))));
-            node.announcedBy("n2", HoldBack.BUILD, node.announced("n1", HoldBack.BUILD));
+            node.announcedBy("n2", CommandAdmission.BUILD, node.announced("n1", CommandAdmission.BUILD));
 
             site.page("a&b");
 
             assertThat(output).contains(ESCAPES, "older version of raftify");
-            assertThat(context.getBean(ReplicatedBeans.class).codecs().waiver().warning())
+            assertThat(context.getBean(ReplicatedBeans.class)
+                            .parts()
+                            .codecs
+                            .waiver()
+                            .warning())
                     .contains(ESCAPES);
             log.addAll(node.entries());
             node.announcedBy("n2", "exact-values", node.announced("n1", "exact-values"));
@@ -473,7 +477,7 @@ class AlteredValuesTests {
             site.page("ab");
             node.seenAs(
                     HoldBackTests.with(true, List.of(HoldBackTests.peer("n2", true), HoldBackTests.peer("n3", true))));
-            for (String part : List.of(HoldBack.BUILD, "exact-values")) {
+            for (String part : List.of(CommandAdmission.BUILD, "exact-values")) {
                 node.announcedBy("n2", part, node.announced("n1", part));
             }
 

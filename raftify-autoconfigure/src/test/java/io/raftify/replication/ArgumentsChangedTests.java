@@ -54,7 +54,7 @@ class ArgumentsChangedTests {
 
             assertThat(node(context).warnings().get("argumentsDiffer")).contains("'tickets.sell'", "n2");
 
-            node(context).announcedBy("n2", HoldBack.BUILD, changed);
+            node(context).announcedBy("n2", CommandAdmission.BUILD, changed);
             assertThat(node(context).warnings()).doesNotContainKey("argumentsDiffer");
             assertThat(tickets.sell(new ChangedOrder(2, "bob", "web"))).isEqualTo(2);
         });
@@ -108,13 +108,13 @@ class ArgumentsChangedTests {
 
     private static byte[] announced(Class<?>... build) {
         byte[][] announced = new byte[1][];
-        context(build).run(context -> announced[0] = node(context).announced("n1", HoldBack.BUILD));
+        context(build).run(context -> announced[0] = node(context).announced("n1", CommandAdmission.BUILD));
         return announced[0];
     }
 
     private static void among(AssertableApplicationContext context, byte[] n2, byte[] n3) {
-        node(context).announcedBy("n2", HoldBack.BUILD, n2);
-        node(context).announcedBy("n3", HoldBack.BUILD, n3);
+        node(context).announcedBy("n2", CommandAdmission.BUILD, n2);
+        node(context).announcedBy("n3", CommandAdmission.BUILD, n3);
         node(context)
                 .seenAs(HoldBackTests.with(
                         true, List.of(HoldBackTests.peer("n2", true), HoldBackTests.peer("n3", true))));

@@ -162,7 +162,7 @@ class AtomicScopeTests {
     }
 
     private static <T> T target(ApplicationContext context, Class<T> type) {
-        return type.cast(BeanCheck.target(context.getBean(type)));
+        return type.cast(Proxies.target(context.getBean(type)));
     }
 
     private static void abort() {

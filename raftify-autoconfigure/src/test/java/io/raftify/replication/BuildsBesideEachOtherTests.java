@@ -68,15 +68,15 @@ class BuildsBesideEachOtherTests {
         context(FormerInner.class, FormerOuter.class).run(context -> {
             context.getBean(FormerOuter.class).go();
             log.add(command(context));
-            announced.add(node(context).announced("n1", HoldBack.BUILD));
+            announced.add(node(context).announced("n1", CommandAdmission.BUILD));
         });
         context(LaterInner.class, InnerTakesTimes.class, LaterOuter.class).run(context -> {
             node(context).arrives(log.get(0)).join();
             snapshot.add(node(context).writeSnapshot());
             assertThat(context.getBean(LaterInner.class).sum()).isEqualTo(1);
 
-            node(context).announcedBy("n2", HoldBack.BUILD, announced.get(0));
-            node(context).announcedBy("n3", HoldBack.BUILD, announced.get(0));
+            node(context).announcedBy("n2", CommandAdmission.BUILD, announced.get(0));
+            node(context).announcedBy("n3", CommandAdmission.BUILD, announced.get(0));
             node(context)
                     .seenAs(HoldBackTests.with(
                             true, List.of(HoldBackTests.peer("n2", true), HoldBackTests.peer("n3", true))));

@@ -139,7 +139,7 @@ class CborCommandCodecTests {
     @Test
     void containersComeBackEqualAndInTheOrderTheyWereGiven() throws Exception {
         Method declared = Containers.class.getDeclaredMethods()[0];
-        ReplicatedMethod method = ReplicatedMethod.of("c", 1, null, false, "b", Containers.class, declared);
+        ReplicatedMethod method = Signatures.of("c", 1, null, false, "b", Containers.class, declared);
         method.argumentTypes()
                 .forEach(each -> assertThat(codec.problemWith(each)).isEmpty());
         EnumMap<Colour, List<Seat>> byColour = new EnumMap<>(Colour.class);

@@ -103,7 +103,7 @@ class CommandContextTests {
         context(Diary.class).run(context -> {
             context.getBean(Diary.class).write(null, "a");
 
-            CommandContext kept = ((Diary) BeanCheck.target(context.getBean(Diary.class))).kept;
+            CommandContext kept = ((Diary) Proxies.target(context.getBean(Diary.class))).kept;
             assertThat(kept).isNotNull();
             assertThatIllegalStateException().isThrownBy(kept::time).withMessageContaining("only valid while");
             assertThatIllegalStateException().isThrownBy(kept::uuid);

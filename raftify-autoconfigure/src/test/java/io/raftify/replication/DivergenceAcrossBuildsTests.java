@@ -42,16 +42,19 @@ class DivergenceAcrossBuildsTests {
             }
 
             await().atMost(Duration.ofSeconds(20))
-                    .until(() ->
-                            context.getBean(ReplicatedBeans.class).divergence().reason() != null);
+                    .until(() -> context.getBean(ReplicatedBeans.class)
+                                    .parts()
+                                    .divergence
+                                    .reason()
+                            != null);
         });
     }
 
     @Test
     void digestsOfAnotherBuildAreNot() {
         context(Counter.class).run(context -> {
-            SortedMap<String, String> another =
-                    new TreeMap<>(context.getBean(ReplicatedBeans.class).build().names());
+            SortedMap<String, String> another = new TreeMap<>(
+                    context.getBean(ReplicatedBeans.class).parts().build().names());
             another.put("command 'counter.clear' version 1", "()");
             amongOthers(context, PeerNames.toBytes(another));
 
@@ -61,8 +64,11 @@ class DivergenceAcrossBuildsTests {
                     .until(() -> context.getBean(SingleMemberNode.class).announced("n1", DivergenceWatch.PART) != null);
             await().during(Duration.ofMillis(500))
                     .atMost(Duration.ofSeconds(20))
-                    .until(() ->
-                            context.getBean(ReplicatedBeans.class).divergence().reason() == null);
+                    .until(() -> context.getBean(ReplicatedBeans.class)
+                                    .parts()
+                                    .divergence
+                                    .reason()
+                            == null);
             assertThat(context.getBean(Counter.class).add()).isPositive();
         });
     }
@@ -73,8 +79,8 @@ class DivergenceAcrossBuildsTests {
             SingleMemberNode node = context.getBean(SingleMemberNode.class);
             node.announce(DivergenceWatch.PART, new byte[0]);
             int ofTheLibrary = own(context).length
-                    + node.announced("n1", HoldBack.JAVA).length
-                    + node.announced("n1", HoldBack.FIRST_VALUES).length
+                    + node.announced("n1", CommandAdmission.JAVA).length
+                    + node.announced("n1", CommandAdmission.FIRST_VALUES).length
                     + node.announced("n1", "exact-values").length;
             node.announce("of the application", new byte[RaftNode.MAX_ANNOUNCEMENT_BYTES - 10_000]);
             node.announce("of the application, too", new byte[10_000 - ofTheLibrary]);
@@ -89,7 +95,7 @@ class DivergenceAcrossBuildsTests {
     }
 
     private static byte[] own(AssertableApplicationContext context) {
-        return context.getBean(SingleMemberNode.class).announced("n1", HoldBack.BUILD);
+        return context.getBean(SingleMemberNode.class).announced("n1", CommandAdmission.BUILD);
     }
 
     /** The two others agree with each other, and not with this member. */
@@ -97,7 +103,7 @@ class DivergenceAcrossBuildsTests {
         SingleMemberNode node = context.getBean(SingleMemberNode.class);
         byte[] other = digestsOfAnotherState();
         for (String peer : List.of("n2", "n3")) {
-            node.announcedBy(peer, HoldBack.BUILD, build);
+            node.announcedBy(peer, CommandAdmission.BUILD, build);
             node.announcedBy(peer, DivergenceWatch.PART, other);
         }
         node.seenAs(HoldBackTests.with(true, List.of(peer("n2"), peer("n3"))));

@@ -249,7 +249,8 @@ class ExactContainersTests {
     }
 
     private static Map<String, String> digests(ReplicatedBeans beans) {
-        Map<String, byte[]> taken = new StateDigests(beans.state()).capture().digests();
+        Map<String, byte[]> taken =
+                new StateDigests(beans.parts().state).capture().digests();
         Map<String, String> digests = new TreeMap<>();
         taken.forEach((part, digest) -> digests.put(part, Arrays.toString(digest)));
         return digests;
@@ -257,7 +258,7 @@ class ExactContainersTests {
 
     @SuppressWarnings("unchecked")
     private static <T> T target(T bean) {
-        return (T) BeanCheck.target(bean);
+        return (T) Proxies.target(bean);
     }
 
     /** Holds one container of any class within a value, declared as wide as possible. */

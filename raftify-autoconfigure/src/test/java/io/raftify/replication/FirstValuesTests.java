@@ -98,7 +98,10 @@ class FirstValuesTests {
     /** Another member has the same fields, and begins with another value in one of them. */
     private static void another(AssertableApplicationContext context, String field) {
         node(context)
-                .announcedBy("n2", HoldBack.FIRST_VALUES, PeerNames.toBytes(new TreeMap<>(Map.of(field, "another"))));
+                .announcedBy(
+                        "n2",
+                        CommandAdmission.FIRST_VALUES,
+                        PeerNames.toBytes(new TreeMap<>(Map.of(field, "another"))));
     }
 
     private static SingleMemberNode node(AssertableApplicationContext context) {

@@ -61,7 +61,7 @@ class FuzzedArgumentsTests {
                 .filter(method -> method.getName().equals(name))
                 .findFirst()
                 .orElseThrow();
-        return ReplicatedMethod.of("any." + name, 1, null, false, "bean", bean, found);
+        return Signatures.of("any." + name, 1, null, false, "bean", bean, found);
     }
 
     /** One argument of every kind that is allowed. */

@@ -89,7 +89,7 @@ class FuzzedCommandsTests {
     void an_entry_is_applied_or_unsupported_and_an_unsupported_one_changes_nothing() {
         context(Box.class).run(context -> {
             ReplicatedStateMachine machine = context.getBean(ReplicatedStateMachine.class);
-            Box box = (Box) BeanCheck.target(context.getBean(Box.class));
+            Box box = (Box) Proxies.target(context.getBean(Box.class));
             byte[] put = codec.encodeCall(command(Box.class, "put"), new Object[] {"a\uDBFF", 1});
             byte[] at = codec.encodeCall(command(Box.class, "at"), new Object[] {Instant.EPOCH, new int[] {1}});
             Fuzz.target("entries", envelope("box.put", put), envelope("box.at", at))
@@ -127,13 +127,13 @@ class FuzzedCommandsTests {
     void a_state_is_restored_or_refused_and_then_nothing_has_changed_or_nothing_is_read_any_more() throws Exception {
         byte[][] valid = new byte[1][];
         context(Box.class).run(context -> {
-            Box box = (Box) BeanCheck.target(context.getBean(Box.class));
+            Box box = (Box) Proxies.target(context.getBean(Box.class));
             fill(box);
             valid[0] = context.getBean(SingleMemberNode.class).writeSnapshot();
         });
         context(Box.class).run(context -> {
             ReplicatedStateMachine machine = context.getBean(ReplicatedStateMachine.class);
-            Box box = (Box) BeanCheck.target(context.getBean(Box.class));
+            Box box = (Box) Proxies.target(context.getBean(Box.class));
             for (boolean sealed : new boolean[] {false, true}) {
                 Fuzz.target(sealed ? "sealed states" : "states", valid[0])
                         .oneOf(4)
@@ -168,7 +168,7 @@ class FuzzedCommandsTests {
     void an_element_that_the_container_of_today_does_not_take_is_refused_by_name_and_nothing_is_changed(String field) {
         byte[][] written = new byte[1][];
         context().withBean("box", TakesNull.class).run(context -> {
-            TakesNull box = (TakesNull) BeanCheck.target(context.getBean(TakesNull.class));
+            TakesNull box = (TakesNull) Proxies.target(context.getBean(TakesNull.class));
             if (field.equals("queue")) {
                 box.queue.add(null);
             } else {

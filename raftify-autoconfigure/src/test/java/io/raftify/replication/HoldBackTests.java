@@ -45,8 +45,8 @@ class HoldBackTests {
             Counter counter = context.getBean(Counter.class);
             SingleMemberNode node = context.getBean(SingleMemberNode.class);
             node.seenAs(withPeers(true, true, true));
-            node.announcedBy("n2", HoldBack.BUILD, build(1, "counter.add"));
-            node.announcedBy("n3", HoldBack.BUILD, build(2, "counter.add"));
+            node.announcedBy("n2", CommandAdmission.BUILD, build(1, "counter.add"));
+            node.announcedBy("n3", CommandAdmission.BUILD, build(2, "counter.add"));
 
             assertThatExceptionOfType(UnsupportedCommandException.class)
                     .isThrownBy(counter::add)
@@ -54,10 +54,10 @@ class HoldBackTests {
                     .withMessageContaining("the build of the application on n2 does not have it");
             assertThat(commands(node)).isEmpty();
 
-            node.announcedBy("n2", HoldBack.BUILD, build(2, "counter.add"));
+            node.announcedBy("n2", CommandAdmission.BUILD, build(2, "counter.add"));
             assertThat(counter.add()).isEqualTo(1);
 
-            node.announcedBy("n2", HoldBack.BUILD, build(1, "counter.add"));
+            node.announcedBy("n2", CommandAdmission.BUILD, build(1, "counter.add"));
             assertThat(counter.add())
                     .as("it is in the log now: n2 is parked, and holding it back would not help")
                     .isEqualTo(2);
@@ -68,12 +68,12 @@ class HoldBackTests {
     void aMemberThatWasNotHeardOfHoldsBackWhatWasNeverAppliedAndIsNamed() {
         context(Counter.class, Second.class).run(context -> {
             SingleMemberNode node = context.getBean(SingleMemberNode.class);
-            node.announcedBy("n2", HoldBack.BUILD, build(2, "counter.add", "second.add"));
-            node.announcedBy("n3", HoldBack.BUILD, build(2, "counter.add"));
+            node.announcedBy("n2", CommandAdmission.BUILD, build(2, "counter.add", "second.add"));
+            node.announcedBy("n3", CommandAdmission.BUILD, build(2, "counter.add"));
             node.seenAs(withPeers(true, true, true));
             assertThat(context.getBean(Counter.class).add()).isEqualTo(1);
 
-            node.announcedBy("n3", HoldBack.BUILD, null);
+            node.announcedBy("n3", CommandAdmission.BUILD, null);
             node.seenAs(withPeers(true, true, false));
             assertThat(context.getBean(Counter.class).add())
                     .as("applied before, so n3 has it or is parked")
@@ -89,7 +89,7 @@ class HoldBackTests {
                     .isThrownBy(() -> context.getBean(Second.class).add())
                     .withMessageContaining("does not know yet what was applied before");
 
-            node.announcedBy("n3", HoldBack.BUILD, build(2, "counter.add", "second.add"));
+            node.announcedBy("n3", CommandAdmission.BUILD, build(2, "counter.add", "second.add"));
             assertThat(context.getBean(Second.class).add()).isEqualTo(1);
         });
     }
@@ -99,7 +99,7 @@ class HoldBackTests {
         runner.run(context -> {
             SingleMemberNode node = context.getBean(SingleMemberNode.class);
             node.seenAs(withPeers(true, true, false));
-            node.announcedBy("n2", HoldBack.BUILD, new byte[] {1, 2, 3});
+            node.announcedBy("n2", CommandAdmission.BUILD, new byte[] {1, 2, 3});
 
             assertThatExceptionOfType(UnsupportedCommandException.class)
                     .isThrownBy(() -> context.getBean(Counter.class).add())
@@ -111,7 +111,7 @@ class HoldBackTests {
     @Test
     void whatWasAppliedStandsInSnapshots() throws Exception {
         runner.run(context -> {
-            AppliedCommands applied = context.getBean(ReplicatedBeans.class).appliedCommands();
+            AppliedCommands applied = context.getBean(ReplicatedBeans.class).parts().appliedCommands;
             context.getBean(Counter.class).add();
             byte[] written = write(applied);
             AppliedCommands other = new AppliedCommands(any -> true);
@@ -131,7 +131,7 @@ class HoldBackTests {
     void aBuildWithoutACommandDoesNotRestoreWhatTheCommandDidUnlessItWasRetired() {
         runner.run(context -> {
             context.getBean(Counter.class).add();
-            byte[] written = write(context.getBean(ReplicatedBeans.class).appliedCommands());
+            byte[] written = write(context.getBean(ReplicatedBeans.class).parts().appliedCommands);
 
             context(Former.class)
                     .run(former -> assertThatExceptionOfType(UnsupportedEntryException.class)
@@ -185,7 +185,7 @@ class HoldBackTests {
         context(Second.class, Outer.class).run(context -> {
             context.getBean(Outer.class).addToSecond();
 
-            AppliedCommands applied = context.getBean(ReplicatedBeans.class).appliedCommands();
+            AppliedCommands applied = context.getBean(ReplicatedBeans.class).parts().appliedCommands;
             assertThat(applied.contains(applied(context, Outer.class, "outer.add", 1)))
                     .isTrue();
             assertThat(applied.contains(applied(context, Second.class, "second.add", 1)))
@@ -219,7 +219,7 @@ class HoldBackTests {
     }
 
     private static Runnable read(ReplicatedBeans beans, byte[] written) throws IOException {
-        return beans.appliedCommands().read(new DataInputStream(new ByteArrayInputStream(written)));
+        return beans.parts().appliedCommands.read(new DataInputStream(new ByteArrayInputStream(written)));
     }
 
     private static Applied applied(ApplicationContext context, Class<?> bean, String command, int version) {

@@ -260,7 +260,7 @@ class KeyOrderTests {
     }
 
     private static void hear(AssertableApplicationContext context, AssertableApplicationContext peer) {
-        for (String part : List.of(HoldBack.BUILD, KeyOrders.PART)) {
+        for (String part : List.of(CommandAdmission.BUILD, KeyOrders.PART)) {
             node(context).announcedBy("n2", part, node(peer).announced("n1", part));
         }
     }
@@ -347,8 +347,11 @@ class KeyOrderTests {
 
             assertThat(beans.commands())
                     .hasSize(6)
-                    .filteredOn(command ->
-                            beans.build().keyOrders().recordedBy(command).isEmpty())
+                    .filteredOn(command -> beans.parts()
+                            .build()
+                            .keyOrders()
+                            .recordedBy(command)
+                            .isEmpty())
                     .extracting(ReplicatedMethod::command)
                     .containsExactly("byKey");
         });

@@ -53,7 +53,7 @@ class KeysOfAnyKindTests {
             books.set("in order", "after", null, true);
 
             Map<String, byte[]> digests = new StateDigests(
-                            context.getBean(ReplicatedBeans.class).state())
+                            context.getBean(ReplicatedBeans.class).parts().state)
                     .capture()
                     .digests();
             byte[] snapshot = context.getBean(SingleMemberNode.class).writeSnapshot();
@@ -77,7 +77,7 @@ class KeysOfAnyKindTests {
     private static void restored(byte[] snapshot, Seen seen) {
         context(Books.class).run(context -> {
             context.getBean(SingleMemberNode.class).restore(snapshot);
-            seen.in((Books) BeanCheck.target(context.getBean(Books.class)));
+            seen.in((Books) Proxies.target(context.getBean(Books.class)));
         });
     }
 

@@ -86,7 +86,7 @@ class LargeStateTests {
         public static void main(String[] args) {
             ReplicationTestSupport.context(Endless.class).run(context -> {
                 ReplicatedStateMachine machine = context.getBean(ReplicatedStateMachine.class);
-                Endless endless = (Endless) BeanCheck.target(context.getBean(Endless.class));
+                Endless endless = (Endless) Proxies.target(context.getBean(Endless.class));
                 endless.megabytes = 128;
 
                 Path file = Path.of(args[0]);

@@ -79,7 +79,7 @@ class LibraryBeanTests {
             latch.lock();
 
             // As after a restart while the peer is down.
-            node.announcedBy("n2", HoldBack.BUILD, null);
+            node.announcedBy("n2", CommandAdmission.BUILD, null);
             latch.unlock();
             assertThat(latch.isLocked()).isFalse();
         });
@@ -96,7 +96,7 @@ class LibraryBeanTests {
                     .isGreaterThan(100));
             assertThat(node.entries()).hasSize(1);
 
-            node.announcedBy("n2", HoldBack.BUILD, null);
+            node.announcedBy("n2", CommandAdmission.BUILD, null);
             Script.eventually(
                     () -> assertThat(context.getBean(Script.class).fired()).containsExactly("a"));
         });
@@ -238,6 +238,6 @@ class LibraryBeanTests {
     private static void peerHas(SingleMemberNode node, String... commands) {
         SortedMap<String, String> names = new TreeMap<>();
         Stream.of(commands).forEach(command -> names.put(ApplicationBuild.name(command, 1, CborCommandCodec.ID), ""));
-        node.announcedBy("n2", HoldBack.BUILD, PeerNames.toBytes(names));
+        node.announcedBy("n2", CommandAdmission.BUILD, PeerNames.toBytes(names));
     }
 }

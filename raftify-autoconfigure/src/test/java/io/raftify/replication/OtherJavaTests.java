@@ -84,11 +84,11 @@ class OtherJavaTests {
     }
 
     private static void lacksOnN2(AssertableApplicationContext context, String... names) {
-        SortedMap<String, String> there = HoldBack.javaNames();
+        SortedMap<String, String> there = CommandAdmission.javaNames();
         there.keySet().removeAll(List.of(names));
         SingleMemberNode node = context.getBean(SingleMemberNode.class);
-        node.announcedBy("n2", HoldBack.BUILD, node.announced("n1", HoldBack.BUILD));
-        node.announcedBy("n2", HoldBack.JAVA, PeerNames.toBytes(there));
+        node.announcedBy("n2", CommandAdmission.BUILD, node.announced("n1", CommandAdmission.BUILD));
+        node.announcedBy("n2", CommandAdmission.JAVA, PeerNames.toBytes(there));
         node.seenAs(HoldBackTests.with(true, List.of(HoldBackTests.peer("n2", true))));
     }
 

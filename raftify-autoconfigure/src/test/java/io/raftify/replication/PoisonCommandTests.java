@@ -113,22 +113,24 @@ class PoisonCommandTests {
     void theStateOfACommandThatFailsThisMemberIsCondemnedBeforeTheNextQueryCanSeeIt() {
         context(Cabinet.class).run(context -> {
             ReplicatedBeans beans = context.getBean(ReplicatedBeans.class);
-            CommandApplication application = new CommandApplication(beans, beans.watch());
-            CommandApplication.Prepared exhaust = application.prepare(
-                    1,
-                    "n1",
-                    CommandEnvelope.newBuilder()
-                            .setCommand("cabinet.exhaust")
-                            .setVersion(1)
-                            .setCodec(CborCommandCodec.ID)
-                            .setPayload(ByteString.copyFrom(new byte[] {(byte) 0x80}))
-                            .build());
+            CommandApplication application = beans.parts().commandApplication();
+            CommandReader.Prepared exhaust = beans.parts()
+                    .commandReader()
+                    .prepare(
+                            1,
+                            "n1",
+                            CommandEnvelope.newBuilder()
+                                    .setCommand("cabinet.exhaust")
+                                    .setVersion(1)
+                                    .setCodec(CborCommandCodec.ID)
+                                    .setPayload(ByteString.copyFrom(new byte[] {(byte) 0x80}))
+                                    .build());
 
             assertThatExceptionOfType(MemberBreakdownError.class)
                     .isThrownBy(() ->
                             application.run(exhaust, new AppliedContext(committed(1, new byte[0]), new byte[16])));
 
-            assertThat(beans.gate().broken()).contains("entry 1").contains("java.lang.OutOfMemoryError");
+            assertThat(beans.parts().gate.broken()).contains("entry 1").contains("java.lang.OutOfMemoryError");
             assertThatExceptionOfType(ReadUnavailableException.class)
                     .isThrownBy(() -> context.getBean(Cabinet.class).content());
         });
@@ -140,7 +142,7 @@ class PoisonCommandTests {
             Cabinet cabinet = context.getBean(Cabinet.class);
             cabinet.put("a", 1);
             CompletableFuture<@Nullable Void> query = CompletableFuture.runAsync(cabinet::look);
-            Cabinet itself = (Cabinet) BeanCheck.target(cabinet);
+            Cabinet itself = (Cabinet) Proxies.target(cabinet);
             await().atMost(Duration.ofSeconds(10)).until(() -> itself.looks);
             CompletableFuture<@Nullable Void> call = CompletableFuture.runAsync(() -> cabinet.put("b", 2));
             ReplicatedStateMachine machine = context.getBean(ReplicatedStateMachine.class);
@@ -182,7 +184,7 @@ class PoisonCommandTests {
                             () -> assertThat(output).contains("cabinet.hang", "Cabinet.hang(PoisonCommandTests"));
             assertThat(machine.inProgress()).isNotNull();
             assertThat(machine.inProgress().command()).isEqualTo("cabinet.hang");
-            ((Cabinet) BeanCheck.target(cabinet)).mayEnd.countDown();
+            ((Cabinet) Proxies.target(cabinet)).mayEnd.countDown();
             await().atMost(Duration.ofSeconds(10)).until(() -> machine.inProgress() == null);
 
             assertThat(output).doesNotContain("The command 'cabinet.put'");

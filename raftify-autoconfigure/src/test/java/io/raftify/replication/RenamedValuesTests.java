@@ -107,7 +107,7 @@ class RenamedValuesTests {
     }
 
     private static List<?> held(ApplicationContext context) {
-        return ((Holder<?>) BeanCheck.target(context.getBean(Holder.class))).values;
+        return ((Holder<?>) Proxies.target(context.getBean(Holder.class))).values;
     }
 
     @SuppressWarnings("unchecked")
@@ -119,7 +119,11 @@ class RenamedValuesTests {
             stored.set(new Stored(
                     node.writeSnapshot(),
                     node.committed().get(0),
-                    context.getBean(ReplicatedBeans.class).build().names().headMap("state")));
+                    context.getBean(ReplicatedBeans.class)
+                            .parts()
+                            .build()
+                            .names()
+                            .headMap("state")));
         });
         return stored.get();
     }

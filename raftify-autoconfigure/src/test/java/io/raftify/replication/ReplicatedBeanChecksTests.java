@@ -189,7 +189,7 @@ class ReplicatedBeanChecksTests {
     void aLinkedHashMapInTheOrderOfInsertionIsTakenAndLeftAsItIs() {
         context(OrderOfInsertion.class).run(context -> {
             assertThat(context).hasNotFailed();
-            OrderOfInsertion bean = (OrderOfInsertion) BeanCheck.target(context.getBean(OrderOfInsertion.class));
+            OrderOfInsertion bean = (OrderOfInsertion) Proxies.target(context.getBean(OrderOfInsertion.class));
             assertThat(bean.pages.keySet()).containsExactly("b", "a");
             assertThat(bean.bounded).isEmpty();
         });

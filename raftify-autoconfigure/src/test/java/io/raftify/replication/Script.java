@@ -33,7 +33,7 @@ class Script {
 
     static Script with(ApplicationContext context, Consumer<CommandContext> body) {
         Script proxy = context.getBean(Script.class);
-        ((Script) BeanCheck.target(proxy)).body = body;
+        ((Script) Proxies.target(proxy)).body = body;
         return proxy;
     }
 

@@ -14,22 +14,22 @@ class SessionTokenTests {
 
     @Test
     void itIsThereBetweenOpeningAndClosingAndNeverGoesBack() {
-        assertThat(SessionToken.current()).isNull();
+        assertThat(SessionPosition.current()).isNull();
         try (SessionToken position = SessionToken.begin()) {
-            assertThat(SessionToken.current()).isSameAs(position);
+            assertThat(SessionPosition.current()).isSameAs(position.position());
             assertThat(position.token()).isEqualTo("v1-0");
-            position.seen(7);
-            position.seen(5);
+            position.position().seen(7);
+            position.position().seen(5);
             assertThat(position.index()).isEqualTo(7);
         }
-        assertThat(SessionToken.current()).isNull();
+        assertThat(SessionPosition.current()).isNull();
     }
 
     @Test
     void aTokenIsTakenUpElsewhere() {
         String token;
         try (SessionToken position = SessionToken.resume(null)) {
-            position.seen(42);
+            position.position().seen(42);
             token = position.token();
         }
         try (SessionToken position = SessionToken.resume(" " + token)) {
@@ -43,19 +43,19 @@ class SessionTokenTests {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> SessionToken.resume(token))
                 .withMessageContaining("v1-42");
-        assertThat(SessionToken.current()).isNull();
+        assertThat(SessionPosition.current()).isNull();
     }
 
     @Test
     void oneInsideAnotherBeginsWhereThatStandsAndThatGoesOnWhereItEnds() {
         try (SessionToken outer = SessionToken.begin()) {
-            outer.seen(3);
+            outer.position().seen(3);
             try (SessionToken inner = SessionToken.resume("v1-2")) {
                 assertThat(inner.index()).isEqualTo(3);
-                inner.seen(9);
+                inner.position().seen(9);
                 assertThatIllegalStateException().isThrownBy(outer::close).withMessageContaining("still open");
             }
-            assertThat(SessionToken.current()).isSameAs(outer);
+            assertThat(SessionPosition.current()).isSameAs(outer.position());
             assertThat(outer.index()).isEqualTo(9);
         }
     }
@@ -64,10 +64,10 @@ class SessionTokenTests {
     void anotherThreadHasItOnlyWhereATaskWasWrapped() throws Exception {
         ExecutorService thread = Executors.newSingleThreadExecutor();
         try (SessionToken position = SessionToken.begin()) {
-            assertThat(thread.submit(SessionToken::current).get()).isNull();
-            assertThat(thread.submit(position.wrap(SessionToken::current)).get())
-                    .isSameAs(position);
-            assertThat(thread.submit(SessionToken::current).get()).isNull();
+            assertThat(thread.submit(SessionPosition::current).get()).isNull();
+            assertThat(thread.submit(position.wrap(SessionPosition::current)).get())
+                    .isSameAs(position.position());
+            assertThat(thread.submit(SessionPosition::current).get()).isNull();
             assertThat(thread.submit(() -> {
                                 try {
                                     position.close();
@@ -89,7 +89,7 @@ class SessionTokenTests {
         position.close();
         try (SessionToken next = SessionToken.begin()) {
             position.close();
-            assertThat(SessionToken.current()).isSameAs(next);
+            assertThat(SessionPosition.current()).isSameAs(next.position());
         }
     }
 }

@@ -201,7 +201,7 @@ class SharedObjectsTests {
 
     @SuppressWarnings("unchecked")
     private static <T> T target(T bean) {
-        return (T) BeanCheck.target(bean);
+        return (T) Proxies.target(bean);
     }
 
     static final class Order {

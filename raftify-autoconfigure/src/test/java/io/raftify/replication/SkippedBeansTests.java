@@ -60,7 +60,7 @@ class SkippedBeansTests {
     void atomicCommandInASpringPackageIsAnalyzed() {
         context(Shop.Till.class).run(context -> {
             ReplicatedBeans beans = context.getBean(ReplicatedBeans.class);
-            ReplicatedBean till = beans.beans().iterator().next();
+            ReplicatedBean till = beans.parts().catalog.beans().iterator().next();
             assertThat(CommandReach.of(
                                     till.target(),
                                     beans.commands().get(0),

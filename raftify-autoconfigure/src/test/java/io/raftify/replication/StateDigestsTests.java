@@ -230,7 +230,7 @@ class StateDigestsTests {
     }
 
     private static StateDigests of(ReplicatedBeans beans) {
-        return new StateDigests(beans.state());
+        return new StateDigests(beans.parts().state);
     }
 
     private static Map<String, String> hex(Map<String, byte[]> digests) {
@@ -244,7 +244,7 @@ class StateDigestsTests {
 
     @SuppressWarnings("unchecked")
     private static <T> T target(T bean) {
-        return (T) BeanCheck.target(bean);
+        return (T) Proxies.target(bean);
     }
 
     static class State {

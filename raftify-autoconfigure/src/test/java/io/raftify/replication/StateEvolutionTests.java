@@ -182,10 +182,12 @@ class StateEvolutionTests {
     void aPartOfTheLibraryThatThisVersionDoesNotKnowIsRefused() throws IOException {
         context().withBean("bean", Former.class).run(context -> {
             ReplicatedBeans beans = context.getBean(ReplicatedBeans.class);
-            byte[] snapshot = bytes(new StateImage(beans.state(), List.of(new Part("sessions"), new Part("leases"))));
+            byte[] snapshot =
+                    bytes(new StateImage(beans.parts().state, List.of(new Part("sessions"), new Part("leases"))));
 
             assertThatIOException()
-                    .isThrownBy(() -> restore(new StateImage(beans.state(), List.of(new Part("sessions"))), snapshot))
+                    .isThrownBy(
+                            () -> restore(new StateImage(beans.parts().state, List.of(new Part("sessions"))), snapshot))
                     .withMessageContaining("'leases' of the library");
         });
     }
@@ -194,10 +196,10 @@ class StateEvolutionTests {
     void whatIsTheLibrarysIsRestoredWithTheBeansOrNotAtAll() {
         context().withBean("bean", Former.class).run(context -> {
             ReplicatedBeans beans = context.getBean(ReplicatedBeans.class);
-            Former bean = (Former) BeanCheck.target(context.getBean(Former.class));
+            Former bean = (Former) Proxies.target(context.getBean(Former.class));
             Part first = new Part("first");
             Part second = new Part("second");
-            StateImage image = new StateImage(beans.state(), List.of(first, second));
+            StateImage image = new StateImage(beans.parts().state, List.of(first, second));
             first.value = 1;
             second.value = 2;
             bean.number = 3;
@@ -229,7 +231,7 @@ class StateEvolutionTests {
     private static <T> byte[] written(Class<T> type, Consumer<T> filling) {
         byte[][] snapshot = new byte[1][];
         context().withBean("bean", type).run(context -> {
-            filling.accept(type.cast(BeanCheck.target(context.getBean(type))));
+            filling.accept(type.cast(Proxies.target(context.getBean(type))));
             snapshot[0] = context.getBean(SingleMemberNode.class).writeSnapshot();
         });
         return snapshot[0];
@@ -241,13 +243,13 @@ class StateEvolutionTests {
                 .withBean(HistorySettings.class, ReplicationTestSupport.discarding(discarded))
                 .run(context -> {
                     context.getBean(SingleMemberNode.class).restore(snapshot);
-                    seen.accept(type.cast(BeanCheck.target(context.getBean(type))));
+                    seen.accept(type.cast(Proxies.target(context.getBean(type))));
                 });
     }
 
     private static void refused(Class<Former> type, byte[] snapshot, String message) {
         context().withBean("bean", type).run(context -> {
-            Former bean = (Former) BeanCheck.target(context.getBean(type));
+            Former bean = (Former) Proxies.target(context.getBean(type));
             bean.stock.put("mine", 1);
             bean.number = 9;
 

@@ -367,7 +367,7 @@ class StateExitsTests {
     @Test
     void aWatchedFieldIsCopied() {
         withClinic(context -> {
-            Clinic target = (Clinic) BeanCheck.target(context.getBean(Clinic.class));
+            Clinic target = (Clinic) Proxies.target(context.getBean(Clinic.class));
 
             edit(target.awaitFirst(context.getBean(StateWatch.class)).join());
         });

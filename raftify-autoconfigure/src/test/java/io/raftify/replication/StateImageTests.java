@@ -285,7 +285,7 @@ class StateImageTests {
 
     @SuppressWarnings("unchecked")
     private static <T> T target(T bean) {
-        return (T) BeanCheck.target(bean);
+        return (T) Proxies.target(bean);
     }
 
     record Seat(String row, int number) {}

@@ -215,7 +215,7 @@ class StatesFoundHardTests {
         context().withBean("bean", Customers.class).run(context -> {
             filling.accept(target(context.getBean(Customers.class)));
             digests.putAll(
-                    new StateDigests(context.getBean(ReplicatedBeans.class).state())
+                    new StateDigests(context.getBean(ReplicatedBeans.class).parts().state)
                             .capture()
                             .digests());
         });
@@ -240,7 +240,7 @@ class StatesFoundHardTests {
 
     @SuppressWarnings("unchecked")
     private static <T> T target(T bean) {
-        return (T) BeanCheck.target(bean);
+        return (T) Proxies.target(bean);
     }
 
     static class Any {

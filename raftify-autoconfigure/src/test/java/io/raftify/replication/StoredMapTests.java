@@ -265,7 +265,7 @@ class StoredMapTests {
     void digestsAreNotComparedAcrossAConstructorThatRewritesRows() {
         context(Names.class).run(context -> {
             Map<String, Long> layouts = new StateDigests(
-                            context.getBean(ReplicatedBeans.class).state())
+                            context.getBean(ReplicatedBeans.class).parts().state)
                     .forms().stream()
                             .collect(Collectors.toMap(form -> form.name().replaceAll(".*\\.", ""), FieldForm::layout));
             assertThat(layouts.get("before"))

@@ -169,7 +169,7 @@ class StreamedStateTests {
 
     @SuppressWarnings("unchecked")
     private static <T> T target(T bean) {
-        return (T) BeanCheck.target(bean);
+        return (T) Proxies.target(bean);
     }
 
     private static StateSnapshot written(List<String> lines) {

@@ -259,14 +259,14 @@ class StructureChangeTests {
             byte[] snapshot = before.getBean(SingleMemberNode.class).writeSnapshot();
             context().withBean("bean", Hashed.class).run(after -> {
                 after.getBean(SingleMemberNode.class).restore(snapshot);
-                assertThat(((Hashed) BeanCheck.target(after.getBean(Hashed.class))).prices)
+                assertThat(((Hashed) Proxies.target(after.getBean(Hashed.class))).prices)
                         .hasSize(2);
             });
             context().withBean("bean", Sorted.class).run(after -> {
                 assertThatExceptionOfType(IOException.class)
                         .isThrownBy(() -> after.getBean(SingleMemberNode.class).restore(snapshot))
                         .withMessageContainingAll("'prices'", "2 stored values would become 1");
-                assertThat(((Sorted) BeanCheck.target(after.getBean(Sorted.class))).prices)
+                assertThat(((Sorted) Proxies.target(after.getBean(Sorted.class))).prices)
                         .containsExactly(BigDecimal.TEN);
             });
         });
@@ -342,7 +342,7 @@ class StructureChangeTests {
                                     .apply(committed(1, entry)))
                             .withMessageContainingAll(
                                     "Argument 1 of command 'open'", "a UUID or bytes", "CommandUpcaster");
-                    assertThat(((ByText) BeanCheck.target(context.getBean(ByText.class))).opened)
+                    assertThat(((ByText) Proxies.target(context.getBean(ByText.class))).opened)
                             .isEmpty();
                 }));
     }
@@ -369,7 +369,7 @@ class StructureChangeTests {
                         .run(context -> {
                             try {
                                 context.getBean(ReplicatedStateMachine.class).apply(committed(1, entry));
-                                result[0] = ((NextVersion) BeanCheck.target(context.getBean(NextVersion.class))).opened;
+                                result[0] = ((NextVersion) Proxies.target(context.getBean(NextVersion.class))).opened;
                             } catch (UnsupportedEntryException parked) {
                                 result[0] = String.valueOf(parked.getMessage());
                             }

@@ -277,7 +277,7 @@ class TextThatIsNotUnicodeTests {
     }
 
     private static Names target(Names bean) {
-        return (Names) BeanCheck.target(bean);
+        return (Names) Proxies.target(bean);
     }
 
     record Seat(String row, int number, Optional<String> holder, Map<String, List<String>> notes) {

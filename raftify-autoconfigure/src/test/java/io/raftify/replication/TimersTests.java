@@ -239,7 +239,9 @@ class TimersTests {
             // As just after a restart: listeners run on another thread, and may not have been told yet.
             node.seenAs(HoldBackTests.with(true, List.of(HoldBackTests.peer("n2", true))));
             node.announcedQuietlyBy(
-                    "n2", HoldBack.BUILD, peer.getBean(SingleMemberNode.class).announced("n1", HoldBack.BUILD));
+                    "n2",
+                    CommandAdmission.BUILD,
+                    peer.getBean(SingleMemberNode.class).announced("n1", CommandAdmission.BUILD));
 
             Script.run(peer, command -> {});
             Script.with(context, command -> command.schedule("send", "a", HOUR));

@@ -51,8 +51,8 @@ class UpcastersTests {
         context(Texts.class, FromFirstOfTexts.class).run(context -> {
             String half = "half of a pair \ud83d";
             byte[] bytes = {0, 1, (byte) 0xff};
-            ReplicatedMethod before = ReplicatedMethod.of(
-                    "texts.add", 1, null, false, "texts", Texts.class, method(Texts.class, "before"));
+            ReplicatedMethod before =
+                    Signatures.of("texts.add", 1, null, false, "texts", Texts.class, method(Texts.class, "before"));
             apply(
                     context.getBean(ReplicatedStateMachine.class),
                     before,
@@ -133,12 +133,12 @@ class UpcastersTests {
     /** The object behind its proxy, whose fields are its own. */
     @SuppressWarnings("unchecked")
     private static <T> T target(T bean) {
-        return (T) BeanCheck.target(bean);
+        return (T) Proxies.target(bean);
     }
 
     /** As the build with that version wrote it. */
     private static void apply(ReplicatedStateMachine machine, int version, Object... arguments) {
-        ReplicatedMethod then = ReplicatedMethod.of(
+        ReplicatedMethod then = Signatures.of(
                 "orders.place",
                 version,
                 null,

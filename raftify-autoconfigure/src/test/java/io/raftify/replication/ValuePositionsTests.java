@@ -225,8 +225,10 @@ class ValuePositionsTests {
             check("exception field", value -> {
                 ReflectionTestUtils.setField(target, "in", value);
                 Exception thrown = Objects.requireNonNull(ReflectionTestUtils.invokeMethod(target, "thrown"));
-                ReplicatedMethod method = Objects.requireNonNull(
-                                context.getBean(ReplicatedBeans.class).command("result"))
+                ReplicatedMethod method = Objects.requireNonNull(context.getBean(ReplicatedBeans.class)
+                                .parts()
+                                .catalog
+                                .command("result"))
                         .method();
                 Exception rebuilt = BusinessExceptions.rebuild(method, BusinessExceptions.write(thrown));
                 if (rebuilt instanceof RemoteCommandException) {

@@ -1,6 +1,5 @@
 package io.raftify.replication.stored;
 
-import io.raftify.member.wire.Entry;
 import java.util.AbstractMap;
 import java.util.Collection;
 import java.util.Collections;

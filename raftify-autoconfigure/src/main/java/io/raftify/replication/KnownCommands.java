@@ -1,0 +1,22 @@
+package io.raftify.replication;
+
+import io.raftify.replication.upgrade.AppliedCommands.Applied;
+import java.util.function.Supplier;
+
+/** Decides whether this version of the application can take over the state that a past command left in a snapshot. */
+record KnownCommands(
+        BeanCatalog catalog, TaskHandlers tasks, Supplier<ApplicationBuild> build, Supplier<RetiredBeans> retired) {
+
+    /** Of a command within another one, only the bean must be there: the outer command's build decides what was called. */
+    boolean canHold(Applied applied) {
+        if (build.get().isRetired(applied.command()) || retired.get().contains(applied.bean())) {
+            return true;
+        }
+        if (applied.isTask()) {
+            return tasks.has(applied.command());
+        }
+        BeanCatalog.Target command = catalog.command(applied.command());
+        boolean known = command != null && applied.version() <= command.method().version();
+        return (applied.isWithin() || known) && catalog.hasBean(applied.bean());
+    }
+}

@@ -1,0 +1,180 @@
+package io.raftify.replication;
+
+import io.raftify.node.RaftNode;
+import io.raftify.node.StateMachine;
+import io.raftify.replication.divergence.Checkpoints;
+import io.raftify.replication.divergence.Divergence;
+import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.state.ApplicationState;
+import io.raftify.replication.state.StateDigests;
+import io.raftify.replication.upgrade.AppliedCommands;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.util.function.SingletonSupplier;
+
+/**
+ * Creates the parts of the runtime of one application context and connects them. Each part receives only its collaborators; this class is
+ * visible to the entry points alone.
+ */
+final class ReplicationParts {
+
+    private static final HistorySettings NO_HISTORY = new HistorySettings(null, 0, Set.of(), Duration.ZERO);
+
+    /** The application context, and its beans that are looked up when they are first needed. */
+    record Context(
+            ConfigurableListableBeanFactory beanFactory,
+            ObjectProvider<RaftNode> node,
+            ObjectProvider<ReplicationSettings> settings,
+            ObjectProvider<CallObserver> observers,
+            ObjectProvider<CommandListener> listeners) {}
+
+    /** The parts that are derived from the beans, and so exist only after the start. */
+    private record Analysis(ApplicationBuild build, AtomicScopes scopes) {}
+
+    final BeanCatalog catalog = new BeanCatalog();
+    final StateGate gate = new StateGate();
+    final TaskHandlers tasks = new TaskHandlers();
+    final CommandWatch watch = new CommandWatch();
+    final Divergence divergence = new Divergence(gate::condemn, gate::mended);
+    final Codecs codecs;
+    final ApplicationState state;
+    final AfterApply afterApply;
+    final AppliedCommands appliedCommands;
+    final CommandAdmission admission;
+    final DataLossCheck dataLoss;
+    final OutcomeReader outcomeReader;
+    final OutcomeResolver outcomes;
+    final BeanStatistics statistics;
+
+    /** Shared by the beans' proxies and the timers. It needs the member, so it is created at the first command. */
+    final Supplier<CommandCaller> commandCaller = SingletonSupplier.of(this::newCommandCaller);
+
+    private final Context context;
+    private final RollbackPolicy rollback;
+    private final StateExits exits = new StateExits(gate);
+    private final ThrownHere thrownHere = new ThrownHere(exits);
+    private final BeanDiscovery discovery;
+    private volatile RetiredBeans retired = new RetiredBeans(List.of());
+    private volatile @Nullable Analysis analysis;
+
+    /** @param stateMachineType the state machine that applies the commands of the beans */
+    ReplicationParts(
+            Context context,
+            Codecs codecs,
+            CborFormat stateFormat,
+            ProxiedBeans proxied,
+            RollbackPolicy rollback,
+            Class<? extends StateMachine> stateMachineType) {
+        this.context = context;
+        this.codecs = codecs;
+        this.rollback = rollback;
+        this.state = new ApplicationState(stateFormat, gate);
+        this.afterApply = new AfterApply(gate, exits);
+        KnownCommands known = new KnownCommands(catalog, tasks, this::build, this::retired);
+        this.appliedCommands = new AppliedCommands(known::canHold, command -> retired.skips(command));
+        // The admission needs the member for every command, so the lookup is cached.
+        this.admission = new CommandAdmission(
+                SingletonSupplier.of(context.node()::getIfAvailable),
+                catalog,
+                state,
+                codecs,
+                tasks,
+                appliedCommands,
+                this::build);
+        this.dataLoss = new DataLossCheck(appliedCommands, this::historySettings);
+        this.outcomeReader = new OutcomeReader(codecs);
+        this.outcomes = new OutcomeResolver(context.node(), context.settings(), catalog, gate, outcomeReader);
+        this.statistics = new BeanStatistics(catalog, state);
+        this.discovery =
+                new BeanDiscovery(context.beanFactory(), codecs, state, rollback, tasks, proxied, stateMachineType);
+    }
+
+    /** Finds and analyzes the beans, and announces them to the other members. Calls are accepted from then on. */
+    void start() {
+        ConfigurableListableBeanFactory beanFactory = context.beanFactory();
+        BeanCatalog.Contents found = discovery.discover();
+        retired = RetiredBeans.of(beanFactory, found.beans());
+        exits.begin(found.beans(), beanFactory);
+        AtomicScopes scopes = new AtomicScopes(state, found.beans());
+        ApplicationBuild build =
+                ApplicationBuild.of(beanFactory, found.commands(), found.beans(), codecs, state.format());
+        tasks.names().forEach(task -> build.names().put(TaskHandlers.announcedName(task), ""));
+        analysis = new Analysis(build, scopes);
+        catalog.publish(found);
+        admission.announce();
+    }
+
+    ApplicationBuild build() {
+        return analysis().build();
+    }
+
+    RetiredBeans retired() {
+        return retired;
+    }
+
+    HistorySettings historySettings() {
+        return retired.addTo(
+                context.beanFactory().getBeanProvider(HistorySettings.class).getIfAvailable(() -> NO_HISTORY));
+    }
+
+    MethodInterceptor interceptor() {
+        return new ReplicatedMethodInterceptor(
+                new BeanCalls(catalog, exits),
+                new CallRules(tasks, afterApply),
+                gate,
+                exits,
+                appliedCommands,
+                commandCaller,
+                SingletonSupplier.of(this::newQueryCaller));
+    }
+
+    CommandReader commandReader() {
+        return new CommandReader(catalog, codecs, this::build, dataLoss, watch);
+    }
+
+    CommandApplication commandApplication() {
+        TimerAccess timers = new TimerAccess(tasks, appliedCommands, admission::isAnnouncedByPeer);
+        return new CommandApplication(state, gate, () -> analysis().scopes(), timers, thrownHere, watch);
+    }
+
+    History history(StateDigests digests, Checkpoints checkpoints) {
+        return new History(
+                catalog.beans(), state, gate, build().keyOrders(), dataLoss, historySettings(), digests, checkpoints);
+    }
+
+    private CommandCaller newCommandCaller() {
+        CommandWriter writer =
+                new CommandWriter(codecs.primary(), state, admission, analysis().scopes(), build());
+        return new CommandCaller(
+                        context.node().getIfAvailable(),
+                        admission,
+                        writer,
+                        outcomeReader,
+                        thrownHere,
+                        rollback,
+                        context.settings().getObject().proposalTimeout(),
+                        outcomes,
+                        context.listeners().orderedStream().toList())
+                .observedBy(context.observers().orderedStream().toList());
+    }
+
+    private QueryCaller newQueryCaller() {
+        return new QueryCaller(
+                        context.node().getIfAvailable(),
+                        admission,
+                        gate,
+                        context.settings().getObject().readTimeout())
+                .observedBy(context.observers().orderedStream().toList(), statistics);
+    }
+
+    private Analysis analysis() {
+        return Objects.requireNonNull(analysis, "The replicated beans are not known yet");
+    }
+}

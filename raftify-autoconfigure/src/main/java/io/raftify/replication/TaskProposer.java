@@ -1,0 +1,14 @@
+package io.raftify.replication;
+
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Proposes the commands that fire timers and complete effects. */
+interface TaskProposer {
+
+    /** Proposes the command without waiting for its outcome. */
+    CompletableFuture<?> propose(ReplicatedMethod command, @Nullable Object[] arguments);
+
+    /** Why the command cannot be proposed now; null if it can. */
+    @Nullable String heldBack(ReplicatedMethod command);
+}
