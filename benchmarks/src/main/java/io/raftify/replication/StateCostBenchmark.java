@@ -4,6 +4,7 @@ import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.replication.state.StateDigests;
 import io.raftify.replication.state.StateImage;
+import io.raftify.replication.support.Proxies;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;

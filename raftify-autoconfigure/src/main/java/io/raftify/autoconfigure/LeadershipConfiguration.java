@@ -3,7 +3,7 @@ package io.raftify.autoconfigure;
 import io.raftify.leadership.LeaderOnlyAdvisor;
 import io.raftify.leadership.Leadership;
 import io.raftify.node.RaftNode;
-import io.raftify.replication.LeaderOnlyCheck;
+import io.raftify.replication.scan.LeaderOnlyCheck;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;

@@ -2,6 +2,7 @@ package io.raftify.replication;
 
 import io.raftify.node.OutcomeUnknownException;
 import io.raftify.node.ProposalRejectedException;
+import io.raftify.replication.call.OutcomeResolver;
 import org.jspecify.annotations.Nullable;
 
 /**

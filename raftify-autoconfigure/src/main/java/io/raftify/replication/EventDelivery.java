@@ -1,6 +1,8 @@
 package io.raftify.replication;
 
 import io.raftify.node.RaftNode;
+import io.raftify.replication.events.AfterApply;
+import io.raftify.replication.events.IsolatedListeners;
 import java.util.concurrent.atomic.AtomicLong;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.context.ApplicationContext;

@@ -1,8 +1,11 @@
 package io.raftify.replication;
 
 import io.raftify.node.RaftNode;
+import io.raftify.replication.admission.CommandAdmission;
 import io.raftify.replication.divergence.Divergence;
 import io.raftify.replication.divergence.DivergenceWatch;
+import io.raftify.replication.replay.CommandRate;
+import io.raftify.replication.replay.History;
 import io.raftify.replication.replay.ReplayRecord;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;

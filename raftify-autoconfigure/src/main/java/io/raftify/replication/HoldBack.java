@@ -1,6 +1,7 @@
 package io.raftify.replication;
 
 import io.raftify.node.RaftNodeListener;
+import io.raftify.replication.admission.CommandAdmission;
 import org.jspecify.annotations.Nullable;
 
 /**

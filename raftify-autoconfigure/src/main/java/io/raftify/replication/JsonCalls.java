@@ -1,6 +1,14 @@
 package io.raftify.replication;
 
+import io.raftify.replication.call.CallProgress;
+import io.raftify.replication.call.CallRules;
+import io.raftify.replication.json.JsonArguments;
 import io.raftify.replication.json.RemoteJson;
+import io.raftify.replication.model.BeanCatalog;
+import io.raftify.replication.model.ReactiveResult;
+import io.raftify.replication.model.ReplicatedBean;
+import io.raftify.replication.model.ResultForm;
+import io.raftify.replication.support.CallScope;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.ArrayList;

@@ -2,6 +2,9 @@ package io.raftify.replication;
 
 import io.raftify.node.ClusterClock;
 import io.raftify.node.ReadUnavailableException;
+import io.raftify.replication.model.StateGate;
+import io.raftify.replication.timers.TaskCounts;
+import io.raftify.replication.timers.TaskHandlers;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

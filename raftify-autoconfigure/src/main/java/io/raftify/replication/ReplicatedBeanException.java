@@ -1,5 +1,6 @@
 package io.raftify.replication;
 
+import io.raftify.replication.support.Declarations;
 import java.lang.reflect.Method;
 import org.jspecify.annotations.Nullable;
 

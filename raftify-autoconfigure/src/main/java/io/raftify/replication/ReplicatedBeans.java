@@ -1,5 +1,6 @@
 package io.raftify.replication;
 
+import io.raftify.replication.scan.OtherContexts;
 import java.util.List;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 

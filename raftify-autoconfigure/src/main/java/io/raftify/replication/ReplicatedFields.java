@@ -1,5 +1,8 @@
 package io.raftify.replication;
 
+import io.raftify.replication.model.BeanCatalog;
+import io.raftify.replication.model.ReplicatedBean;
+import io.raftify.replication.outcome.OutcomeReader;
 import io.raftify.replication.state.ApplicationState;
 import io.raftify.replication.state.StateDigests;
 import io.raftify.replication.wire.CommandOutcome;

@@ -2,6 +2,7 @@ package io.raftify.replication;
 
 import io.raftify.annotation.CommandContext;
 import io.raftify.annotation.IdempotencyKey;
+import io.raftify.replication.support.Declarations;
 import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.time.Duration;

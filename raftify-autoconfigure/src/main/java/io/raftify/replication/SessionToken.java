@@ -1,5 +1,6 @@
 package io.raftify.replication;
 
+import io.raftify.replication.support.SessionPosition;
 import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

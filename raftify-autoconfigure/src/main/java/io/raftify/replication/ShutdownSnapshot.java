@@ -3,6 +3,7 @@ package io.raftify.replication;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.RaftNode;
 import io.raftify.node.Role;
+import io.raftify.replication.admission.CommandAdmission;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;

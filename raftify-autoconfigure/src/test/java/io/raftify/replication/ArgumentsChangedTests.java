@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import io.raftify.annotation.CommandContext;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedState;
+import io.raftify.replication.admission.CommandAdmission;
 import io.raftify.replication.encoding.WrittenForms;
 import io.raftify.testnode.SingleMemberNode;
 import java.util.List;

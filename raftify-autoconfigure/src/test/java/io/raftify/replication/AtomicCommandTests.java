@@ -10,6 +10,7 @@ import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.fuzz.Fuzz;
 import io.raftify.node.StateSnapshot;
+import io.raftify.replication.support.Proxies;
 import io.raftify.replication.wire.CommandEnvelope;
 import io.raftify.testnode.SingleMemberNode;
 import java.io.IOException;

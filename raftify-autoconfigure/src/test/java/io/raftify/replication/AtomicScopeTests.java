@@ -9,6 +9,7 @@ import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.node.StateSnapshot;
+import io.raftify.replication.support.Proxies;
 import io.raftify.replication.wire.CommandEnvelope;
 import io.raftify.replication.wire.CommandOutcome;
 import io.raftify.testnode.SingleMemberNode;

@@ -12,6 +12,7 @@ import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.node.OutcomeUnknownException;
 import io.raftify.node.UnsupportedEntryException;
+import io.raftify.replication.admission.CommandAdmission;
 import io.raftify.testnode.SingleMemberNode;
 import java.util.ArrayList;
 import java.util.List;

@@ -11,6 +11,8 @@ import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.node.CommittedCommand;
+import io.raftify.replication.apply.AppliedContext;
+import io.raftify.replication.support.Proxies;
 import io.raftify.testnode.SingleMemberNode;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -11,6 +11,7 @@ import io.raftify.annotation.ReplicatedState;
 import io.raftify.node.NodeStoppedException;
 import io.raftify.node.PeerStatus;
 import io.raftify.node.RaftNode;
+import io.raftify.replication.admission.CommandAdmission;
 import io.raftify.replication.divergence.DivergenceWatch;
 import io.raftify.replication.upgrade.PeerNames;
 import io.raftify.replication.wire.DigestReport;

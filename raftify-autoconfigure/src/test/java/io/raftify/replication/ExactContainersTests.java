@@ -9,6 +9,7 @@ import io.raftify.annotation.ReplicatedState;
 import io.raftify.fuzz.Fuzz;
 import io.raftify.replication.state.StateDigests;
 import io.raftify.replication.state.UnwritableStateException;
+import io.raftify.replication.support.Proxies;
 import io.raftify.testnode.SingleMemberNode;
 import java.time.DayOfWeek;
 import java.util.ArrayDeque;

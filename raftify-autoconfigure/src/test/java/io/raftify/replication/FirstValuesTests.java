@@ -8,6 +8,7 @@ import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.node.ReadUnavailableException;
+import io.raftify.replication.admission.CommandAdmission;
 import io.raftify.replication.upgrade.PeerNames;
 import io.raftify.testnode.SingleMemberNode;
 import java.time.Instant;

@@ -14,6 +14,9 @@ import io.raftify.node.PeerStatus;
 import io.raftify.node.ReadUnavailableException;
 import io.raftify.node.Role;
 import io.raftify.node.UnsupportedEntryException;
+import io.raftify.replication.admission.ApplicationBuild;
+import io.raftify.replication.admission.CommandAdmission;
+import io.raftify.replication.codec.CborCommandCodec;
 import io.raftify.replication.upgrade.AppliedCommands;
 import io.raftify.replication.upgrade.AppliedCommands.Applied;
 import io.raftify.replication.upgrade.PeerNames;
@@ -35,7 +38,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /** Which commands a member lets into the log, by what it knows of two others. */
-class HoldBackTests {
+public class HoldBackTests {
 
     private final ApplicationContextRunner runner = context(Counter.class);
 
@@ -241,7 +244,7 @@ class HoldBackTests {
         return with(caughtUp, List.of(peer("n2", n2Heard), peer("n3", n3Heard)));
     }
 
-    static UnaryOperator<NodeStatus> with(boolean caughtUp, List<PeerStatus> peers) {
+    public static UnaryOperator<NodeStatus> with(boolean caughtUp, List<PeerStatus> peers) {
         return status -> new NodeStatus(
                 status.nodeId(),
                 status.clusterName(),
@@ -263,7 +266,7 @@ class HoldBackTests {
                 status.parked());
     }
 
-    static PeerStatus peer(String name, boolean heard) {
+    public static PeerStatus peer(String name, boolean heard) {
         return new PeerStatus(
                 name,
                 true,

@@ -8,6 +8,7 @@ import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.fuzz.CollidingNames;
 import io.raftify.replication.state.StateDigests;
+import io.raftify.replication.support.Proxies;
 import io.raftify.testnode.SingleMemberNode;
 import java.util.ArrayList;
 import java.util.Arrays;

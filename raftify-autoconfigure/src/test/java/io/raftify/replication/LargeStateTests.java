@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.node.StateSnapshot;
+import io.raftify.replication.support.Proxies;
 import io.raftify.testnode.OtherJvm;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;

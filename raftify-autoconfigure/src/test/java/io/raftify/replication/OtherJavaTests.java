@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import com.google.protobuf.ByteString;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedState;
+import io.raftify.replication.admission.CommandAdmission;
 import io.raftify.replication.upgrade.PeerNames;
 import io.raftify.replication.wire.CommandEnvelope;
 import io.raftify.testnode.SingleMemberNode;

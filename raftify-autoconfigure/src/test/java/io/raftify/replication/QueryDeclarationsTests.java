@@ -10,6 +10,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.node.ReadBound;
+import io.raftify.replication.model.Freshness;
+import io.raftify.replication.model.ReplicatedBean;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;

@@ -9,6 +9,7 @@ import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.node.CommittedCommand;
 import io.raftify.node.UnsupportedEntryException;
+import io.raftify.replication.support.Proxies;
 import io.raftify.testnode.SingleMemberNode;
 import java.io.ByteArrayInputStream;
 import java.util.ArrayList;

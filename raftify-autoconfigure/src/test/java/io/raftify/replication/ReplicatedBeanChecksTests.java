@@ -10,6 +10,7 @@ import io.raftify.node.CommittedCommand;
 import io.raftify.node.StateMachine;
 import io.raftify.node.StateSnapshot;
 import io.raftify.node.StoredSnapshot;
+import io.raftify.replication.support.Proxies;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.Collections;

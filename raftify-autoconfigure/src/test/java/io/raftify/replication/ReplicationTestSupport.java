@@ -15,11 +15,11 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /** Contexts with replicated beans in front of a member of a cluster of one. */
-final class ReplicationTestSupport {
+public final class ReplicationTestSupport {
 
     private ReplicationTestSupport() {}
 
-    static ApplicationContextRunner context(Class<?>... beans) {
+    public static ApplicationContextRunner context(Class<?>... beans) {
         return new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(AopAutoConfiguration.class))
                 .withUserConfiguration(ReplicationConfiguration.class, Member.class)

@@ -7,6 +7,7 @@ import io.raftify.annotation.ReadConsistency;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
+import io.raftify.replication.support.Proxies;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +20,7 @@ import org.springframework.context.ApplicationContext;
 
 /** A replicated bean whose commands run the code that a test supplies. */
 @NullMarked
-class Script {
+public class Script {
 
     @ReplicatedState
     private final List<String> fired = new ArrayList<>();
@@ -27,11 +28,11 @@ class Script {
     private volatile Consumer<CommandContext> body = context -> {};
 
     /** Runs the body as a command. */
-    static void run(ApplicationContext context, Consumer<CommandContext> body) {
+    public static void run(ApplicationContext context, Consumer<CommandContext> body) {
         with(context, body).plain(null);
     }
 
-    static Script with(ApplicationContext context, Consumer<CommandContext> body) {
+    public static Script with(ApplicationContext context, Consumer<CommandContext> body) {
         Script proxy = context.getBean(Script.class);
         ((Script) Proxies.target(proxy)).body = body;
         return proxy;
@@ -58,7 +59,7 @@ class Script {
         return List.copyOf(fired);
     }
 
-    static void eventually(ThrowingRunnable assertion) {
+    public static void eventually(ThrowingRunnable assertion) {
         await().atMost(Duration.ofSeconds(60))
                 .pollInterval(Duration.ofMillis(5))
                 .untilAsserted(assertion);

@@ -7,6 +7,7 @@ import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.node.StateSnapshot;
 import io.raftify.replication.state.StateDigests;
+import io.raftify.replication.support.Proxies;
 import io.raftify.testnode.SingleMemberNode;
 import java.io.InputStream;
 import java.util.AbstractSet;

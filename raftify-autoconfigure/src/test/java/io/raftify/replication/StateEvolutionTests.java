@@ -10,6 +10,7 @@ import io.raftify.annotation.ReplicatedState;
 import io.raftify.node.UnsupportedEntryException;
 import io.raftify.replication.state.LibraryState;
 import io.raftify.replication.state.StateImage;
+import io.raftify.replication.support.Proxies;
 import io.raftify.testnode.SingleMemberNode;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;

@@ -12,6 +12,7 @@ import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.node.RaftNode;
 import io.raftify.node.StateSnapshot;
+import io.raftify.replication.support.Proxies;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

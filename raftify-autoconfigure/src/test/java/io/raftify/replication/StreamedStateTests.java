@@ -12,6 +12,7 @@ import io.raftify.annotation.ReplicatedState;
 import io.raftify.node.ReadUnavailableException;
 import io.raftify.node.StateSnapshot;
 import io.raftify.node.UnsupportedEntryException;
+import io.raftify.replication.support.Proxies;
 import io.raftify.testnode.SingleMemberNode;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;

@@ -18,6 +18,8 @@ import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.encoding.ContainerKind;
 import io.raftify.replication.encoding.Conversions;
 import io.raftify.replication.encoding.UnfitValueException;
+import io.raftify.replication.outcome.ExceptionFields;
+import io.raftify.replication.support.Proxies;
 import io.raftify.testnode.SingleMemberNode;
 import java.io.IOException;
 import java.math.BigDecimal;

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import com.google.protobuf.ByteString;
 import io.raftify.replication.encoding.SupportedValues;
 import io.raftify.replication.encoding.SupportedValues.Supported;
+import io.raftify.replication.outcome.BusinessExceptions;
 import io.raftify.testnode.SingleMemberNode;
 import java.io.IOException;
 import java.math.BigDecimal;

@@ -1,7 +1,4 @@
-/**
- * How members find out that their states differ, and which of them is the odd one: digests at the same entries, and a vote
- * over them. Seen by {@code io.raftify.replication} alone.
- */
+/** Compares digests of the state between members at the same entries, and finds the member that has diverged. */
 @NullMarked
 package io.raftify.replication.divergence;
 

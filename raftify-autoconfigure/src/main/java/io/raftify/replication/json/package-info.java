@@ -1,4 +1,7 @@
-/** Adapts the application's JSON mapper to remote calls, so that it does not alter or drop values silently. Internal. */
+/**
+ * Reads the arguments and writes the results of remote calls, so that the application's JSON mapper does not alter or
+ * drop values silently.
+ */
 @NullMarked
 package io.raftify.replication.json;
 

@@ -1,4 +1,7 @@
-/** Records what applying the log produced, and checks a later replay against that record. */
+/**
+ * Protects stored data from edited code: records what applying the log produced, checks a later replay against that
+ * record, and rejects the loss of stored fields.
+ */
 @NullMarked
 package io.raftify.replication.replay;
 

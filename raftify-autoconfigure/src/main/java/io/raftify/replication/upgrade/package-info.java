@@ -1,7 +1,4 @@
-/**
- * How the builds of the application that the members run differ, and which commands were applied already.
- * Seen by {@code io.raftify.replication} alone.
- */
+/** Compares what the members announce about their versions, and records which commands have been applied. */
 @NullMarked
 package io.raftify.replication.upgrade;
 

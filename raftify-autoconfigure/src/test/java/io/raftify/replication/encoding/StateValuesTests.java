@@ -24,7 +24,7 @@ class StateValuesTests {
     private final CborFormat equality = plain.forEquality();
 
     @ParameterizedTest
-    @MethodSource("io.raftify.replication.CborCommandCodecTests#values")
+    @MethodSource("io.raftify.replication.codec.CborCommandCodecTests#values")
     void aValueComesBackEqual(Type declared, Object value) throws Exception {
         ResolvableType type = ResolvableType.forType(declared);
 
@@ -60,7 +60,7 @@ class StateValuesTests {
     }
 
     @ParameterizedTest
-    @MethodSource("io.raftify.replication.CborCommandCodecTests#values")
+    @MethodSource("io.raftify.replication.codec.CborCommandCodecTests#values")
     void anEqualValueIsHashedAlike(Type declared, Object value) throws Exception {
         ResolvableType type = ResolvableType.forType(declared);
         Object copy = plain.reader(type).readValue(plain.writer(type).writeValueAsBytes(value));

@@ -1,0 +1,402 @@
+package io.raftify.replication.admission;
+
+import io.raftify.node.NodeStatus;
+import io.raftify.node.PeerStatus;
+import io.raftify.node.RaftNode;
+import io.raftify.node.RaftNodeListener;
+import io.raftify.replication.ReplicatedMethod;
+import io.raftify.replication.UnsupportedCommandException;
+import io.raftify.replication.codec.Codecs;
+import io.raftify.replication.encoding.JavaNames;
+import io.raftify.replication.model.BeanCatalog;
+import io.raftify.replication.model.ReplicatedBean;
+import io.raftify.replication.state.ApplicationState;
+import io.raftify.replication.state.StateDigests;
+import io.raftify.replication.timers.TaskHandlers;
+import io.raftify.replication.upgrade.AppliedCommands;
+import io.raftify.replication.upgrade.AppliedCommands.Applied;
+import io.raftify.replication.upgrade.PeerFeature;
+import io.raftify.replication.upgrade.PeerKeyOrders;
+import io.raftify.replication.upgrade.PeerNames;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
+
+/** Holds a command back until every member is known to be able to apply it; {@code HoldBack} describes the rules. Thread-safe. */
+public final class CommandAdmission implements RaftNodeListener {
+
+    /** Under which name members announce what their builds have. */
+    public static final String BUILD = "build";
+
+    /** Under which name members announce which time zones and currencies they know. */
+    public static final String JAVA = "java";
+
+    /** Under which name members announce with which values the fields of their beans begin. */
+    public static final String FIRST_VALUES = "first-values";
+
+    private static final Logger log = LoggerFactory.getLogger(CommandAdmission.class);
+    private static final int SHOWN = 5;
+
+    private final Supplier<@Nullable RaftNode> node;
+    private final BeanCatalog catalog;
+    private final ApplicationState state;
+    private final Codecs codecs;
+    private final TaskHandlers tasks;
+    private final AppliedCommands appliedCommands;
+    private final Supplier<ApplicationBuild> build;
+    private final PeerNames builds = new PeerNames(BUILD, this::report);
+    private final PeerNames runtimes = new PeerNames(JAVA, CommandAdmission::reportRuntime);
+    private final PeerNames firstValues = new PeerNames(FIRST_VALUES, (peer, difference) -> {});
+
+    private final PeerFeature valueChecks = new PeerFeature("exact-values", BUILD);
+
+    /** Null until this member has announced its own. */
+    private volatile @Nullable PeerKeyOrders keyOrders;
+
+    /** @param node gives null if this application runs without a member */
+    public CommandAdmission(
+            Supplier<@Nullable RaftNode> node,
+            BeanCatalog catalog,
+            ApplicationState state,
+            Codecs codecs,
+            TaskHandlers tasks,
+            AppliedCommands appliedCommands,
+            Supplier<ApplicationBuild> build) {
+        this.node = node;
+        this.catalog = catalog;
+        this.state = state;
+        this.codecs = codecs;
+        this.tasks = tasks;
+        this.appliedCommands = appliedCommands;
+        this.build = build;
+    }
+
+    /** Tells the other members what this one has; before it starts, so that they learn it when they first hear of it. */
+    public void announce() {
+        RaftNode member = node.get();
+        if (member != null) {
+            keyOrders = new PeerKeyOrders(member, build.get().keyOrders().all());
+            builds.announce(member, build.get().names());
+            runtimes.announce(member, javaNames());
+            firstValues.announce(member, digests(state));
+            member.addListener(this);
+            valueChecks.announce(member);
+            member.addWarning("alteredValues", codecs.waiver()::warning);
+            member.addWarning("argumentsDiffer", this::argumentsWarning);
+        }
+    }
+
+    private @Nullable String argumentsWarning() {
+        return new TreeMap<>(builds.differences())
+                .entrySet().stream()
+                        .filter(peer -> !peer.getValue().differs().isEmpty())
+                        .findFirst()
+                        .map(
+                                peer -> "Every member rejects the "
+                                        + String.join(", the ", peer.getValue().differs())
+                                        + ", because " + peer.getKey()
+                                        + " declares other argument types under the same version. Increment the command's version and add a CommandUpcaster, or roll back the deployment.")
+                        .orElse(null);
+    }
+
+    /** Whether the members reject values that serialization would change, which release 6886a1ca does not. */
+    public boolean allMembersCheckValues(RaftNode member) {
+        return valueChecks.isOnAllMembers(member);
+    }
+
+    /** Of the state as it is now, by field. */
+    private static SortedMap<String, String> digests(ApplicationState state) {
+        SortedMap<String, String> digests = new TreeMap<>();
+        new StateDigests(state)
+                .capture()
+                .digests()
+                .forEach((field, digest) ->
+                        digests.put(state.comparableName(field), HexFormat.of().formatHex(digest)));
+        return digests;
+    }
+
+    /**
+     * Why the state must not be used yet: a field has its first value, and another one on another member. Null if it may. Whatever
+     * the state is after the first command is the same everywhere, since that brings along what its member began with.
+     */
+    public @Nullable String differentStart() {
+        if (!state.hasNew()) {
+            return null;
+        }
+        for (Map.Entry<String, PeerNames.Difference> peer :
+                firstValues.differences().entrySet()) {
+            for (String field : peer.getValue().differs()) {
+                if (state.isNew(field)) {
+                    return "the field '" + field + "' begins with another value on " + peer.getKey()
+                            + " than here. Let it begin with the same value on every member, and not with an id, a time or a"
+                            + " setting of its own; or let a command set it"
+                            + (state.isBegun() ? "" : ", as the first command does for all of them");
+                }
+            }
+        }
+        return null;
+    }
+
+    public static SortedMap<String, String> javaNames() {
+        SortedMap<String, String> names = new TreeMap<>();
+        JavaNames.known().forEach(name -> names.put(name, ""));
+        return names;
+    }
+
+    @Override
+    public void announced(String nodeId) {
+        RaftNode member = node.get();
+        if (member != null) {
+            builds.hear(member, nodeId);
+            runtimes.hear(member, nodeId);
+            firstValues.hear(member, nodeId);
+            Objects.requireNonNull(keyOrders).hear(nodeId);
+        }
+    }
+
+    private void report(String peer, PeerNames.Difference difference) {
+        if (!difference.lacks().isEmpty()) {
+            log.info(
+                    "The build of the application on {} does not have what this one has: {}. New commands are refused until"
+                            + " every member has them. The former build can come back until the first of them is committed",
+                    peer,
+                    String.join(", ", difference.lacks()));
+        } else if (difference.differs().isEmpty()) {
+            log.info("The build of the application on {} has now everything that this one has", peer);
+        }
+        difference.differs().forEach(command -> log.warn("The {}", otherArguments(command, List.of(peer))));
+    }
+
+    private static void reportRuntime(String peer, PeerNames.Difference difference) {
+        if (!difference.lacks().isEmpty()) {
+            log.warn(
+                    "The Java runtime of {} lacks {} time zones, currencies or rules that the one here has, such as {}."
+                            + " Commands with such a value are refused here, and what commands compute of local times may"
+                            + " differ. Run all members with the same JDK and time-zone data",
+                    peer,
+                    difference.lacks().size(),
+                    difference.lacks().stream().limit(SHOWN).toList());
+        }
+    }
+
+    /** Whether the member is known to run a build that has exactly what this one has. */
+    public boolean runsSameBuild(RaftNode member, String peer) {
+        return builds.areSame(member, peer);
+    }
+
+    /** Why calls of the command are refused on this member now, naming the members that lack it; null if they are not. */
+    public @Nullable String reason(ReplicatedMethod method) {
+        UnsupportedCommandException refusal = refusal(method);
+        return refusal == null ? null : refusal.getMessage();
+    }
+
+    /** @throws UnsupportedCommandException if some member is not known to be able to apply the command */
+    public void check(ReplicatedMethod method) {
+        UnsupportedCommandException refusal = refusal(method);
+        if (refusal != null) {
+            throw refusal;
+        }
+    }
+
+    /**
+     * A time zone or a currency that is new in the JDK here would stop the members that have an older one.
+     *
+     * @param written of the command's arguments, by the library's own codec
+     * @throws UnsupportedCommandException if there is one that some member's Java runtime is known to lack
+     */
+    public void checkNames(ReplicatedMethod method, byte[] written) {
+        for (Map.Entry<String, PeerNames.Difference> peer :
+                runtimes.differences().entrySet()) {
+            if (peer.getValue().lacks().isEmpty()) {
+                continue;
+            }
+            JsonNode arguments = state.format().readTree(written);
+            String name = JavaNames.find(peer.getValue().lacks(), method.argumentTypes(), arguments);
+            if (name != null) {
+                throw refused(
+                        method,
+                        "the " + method + " was given '" + name + "', which the Java runtime of " + peer.getKey()
+                                + " does not know. Run every member with the same JDK and time-zone data.",
+                        List.of(peer.getKey()),
+                        List.of());
+            }
+        }
+    }
+
+    private @Nullable UnsupportedCommandException refusal(ReplicatedMethod method) {
+        RaftNode member = node.get();
+        if (member == null) {
+            return null;
+        }
+        String different = state.isBegun() ? differentStart() : null;
+        if (different != null && !isLibraryInUse(method)) {
+            return refused(method, different, List.of(), List.of());
+        }
+        String codec = codecs.primary().id();
+        String command = ApplicationBuild.name(method.command(), method.version(), codec);
+        List<String> differing = new ArrayList<>();
+        builds.differences().forEach((peer, difference) -> {
+            if (difference.differs().contains(command)) {
+                differing.add(peer);
+            }
+        });
+        if (!differing.isEmpty()) {
+            return refused(method, "the " + otherArguments(command, differing), differing, List.of());
+        }
+        boolean isNew = !wasApplied(method);
+        UnsupportedCommandException refusal = isNew ? refusalOfNew(member, method, command) : null;
+        return refusal != null ? refusal : refusalOfKeyOrder(member, method, command, isNew);
+    }
+
+    private @Nullable UnsupportedCommandException refusalOfKeyOrder(
+            RaftNode member, ReplicatedMethod method, String command, boolean isNew) {
+        PeerKeyOrders peers = keyOrders;
+        KeyOrderCheck check = build.get().keyOrders();
+        if (peers == null || check.recordedBy(method).isEmpty()) {
+            return null;
+        }
+        // A member that has just changed the order must not make the others park, so it hears them first.
+        List<String> unheard = new ArrayList<>();
+        boolean reordered = state.isReordered();
+        if (reordered || isNew) {
+            for (PeerStatus peer : member.status().peers()) {
+                if (member.announced(peer.nodeId(), BUILD) == null) {
+                    unheard.add(peer.nodeId());
+                }
+                peers.hear(peer.nodeId());
+            }
+        }
+        Map<String, Set<String>> conflicts = new TreeMap<>(peers.conflicts());
+        conflicts.values().removeIf(fields -> !check.reaches(method, fields));
+        if (!conflicts.isEmpty()) {
+            String why = "the " + command + " is held back, since " + PeerKeyOrders.describe(conflicts);
+            return refused(method, why, List.copyOf(conflicts.keySet()), List.of());
+        }
+        if (!reordered) {
+            return null;
+        }
+        if (unheard.isEmpty()) {
+            state.reordered(false);
+            return null;
+        }
+        String members = String.join(", ", unheard);
+        return refused(
+                method,
+                "the " + command + " is held back, since this version has changed the order of some keys, and the"
+                        + " order on " + members + " is not known yet. Start " + members + " with this version.",
+                List.of(),
+                unheard);
+    }
+
+    private @Nullable UnsupportedCommandException refusalOfNew(
+            RaftNode member, ReplicatedMethod method, String command) {
+        boolean task = method.equals(TaskHandlers.COMPLETE) || tasks.timer(method.command()) != null;
+        if (task && method.version() == 1) {
+            // Every member that could apply the command that scheduled it has the handler.
+            return null;
+        }
+        boolean libraryInUse = isLibraryInUse(method);
+        List<ReplicatedMethod> together =
+                ReplicatedBean.isLibrary(method.beanClass()) ? commandsOf(method.beanName()) : List.of(method);
+        NodeStatus status = member.status();
+        List<String> lacking = new ArrayList<>();
+        List<String> unheard = new ArrayList<>();
+        for (PeerStatus peer : status.peers()) {
+            PeerNames.Difference difference = builds.hear(member, peer.nodeId());
+            if (difference == null) {
+                if (!task && !libraryInUse) {
+                    unheard.add(peer.nodeId());
+                }
+            } else if (libraryInUse) {
+                // A member that lacks an applied command is parked already.
+                if (difference.lacks().contains(command)
+                        && together.stream().noneMatch(each -> wasApplied(each) && lacks(difference, each))) {
+                    lacking.add(peer.nodeId());
+                }
+            } else if (together.stream().anyMatch(each -> lacks(difference, each))) {
+                lacking.add(peer.nodeId());
+            }
+        }
+        List<String> why = new ArrayList<>();
+        if (!lacking.isEmpty()) {
+            why.add("the build of the application on " + String.join(", ", lacking) + " does not have it");
+        }
+        if (!unheard.isEmpty()) {
+            why.add(String.join(", ", unheard) + (unheard.size() == 1 ? " has" : " have")
+                    + " not been heard of since this member started"
+                    + (status.caughtUp() ? "" : ", and it does not know yet what was applied before"));
+        }
+        if (why.isEmpty()) {
+            return null;
+        }
+        String remedy = lacking.isEmpty()
+                ? "Start " + String.join(", ", unheard) + "."
+                : "It is accepted as soon as every member runs a build that has it: deploy this one there.";
+        return refused(
+                method,
+                "the " + command + " is held back, since " + String.join(", and ", why) + ". " + remedy,
+                lacking,
+                unheard);
+    }
+
+    private boolean isLibraryInUse(ReplicatedMethod method) {
+        return ReplicatedBean.isLibrary(method.beanClass()) && appliedCommands.uses(method.beanName());
+    }
+
+    private List<ReplicatedMethod> commandsOf(String bean) {
+        return catalog.commands().stream()
+                .filter(each -> each.beanName().equals(bean))
+                .toList();
+    }
+
+    private boolean lacks(PeerNames.Difference peer, ReplicatedMethod method) {
+        return peer.lacks()
+                .contains(ApplicationBuild.name(
+                        method.command(), method.version(), codecs.primary().id()));
+    }
+
+    private boolean wasApplied(ReplicatedMethod method) {
+        return appliedCommands.contains(
+                new Applied(method.command(), method.version(), codecs.primary().id(), method.beanName()));
+    }
+
+    /** Called on the apply thread. The listener that hears announcements runs on another thread, and may be behind. */
+    public boolean isAnnouncedByPeer(String name) {
+        RaftNode member = node.get();
+        if (member != null) {
+            // The status takes a lock of the engine, whose holder may be waiting for the apply thread.
+            CompletableFuture.runAsync(
+                            () -> member.status().peers().forEach(peer -> builds.hear(member, peer.nodeId())))
+                    .completeOnTimeout(null, 1, TimeUnit.SECONDS)
+                    .join();
+        }
+        return builds.anyHas(name);
+    }
+
+    private static UnsupportedCommandException refused(
+            ReplicatedMethod method, String why, List<String> lacking, List<String> unheard) {
+        return new UnsupportedCommandException(
+                method.command(), method.version(), "Not proposed: " + why, lacking, unheard);
+    }
+
+    /** What differs, what follows, and what to do. */
+    private String otherArguments(String command, List<String> members) {
+        return command + " takes other arguments on " + String.join(", ", members)
+                + " than here, though both builds call them by one version. Here they are " + builds.form(command)
+                + ". Each build would misread what the other one writes, so the command is refused on every member. Count"
+                + " its version up where the arguments were changed, and add a CommandUpcaster for entries of this version;"
+                + " or go back to the former build.";
+    }
+}

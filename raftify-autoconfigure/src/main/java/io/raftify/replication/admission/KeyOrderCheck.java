@@ -1,0 +1,124 @@
+package io.raftify.replication.admission;
+
+import com.google.protobuf.ByteString;
+import io.raftify.node.UnsupportedEntryException;
+import io.raftify.replication.ReplicatedMethod;
+import io.raftify.replication.atomic.BeanFootprint;
+import io.raftify.replication.atomic.CommandReach;
+import io.raftify.replication.bytecode.CallGraph;
+import io.raftify.replication.model.ReplicatedBean;
+import io.raftify.replication.state.KeyOrders;
+import io.raftify.replication.timers.TimerTable;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.util.function.SingletonSupplier;
+
+/**
+ * Keeps a command from running with two key orders, as a poll of a queue would during a rollout that reorders its enum. The proposer
+ * records the orders that the command can reach in its entry, and a member that sorts differently parks. {@link CommandAdmission} avoids most of
+ * these entries, but not those that were committed while the member was down.
+ */
+@NullMarked
+public final class KeyOrderCheck {
+
+    private static final Logger log = LoggerFactory.getLogger(KeyOrderCheck.class);
+
+    private record Scope(List<ReplicatedBean> beans, ByteString orders) {
+
+        Scope(List<ReplicatedBean> beans) {
+            this(beans, ByteString.copyFrom(ordersOf(beans).toBytes()));
+        }
+    }
+
+    private static final Scope NONE = new Scope(List.of());
+
+    private final KeyOrders all;
+    private final Map<String, Scope> byCommand = new HashMap<>();
+    private volatile long replayedThrough;
+
+    KeyOrderCheck(Collection<ReplicatedBean> beans) {
+        List<ReplicatedBean> application = beans.stream()
+                .filter(bean -> !ReplicatedBean.isLibrary(bean.type()) && bean.type() != TimerTable.class)
+                .toList();
+        Scope sorted = new Scope(application.stream()
+                .filter(bean -> !ordersOf(List.of(bean)).isEmpty())
+                .toList());
+        all = ordersOf(sorted.beans());
+        CallGraph.ClassFiles files = new CallGraph.ClassFiles();
+        SingletonSupplier<List<BeanFootprint>> footprints = SingletonSupplier.of(() -> beans.stream()
+                .filter(bean -> bean.type() != TimerTable.class)
+                .map(BeanFootprint::of)
+                .toList());
+        for (ReplicatedBean bean : application) {
+            for (ReplicatedMethod command : bean.commands().values()) {
+                byCommand.put(
+                        command.command(), all.isEmpty() ? NONE : narrow(sorted, bean, command, footprints, files));
+            }
+        }
+    }
+
+    private static KeyOrders ordersOf(List<ReplicatedBean> beans) {
+        return KeyOrders.of(beans.stream().map(ReplicatedBean::state).toList());
+    }
+
+    private static Scope narrow(
+            Scope sorted,
+            ReplicatedBean bean,
+            ReplicatedMethod command,
+            SingletonSupplier<List<BeanFootprint>> footprints,
+            CallGraph.ClassFiles files) {
+        try {
+            CommandReach.Result reach = CommandReach.of(bean.target(), command, footprints.obtain(), files);
+            return new Scope(sorted.beans().stream()
+                    .filter(each -> reach.mayUseOrder() && reach.beans().contains(each.name()))
+                    .toList());
+        } catch (RuntimeException | LinkageError unknown) {
+            log.debug("The {} counts as reaching every sorted collection", command, unknown);
+            return sorted;
+        }
+    }
+
+    /** Of all beans of the application. */
+    public KeyOrders all() {
+        return all;
+    }
+
+    /** What an entry of the command records; empty if it cannot depend on the order of a sorted collection. */
+    public ByteString recordedBy(ReplicatedMethod command) {
+        return byCommand.getOrDefault(command.command(), NONE).orders();
+    }
+
+    /** Whether the command can reach the bean of one of these fields, each as {@code bean.field}. */
+    boolean reaches(ReplicatedMethod command, Set<String> fields) {
+        return byCommand.getOrDefault(command.command(), NONE).beans().stream()
+                .anyMatch(bean -> fields.stream()
+                        .anyMatch(field ->
+                                field.substring(0, field.lastIndexOf('.')).equals(bean.name())));
+    }
+
+    /** The entries up to this index are compared with their recorded effects instead, which shows whether the order matters. */
+    public void leaveToReplayCheck(long lastIndex) {
+        replayedThrough = lastIndex;
+    }
+
+    /** @throws UnsupportedEntryException if the entry's proposer sorts some field differently */
+    public void check(long index, String proposer, ReplicatedMethod command, ByteString recorded) {
+        if (recorded.isEmpty() || index <= replayedThrough || recorded.equals(recordedBy(command))) {
+            return;
+        }
+        Set<String> fields = all.conflictsWith(recorded.toByteArray());
+        if (!fields.isEmpty()) {
+            throw new UnsupportedEntryException("Entry " + index + " holds the command '" + command.command()
+                    + "', proposed by '" + proposer + "' with a version that sorts the keys of " + fields
+                    + " differently: enum constants or key components were reordered, or a key's type changed. The command could"
+                    + " have another effect here. Deploy the proposer's version here. Or deploy this version on all other"
+                    + " members, and then start this member with an empty data directory.");
+        }
+    }
+}

@@ -1,0 +1,253 @@
+package io.raftify.replication.apply;
+
+import com.google.protobuf.UnsafeByteOperations;
+import io.raftify.replication.ReplicatedMethod;
+import io.raftify.replication.ResultTooLargeException;
+import io.raftify.replication.apply.CommandReader.Prepared;
+import io.raftify.replication.atomic.AtomicScopes;
+import io.raftify.replication.codec.CborCommandCodec;
+import io.raftify.replication.encoding.WrittenForms;
+import io.raftify.replication.model.Signatures;
+import io.raftify.replication.model.StateGate;
+import io.raftify.replication.observe.CommandWatch;
+import io.raftify.replication.outcome.Breakdown;
+import io.raftify.replication.outcome.BusinessExceptions;
+import io.raftify.replication.outcome.ThrownHere;
+import io.raftify.replication.outcome.UnencodableResultException;
+import io.raftify.replication.state.ApplicationState;
+import io.raftify.replication.state.MigratedRollback;
+import io.raftify.replication.state.StateImage;
+import io.raftify.replication.state.UnwritableStateException;
+import io.raftify.replication.stored.StoredMaps;
+import io.raftify.replication.support.MemberBreakdownError;
+import io.raftify.replication.timers.TimerAccess;
+import io.raftify.replication.wire.CommandOutcome;
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the method of one command. Whatever the method throws is an outcome like a value; what an
+ * atomic command had changed by then is put back. Only {@linkplain Breakdown a failure of this member
+ * alone} is no outcome: when memory runs out or a class is missing, this member stops rather than differ from the others.
+ */
+public final class CommandApplication {
+
+    private static final Logger log = LoggerFactory.getLogger(CommandApplication.class);
+
+    /**
+     * Bytes of the written value. Members decide by it what a command came to, so it is part of the format and equal on all of
+     * them; the smallest frame that a member can be told to use has room for it.
+     */
+    private static final int LARGEST_RESULT = 1_000_000;
+
+    private final ApplicationState state;
+    private final StateGate gate;
+    private final Supplier<AtomicScopes> scopes;
+    private final TimerAccess timers;
+    private final ThrownHere thrownHere;
+    private final CommandWatch watch;
+    private final WrittenForms forms = new WrittenForms();
+
+    public CommandApplication(
+            ApplicationState state,
+            StateGate gate,
+            Supplier<AtomicScopes> scopes,
+            TimerAccess timers,
+            ThrownHere thrownHere,
+            CommandWatch watch) {
+        this.state = state;
+        this.gate = gate;
+        this.scopes = scopes;
+        this.timers = timers;
+        this.thrownHere = thrownHere;
+        this.watch = watch;
+    }
+
+    /** Runs it, alone. */
+    public CommandOutcome run(Prepared command, AppliedContext context) {
+        ReplicatedMethod method = command.method();
+        CommandOutcome.Builder outcome = CommandOutcome.newBuilder()
+                .setIndex(context.index())
+                .setCommand(method.command())
+                .setVersion(method.version())
+                .setCodec(command.codec().id());
+        watch.waits(method, context.index());
+        try {
+            byte[] value = gate.alone(context, () -> {
+                watch.begun();
+                return runOrCondemn(command, context);
+            });
+            return outcome.setValue(UnsafeByteOperations.unsafeWrap(value))
+                    .setResultForm(forms.of(method.resultType()))
+                    .setResultProblem(context.effects().resultProblem())
+                    .build();
+        } catch (ThrownException thrown) {
+            return outcome.setException(BusinessExceptions.write(thrown.getCause()))
+                    .build();
+        } finally {
+            context.end();
+            watch.ended();
+            // Of a command that interrupted its own thread; the next one must not notice.
+            Thread.interrupted();
+        }
+    }
+
+    /** What fails this member is known to the gate before it lets queries in: the state may be half of a command. */
+    private byte[] runOrCondemn(Prepared command, AppliedContext context) throws ThrownException {
+        try {
+            return withEffects(command, context);
+        } catch (ThrownException outcome) {
+            throw outcome;
+        } catch (Throwable ofThisMember) {
+            // Of anything but our own by its name: its message is the application's code, too.
+            String what = ofThisMember instanceof MemberBreakdownError ours
+                    ? String.valueOf(ours.getMessage())
+                    : ofThisMember.getClass().getName();
+            gate.condemn("applying entry " + context.index() + " failed: " + what);
+            throw ofThisMember;
+        }
+    }
+
+    private byte[] withEffects(Prepared command, AppliedContext context) throws ThrownException {
+        CommandEffects effects = context.effects();
+        effects.begin(command.method(), timers);
+        if (!timers.admit(command.method(), command.arguments(), context)) {
+            return encode(command, null);
+        }
+        byte[] result;
+        try {
+            result = withStoredMaps(command, context);
+        } catch (ThrownException thrown) {
+            effects.commit();
+            throw thrown;
+        }
+        effects.commit();
+        return result;
+    }
+
+    private byte[] withStoredMaps(Prepared command, AppliedContext context) throws ThrownException {
+        StoredMaps maps = state.storedMaps();
+        maps.begin(command.atomic() && !command.migrated());
+        byte[] result;
+        try {
+            result = command.atomic() ? allOrNothing(command, context) : call(command, context);
+        } catch (ThrownException thrown) {
+            maps.end();
+            throw thrown;
+        }
+        maps.end();
+        return result;
+    }
+
+    private byte[] allOrNothing(Prepared command, AppliedContext context) throws ThrownException {
+        StateImage.Replacement before;
+        try {
+            before = command.migrated()
+                    ? new MigratedRollback(state)
+                    : scopes.get().copy(command.method(), command.envelope());
+        } catch (UnwritableStateException cannotBePutBack) {
+            // The state alone decides that, so it is so on every member.
+            throw new ThrownException(cannotBePutBack);
+        }
+        try {
+            return call(command, context);
+        } catch (ThrownException thrown) {
+            context.effects().rollBack();
+            // First, because a StreamedState may rebuild itself from a stored map.
+            state.storedMaps().rollBack();
+            putBack(before);
+            throw thrown;
+        }
+    }
+
+    private static void putBack(StateImage.Replacement before) {
+        try {
+            before.putInPlace();
+        } catch (IOException halfway) {
+            throw new IllegalStateException(
+                    "What a command changed before it threw could not be put back: " + halfway, halfway);
+        }
+    }
+
+    private byte[] call(Prepared command, AppliedContext context) throws ThrownException {
+        Object result = invoke(command, context);
+        byte[] value = encode(command, result);
+        if (command.codec() instanceof CborCommandCodec cbor) {
+            context.effects().resultProblem(cbor.problemWithResult(command.method(), result, value));
+        }
+        return value;
+    }
+
+    private @Nullable Object invoke(Prepared command, AppliedContext context) throws ThrownException {
+        try {
+            return command.target().invoke(Signatures.called(command.method(), command.arguments(), context));
+        } catch (InvocationTargetException thrown) {
+            Throwable cause = thrown.getTargetException();
+            stopAtBreakdown(command, cause);
+            // Before an atomic command is undone: it says what there was.
+            thrownHere.threw(command.seed(), cause);
+            throw new ThrownException(cause);
+        }
+    }
+
+    /** The application's own text of it is left out: it may throw once more. */
+    private static void stopAtBreakdown(Prepared command, Throwable thrown) {
+        Error breakdown = Breakdown.in(thrown);
+        if (breakdown != null) {
+            throw new MemberBreakdownError(
+                    "the " + command.method() + " ended in " + Breakdown.describe(breakdown)
+                            + ", which may be so on this member alone",
+                    breakdown);
+        }
+        if (thrown instanceof LinkageError) {
+            // Its caller is told the same whether this was the first use of the class or a later one.
+            Throwable cause = Breakdown.cause(thrown);
+            log.error(
+                    "The {} uses a class whose static initialiser throws an exception: {}{}",
+                    command.method(),
+                    Breakdown.describe(thrown),
+                    cause != null ? ", " + Breakdown.describe(cause) : "");
+        }
+    }
+
+    private static byte[] encode(Prepared command, @Nullable Object result) throws ThrownException {
+        byte[] value;
+        try {
+            value = command.codec().encodeResult(command.method(), result);
+        } catch (Throwable unwritable) {
+            // Also of the value's own code. The same value cannot be encoded on any other member either.
+            stopAtBreakdown(command, unwritable);
+            String message = Breakdown.message(unwritable);
+            throw new ThrownException(new UnencodableResultException(
+                    message != null ? message : unwritable.getClass().getName()));
+        }
+        if (value.length > LARGEST_RESULT) {
+            throw new ThrownException(new ResultTooLargeException("The result of the " + command.method() + " has "
+                    + value.length + " bytes, but at most " + LARGEST_RESULT
+                    + " are carried back to its caller and kept. Let it return less, and a query the rest."));
+        }
+        return value;
+    }
+
+    /** What the method threw. */
+    private static final class ThrownException extends Exception {
+
+        private static final long serialVersionUID = 1L;
+        private final transient Throwable thrown;
+
+        ThrownException(Throwable thrown) {
+            // Not as a cause: that would ask it for its message, which is the application's code.
+            super("what the method threw", null);
+            this.thrown = thrown;
+        }
+
+        @Override
+        public synchronized Throwable getCause() {
+            return thrown;
+        }
+    }
+}

@@ -1,0 +1,78 @@
+package io.raftify.replication.apply;
+
+import io.raftify.replication.ReplicatedMethod;
+import io.raftify.replication.events.EventQueue;
+import io.raftify.replication.model.ReplicatedBean;
+import io.raftify.replication.timers.TimerAccess;
+import io.raftify.replication.timers.TimerChanges;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Buffers what a command emits until it ends. Nested commands share it. Used by the apply thread. */
+public final class CommandEffects {
+
+    private final List<Object> events = new ArrayList<>();
+
+    private record Running(TimerAccess access, ReplicatedMethod command) {}
+
+    private @Nullable Running running;
+    private @Nullable TimerChanges timers;
+    private String resultProblem = "";
+
+    void begin(ReplicatedMethod command, TimerAccess access) {
+        running = new Running(access, command);
+    }
+
+    /** The outermost command. */
+    public ReplicatedMethod command() {
+        return Objects.requireNonNull(running).command();
+    }
+
+    TimerChanges timers() {
+        if (ReplicatedBean.isLibrary(command().beanClass())) {
+            throw new IllegalStateException(
+                    "The " + command()
+                            + " belongs to a @LibraryBean, which cannot use the application's timers. Keep deadlines in the bean's own state.");
+        }
+        if (timers == null) {
+            timers = Objects.requireNonNull(running).access().newChanges();
+        }
+        return timers;
+    }
+
+    void commit() {
+        if (timers != null) {
+            timers.commit();
+        }
+    }
+
+    void publish(Object event) {
+        Objects.requireNonNull(event, "The event must not be null.");
+        // One more than the queue holds is enough to overflow it.
+        if (events.size() <= EventQueue.CAPACITY) {
+            events.add(event);
+        }
+    }
+
+    public List<Object> events() {
+        return events;
+    }
+
+    /** Why the result would reach its caller as another value; empty if it would not. */
+    String resultProblem() {
+        return resultProblem;
+    }
+
+    void resultProblem(String problem) {
+        resultProblem = problem;
+    }
+
+    void rollBack() {
+        events.clear();
+        if (timers != null) {
+            timers.rollBack();
+        }
+    }
+}

@@ -1,0 +1,163 @@
+package io.raftify.replication.atomic;
+
+import io.raftify.node.RaftNode;
+import io.raftify.replication.ReplicatedMethod;
+import io.raftify.replication.bytecode.CallGraph;
+import io.raftify.replication.bytecode.UnknownReachException;
+import io.raftify.replication.codec.CborCommandCodec;
+import io.raftify.replication.model.ReplicatedBean;
+import io.raftify.replication.state.ApplicationState;
+import io.raftify.replication.state.BeanState;
+import io.raftify.replication.state.RollbackCopy;
+import io.raftify.replication.state.StateImage;
+import io.raftify.replication.state.UnwritableStateException;
+import io.raftify.replication.wire.CommandEnvelope;
+import io.raftify.replication.wire.CommandEnvelopeOrBuilder;
+import io.raftify.replication.wire.RollbackScope;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides which beans an atomic command copies. A command fails without running if that state cannot be serialized, so the
+ * proposer records the beans in the entry: members whose code reaches other beans then still agree on the outcome.
+ */
+@NullMarked
+public final class AtomicScopes {
+
+    private static final Logger log = LoggerFactory.getLogger(AtomicScopes.class);
+
+    /** At lower levels an entry may meet a release that copies all beans. */
+    private static final int FORMAT_LEVEL = 2;
+
+    private record Scope(RollbackScope beans, RollbackCopy copy, List<CommandReach.Assumption> assumptions) {}
+
+    /** Without library beans: no command crosses their boundary. */
+    private final ApplicationState state;
+
+    private final Map<String, ApplicationState> libraries = new HashMap<>();
+    private final Footprint marked = new Footprint();
+    private final Map<String, Scope> byCommand = new ConcurrentHashMap<>();
+    private final Scope everything;
+
+    public AtomicScopes(ApplicationState whole, Collection<ReplicatedBean> beans) {
+        List<BeanState> application = new ArrayList<>();
+        for (ReplicatedBean bean : beans) {
+            if (ReplicatedBean.isLibrary(bean.type())) {
+                libraries.put(bean.name(), whole.only(List.of(bean.state())));
+            } else {
+                application.add(bean.state());
+            }
+        }
+        this.state = whole.only(application);
+        List<BeanFootprint> footprints = footprintsOf(beans);
+        footprints.forEach(bean -> marked.addAll(bean.marked()));
+        this.everything = new Scope(
+                RollbackScope.getDefaultInstance(), new RollbackCopy(state, name -> true, marked::isFixed), List.of());
+        if (footprints.size() > 1) {
+            CallGraph.ClassFiles files = new CallGraph.ClassFiles();
+            for (ReplicatedBean bean : beans) {
+                bean.commands().values().stream()
+                        .filter(ReplicatedMethod::atomic)
+                        .forEach(method -> analyze(bean, method, footprints, files));
+            }
+        }
+    }
+
+    private static List<BeanFootprint> footprintsOf(Collection<ReplicatedBean> beans) {
+        if (beans.stream().flatMap(bean -> bean.commands().values().stream()).noneMatch(ReplicatedMethod::atomic)) {
+            return List.of();
+        }
+        try {
+            // Commands cannot change the timer table while they run.
+            return beans.stream()
+                    .filter(bean -> bean.state().streamed() == null
+                            || !bean.state().streamed().isBounded())
+                    .map(BeanFootprint::of)
+                    .toList();
+        } catch (RuntimeException | LinkageError unreadable) {
+            log.info(
+                    "Atomic commands copy the heap state of all beans: a bean's fields cannot be inspected: {}",
+                    unreadable.toString());
+            return List.of();
+        }
+    }
+
+    private void analyze(
+            ReplicatedBean bean, ReplicatedMethod method, List<BeanFootprint> footprints, CallGraph.ClassFiles files) {
+        try {
+            CommandReach.Result reach = CommandReach.of(bean.target(), method, footprints, files);
+            RollbackScope beans =
+                    RollbackScope.newBuilder().addAllBeans(reach.beans()).build();
+            byCommand.put(method.command(), new Scope(beans, copyOf(beans), reach.assumptions()));
+            if (reach.beans().size() > 1) {
+                log.info(
+                        "Atomic command '{}' copies the heap state of {}: it uses these beans, or they can share mutable objects",
+                        method.command(),
+                        reach.beans());
+            }
+        } catch (RuntimeException | LinkageError unknown) {
+            logFallback(method, unknown instanceof UnknownReachException ? unknown.getMessage() : unknown.toString());
+        }
+    }
+
+    private static void logFallback(ReplicatedMethod method, @Nullable String reason) {
+        log.info("Atomic command '{}' copies the heap state of all beans: {}", method.command(), reason);
+    }
+
+    private RollbackCopy copyOf(RollbackScope scope) {
+        return new RollbackCopy(state, scope.getBeansList()::contains, marked::isFixed);
+    }
+
+    private Scope scopeOf(ReplicatedMethod method, CommandEnvelopeOrBuilder envelope) {
+        // Custom codecs and upcasters can create arguments of other classes than the declared ones.
+        if (!envelope.getCodec().equals(CborCommandCodec.ID) || envelope.getVersion() != method.version()) {
+            return everything;
+        }
+        Scope scope = byCommand.getOrDefault(method.command(), everything);
+        for (CommandReach.Assumption assumption : scope.assumptions()) {
+            if (!assumption.holds()) {
+                byCommand.remove(method.command());
+                logFallback(method, assumption.field() + " was reassigned after startup");
+                return everything;
+            }
+        }
+        return scope;
+    }
+
+    /** Records the scope in an otherwise complete envelope. */
+    public void describe(ReplicatedMethod method, CommandEnvelope.Builder envelope, RaftNode node) {
+        if (envelope.getAtomic() && node.formatLevel() >= FORMAT_LEVEL) {
+            envelope.setRollbackScope(scopeOf(method, envelope).beans());
+        }
+    }
+
+    /**
+     * Copies what the command can change, except stored maps.
+     *
+     * @throws UnwritableStateException if a bean in the entry's scope holds what cannot be serialized
+     */
+    public StateImage.Replacement copy(ReplicatedMethod method, CommandEnvelope envelope) {
+        if (!envelope.hasRollbackScope() || libraries.containsKey(method.beanName())) {
+            ApplicationState reachable = libraries.getOrDefault(method.beanName(), state);
+            return new StateImage(reachable.inHeap(), List.of()).copy();
+        }
+        RollbackScope recorded = envelope.getRollbackScope();
+        Scope own = recorded.getBeansCount() == 0 ? everything : scopeOf(method, envelope);
+        if (own.beans().equals(recorded)) {
+            return own.copy().take();
+        }
+        try {
+            return everything.copy().take();
+        } catch (UnwritableStateException maybeOutsideTheScope) {
+            return copyOf(recorded).take();
+        }
+    }
+}

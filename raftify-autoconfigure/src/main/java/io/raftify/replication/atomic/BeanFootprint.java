@@ -1,0 +1,70 @@
+package io.raftify.replication.atomic;
+
+import io.raftify.annotation.ReplicatedState;
+import io.raftify.replication.StoredMap;
+import io.raftify.replication.bytecode.LibraryCode;
+import io.raftify.replication.encoding.ContainerKind;
+import io.raftify.replication.model.ReplicatedBean;
+import java.lang.reflect.Field;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.ResolvableType;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * What the rollback of one bean can affect.
+ *
+ * @param marked of the bean itself and its replicated fields
+ * @param streamed of all its other fields if it has streamed state, and empty otherwise
+ * @param customContainers the containers in replicated fields that have their own code, or may be views
+ */
+@NullMarked
+public record BeanFootprint(
+        ReplicatedBean bean, Footprint marked, Footprint streamed, Map<Field, Object> customContainers) {
+
+    public static BeanFootprint of(ReplicatedBean bean) {
+        BeanFootprint footprint = new BeanFootprint(bean, new Footprint(), new Footprint(), new LinkedHashMap<>());
+        footprint.marked.addObject(bean.target());
+        ReflectionUtils.doWithFields(bean.type(), footprint::add, field -> !field.isSynthetic());
+        return footprint;
+    }
+
+    private void add(Field field) {
+        if (!isMarked(field) && !isStreamed()) {
+            return;
+        }
+        ResolvableType type = ResolvableType.forField(field, bean.type());
+        Object value = valueOf(field, bean.target());
+        (isMarked(field) ? marked : streamed).add(field, type, value);
+        if (value == null
+                || value instanceof StoredMap<?, ?>
+                || Footprint.isPlain(value)
+                || Footprint.isInert(field.getType())) {
+            return;
+        }
+        if (isMarked(field) && Footprint.isContainer(field.getType()) && ContainerKind.of(value) == null) {
+            customContainers.put(field, value);
+        } else if (!isMarked(field)
+                && value.getClass() != field.getType()
+                && !LibraryCode.contains(value.getClass())
+                && !(value instanceof Enum<?>)) {
+            streamed.add(ResolvableType.forClass(ClassUtils.getUserClass(value)));
+        }
+    }
+
+    boolean isStreamed() {
+        return bean.state().streamed() != null;
+    }
+
+    static boolean isMarked(Field field) {
+        return field.isAnnotationPresent(ReplicatedState.class);
+    }
+
+    static @Nullable Object valueOf(Field field, @Nullable Object owner) {
+        ReflectionUtils.makeAccessible(field);
+        return ReflectionUtils.getField(field, owner);
+    }
+}

@@ -1,0 +1,199 @@
+package io.raftify.replication.atomic;
+
+import io.raftify.replication.StoredMap;
+import io.raftify.replication.bytecode.LibraryCode;
+import io.raftify.replication.encoding.ImmutableTypes;
+import io.raftify.replication.encoding.WrittenField;
+import io.raftify.replication.graph.AtomicHolder;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.ResolvableType;
+
+/**
+ * The mutable objects that some fields can hold. It goes by declared types, because any earlier command, also one of another
+ * application version, may have put one object into two beans.
+ */
+@NullMarked
+public final class Footprint {
+
+    private static final int MAX_TYPES = 2_000;
+
+    private static final Pattern PLAIN = Pattern.compile(
+            "java\\.util\\.((concurrent\\.(atomic\\.)?)?\\w+|ImmutableCollections\\$(List|Set|Map)\\w+)");
+
+    /** Types whose methods are assumed not to change replicated state. */
+    private static final Pattern INERT = Pattern.compile(String.join(
+            "|",
+            "org\\.slf4j\\.Logger|org\\.apache\\.(commons\\.logging\\.Log|logging\\.log4j\\.Logger)",
+            "io\\.micrometer\\.core\\.instrument\\.(Counter|Timer|DistributionSummary|MeterRegistry)",
+            "java\\.util\\.(Comparator|HexFormat|regex\\.Pattern|logging\\.Logger)",
+            "java\\.(lang\\.Void|math\\.MathContext|nio\\.(charset\\.Charset|file\\.Path)|time\\.format\\.DateTimeFormatter)",
+            "io\\.raftify\\.node\\.ClusterClock"));
+
+    /** Objects that a final field holds, with their kind. */
+    private final IdentityHashMap<Object, String> fixed = new IdentityHashMap<>();
+
+    /** The kinds of all other objects. A rollback replaces those by copies. */
+    private final Set<String> replaceable = new HashSet<>();
+
+    private final Set<String> visited = new HashSet<>();
+    private final Set<Class<?>> classes = new LinkedHashSet<>();
+    private final Set<Class<?>> types = new HashSet<>();
+    private boolean open;
+
+    static boolean isInert(Class<?> type) {
+        return INERT.matcher(type.getName()).matches();
+    }
+
+    static boolean isContainer(Class<?> type) {
+        return type.isArray()
+                || AtomicHolder.of(type) != null
+                || Map.class.isAssignableFrom(type)
+                || Collection.class.isAssignableFrom(type);
+    }
+
+    /** Whether it is a container that has no code of the application and is no view of another one. */
+    static boolean isPlain(Object value) {
+        Class<?> type = value.getClass();
+        return type.isArray()
+                || (isContainer(type) && PLAIN.matcher(type.getName()).matches());
+    }
+
+    /** The element types of a container or an {@code Optional}; empty for other types. */
+    static List<ResolvableType> elementsOf(ResolvableType type) {
+        Class<?> raw = type.toClass();
+        AtomicHolder holder = AtomicHolder.of(raw);
+        if (holder != null) {
+            return List.of(holder.contentType(type));
+        } else if (raw.isArray()) {
+            return List.of(type.getComponentType());
+        } else if (Map.class.isAssignableFrom(raw)) {
+            return List.of(type.asMap().getGeneric(0), type.asMap().getGeneric(1));
+        } else if (Collection.class.isAssignableFrom(raw)) {
+            return List.of(type.asCollection().getGeneric(0));
+        }
+        return raw == Optional.class ? List.of(type.getGeneric(0)) : List.of();
+    }
+
+    /** Equal for types that can refer to the same object. */
+    private static String kindOf(ResolvableType type) {
+        Class<?> raw = type.toClass();
+        List<ResolvableType> elements = elementsOf(type);
+        if (!elements.isEmpty()) {
+            return (AtomicHolder.of(raw) != null ? "holder" : "")
+                    + elements.stream().map(Footprint::shortKindOf).toList();
+        }
+        while (raw.getSuperclass() != null && !LibraryCode.contains(raw.getSuperclass())) {
+            raw = raw.getSuperclass();
+        }
+        return raw.getName();
+    }
+
+    /** A container type may contain itself. */
+    private static String shortKindOf(ResolvableType element) {
+        return isContainer(element.toClass()) ? "container" : kindOf(element);
+    }
+
+    /** Adds a field that now holds the value. */
+    void add(Field field, ResolvableType type, @Nullable Object value) {
+        if (value instanceof StoredMap<?, ?>) {
+            Footprint immutable = new Footprint();
+            elementsOf(type).forEach(immutable::add);
+            classes.addAll(immutable.classes);
+        } else if (value != null
+                && Modifier.isFinal(field.getModifiers())
+                && isContainer(type.toClass())
+                && isPlain(value)) {
+            fixed.put(value, kindOf(type));
+            types.add(type.toClass());
+            elementsOf(type).forEach(this::add);
+        } else {
+            add(type);
+        }
+    }
+
+    /** Adds any object of the type, and all that it refers to. */
+    void add(ResolvableType type) {
+        Class<?> raw = type.toClass();
+        types.add(raw);
+        if (raw.isPrimitive() || isInert(raw) || !visited.add(raw.getName() + type)) {
+            return;
+        }
+        boolean immutable = ImmutableTypes.contains(type);
+        List<ResolvableType> elements = elementsOf(type);
+        if (!immutable) {
+            replaceable.add(kindOf(type));
+        }
+        if (visited.size() > MAX_TYPES) {
+            open = true;
+        } else if (!elements.isEmpty()) {
+            elements.forEach(this::add);
+        } else if (!immutable && (raw == Object.class || Modifier.isAbstract(raw.getModifiers()))) {
+            open = true;
+        } else if (LibraryCode.contains(raw)) {
+            Stream.of(type.getGenerics()).forEach(this::add);
+        } else {
+            classes.add(raw);
+            if (!raw.isEnum()) {
+                WrittenField.all(type).forEach(part -> add(part.type()));
+            }
+        }
+    }
+
+    /** Adds one object, without what it refers to. */
+    void addObject(Object object) {
+        fixed.put(object, kindOf(ResolvableType.forClass(object.getClass())));
+    }
+
+    void addAll(Footprint other) {
+        fixed.putAll(other.fixed);
+        replaceable.addAll(other.replaceable);
+        classes.addAll(other.classes);
+        types.addAll(other.types);
+        open |= other.open;
+    }
+
+    boolean overlaps(Footprint other) {
+        return !Collections.disjoint(replaceable, other.replaceable)
+                || !Collections.disjoint(replaceable, other.fixed.values())
+                || !Collections.disjoint(other.replaceable, fixed.values())
+                || fixed.keySet().stream().anyMatch(other.fixed::containsKey);
+    }
+
+    /** Whether only final fields can refer to the container. */
+    boolean isFixed(Object container) {
+        return fixed.containsKey(container) && !replaceable.contains(fixed.get(container));
+    }
+
+    boolean hasReplaceableObjects() {
+        return !replaceable.isEmpty();
+    }
+
+    /** Whether a declared type, such as an interface, hides what it refers to. */
+    public boolean isOpen() {
+        return open;
+    }
+
+    /** Every declared type, except those inside stored maps. */
+    public Set<Class<?>> types() {
+        return types;
+    }
+
+    /** The application's classes among the types, immutable ones included. */
+    Set<Class<?>> classes() {
+        return classes;
+    }
+}

@@ -1,0 +1,72 @@
+package io.raftify.replication.call;
+
+import io.raftify.node.NodeStoppedException;
+import io.raftify.replication.ReplicatedMethod;
+import io.raftify.replication.isolation.Copier;
+import io.raftify.replication.isolation.MethodIsolation;
+import io.raftify.replication.isolation.StateExits;
+import io.raftify.replication.model.BeanCatalog;
+import io.raftify.replication.model.Freshness;
+import io.raftify.replication.model.ReplicatedBean;
+import io.raftify.replication.model.ResultForm;
+import io.raftify.replication.support.Declarations;
+import io.raftify.replication.support.Proxies;
+import java.lang.reflect.Method;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** Resolves an intercepted method to a command, a query or an accessor, once per method. Thread-safe. */
+public final class BeanCalls {
+
+    /** A command, a query with its isolation, or another method that reads the state with the copier of its result. */
+    record Call(
+            @Nullable ReplicatedMethod command,
+            @Nullable Freshness query,
+            ResultForm form,
+            @Nullable MethodIsolation isolation,
+            @Nullable Copier accessor) {}
+
+    private final BeanCatalog catalog;
+    private final StateExits exits;
+
+    /** By bean name. A method may be called as the class's own or as an interface's. */
+    private final Map<String, Map<Method, Call>> resolved = new ConcurrentHashMap<>();
+
+    public BeanCalls(BeanCatalog catalog, StateExits exits) {
+        this.catalog = catalog;
+        this.exits = exits;
+    }
+
+    boolean isReady() {
+        return catalog.isReady();
+    }
+
+    Call call(@Nullable Object target, Method called) {
+        if (!isReady()) {
+            throw new NodeStoppedException("The application is still starting and its member has not started yet, so"
+                    + " " + Declarations.describe(called) + " cannot be called. Call it when the"
+                    + " application is ready, for example from an ApplicationRunner.");
+        }
+        ReplicatedBean bean = target != null ? catalog.beanOf(Proxies.target(target)) : null;
+        if (bean == null) {
+            throw new IllegalStateException("An object of " + (target != null ? target.getClass() : null)
+                    + " has replicated methods, but was not among the beans when the application started; declare it"
+                    + " as a singleton bean with its class as the declared type.");
+        }
+        return resolved.computeIfAbsent(bean.name(), name -> new ConcurrentHashMap<>())
+                .computeIfAbsent(called, each -> resolve(bean, each));
+    }
+
+    private Call resolve(ReplicatedBean bean, Method called) {
+        Method own = Declarations.own(called, bean.type());
+        ReplicatedMethod command = bean.commands().get(own);
+        Freshness query = bean.queries().get(own);
+        return new Call(
+                command,
+                query,
+                ResultForm.of(own, bean.type()),
+                query != null ? exits.ofQuery(bean, own) : null,
+                command == null && query == null ? exits.ofAccessor(bean, own) : null);
+    }
+}

@@ -1,0 +1,243 @@
+package io.raftify.replication.call;
+
+import com.google.protobuf.ByteString;
+import io.raftify.node.NodeStoppedException;
+import io.raftify.node.OutcomeUnknownException;
+import io.raftify.node.RaftNode;
+import io.raftify.replication.CommandListener;
+import io.raftify.replication.CommandListener.Outcome;
+import io.raftify.replication.ReplicatedMethod;
+import io.raftify.replication.admission.CommandAdmission;
+import io.raftify.replication.encoding.Sha256;
+import io.raftify.replication.model.RollbackPolicy;
+import io.raftify.replication.observe.CallObserver;
+import io.raftify.replication.observe.ObservedCall;
+import io.raftify.replication.outcome.OutcomeReader;
+import io.raftify.replication.outcome.ThrownHere;
+import io.raftify.replication.support.SessionPosition;
+import io.raftify.replication.support.Waiting;
+import io.raftify.replication.timers.TaskProposer;
+import io.raftify.replication.wire.CommandOutcome;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/** Takes a call of a command to the log and brings back what became of it. */
+public final class CommandCaller implements TaskProposer {
+
+    private static final int SEED_LENGTH = 16;
+    private static final Duration LEAST = Duration.ofMillis(1);
+
+    private final @Nullable RaftNode node;
+    private final CommandAdmission admission;
+    private final OutcomeResolver outcomes;
+    private final CommandWriter writer;
+    private final OutcomeReader reader;
+    private final ThrownHere thrownHere;
+    private final RollbackPolicy rollback;
+    private final Duration timeout;
+    private final List<CommandListener> listeners;
+    private List<CallObserver> observers = List.of();
+
+    /** {@link SecureRandom} serves one caller after the other, and is asked once here for all commands. */
+    private final byte[] secret = new byte[32];
+
+    private final AtomicLong seeds = new AtomicLong();
+
+    /** @param node null if this application runs without a member */
+    public CommandCaller(
+            @Nullable RaftNode node,
+            CommandAdmission admission,
+            CommandWriter writer,
+            OutcomeReader reader,
+            ThrownHere thrownHere,
+            RollbackPolicy rollback,
+            Duration timeout,
+            OutcomeResolver outcomes,
+            List<CommandListener> listeners) {
+        this.node = node;
+        this.admission = admission;
+        this.writer = writer;
+        this.reader = reader;
+        this.thrownHere = thrownHere;
+        this.rollback = rollback;
+        this.timeout = timeout;
+        this.outcomes = outcomes;
+        this.listeners = listeners;
+        new SecureRandom().nextBytes(secret);
+    }
+
+    /** To be called before the first call. */
+    public CommandCaller observedBy(List<CallObserver> observers) {
+        this.observers = observers;
+        return this;
+    }
+
+    /** Waits for the method's value; throws its exception, or what says which other fate the call had. */
+    @Nullable Object call(ReplicatedMethod method, @Nullable Object[] arguments) throws Exception {
+        Call call = new Call(method);
+        byte[] answer;
+        try {
+            answer = Waiting.await(call.propose(arguments), call.timeout, OutcomeUnknownException::new);
+        } catch (RuntimeException noOutcome) {
+            throw call.failed(noOutcome);
+        }
+        CommandOutcome outcome = call.parse(answer);
+        if (outcome.hasException()) {
+            try {
+                Waiting.await(call.appliedHere(outcome), call.left(), OutcomeUnknownException::new);
+            } catch (OutcomeUnknownException interrupted) {
+                // Its exception is known all the same, from what was written.
+            }
+        }
+        return call.read(outcome);
+    }
+
+    /** Like {@link #call}, but does not wait. */
+    CompletableFuture<@Nullable Object> start(ReplicatedMethod method, @Nullable Object[] arguments) {
+        Call call = new Call(method);
+        CompletableFuture<byte[]> proposed;
+        try {
+            proposed = call.propose(arguments);
+        } catch (RuntimeException notBegun) {
+            return CompletableFuture.failedFuture(call.failed(notBegun));
+        }
+        CompletableFuture<@Nullable Object> promise = new CompletableFuture<>();
+        Waiting.whenDone(proposed, promise, (answer, failure) -> {
+            if (answer == null) {
+                throw call.failed(
+                        failure instanceof RuntimeException known ? known : new IllegalStateException(failure));
+            }
+            CommandOutcome outcome = call.parse(answer);
+            if (outcome.hasException()) {
+                Waiting.whenDone(
+                        call.appliedHere(outcome), promise, (same, none) -> promise.complete(call.read(outcome)));
+            } else {
+                promise.complete(call.read(outcome));
+            }
+        });
+        return promise;
+    }
+
+    @Override
+    public CompletableFuture<?> propose(ReplicatedMethod command, @Nullable Object[] arguments) {
+        return start(command, arguments);
+    }
+
+    @Override
+    public @Nullable String heldBack(ReplicatedMethod command) {
+        return admission.reason(command);
+    }
+
+    /** Randomness for one command, which nobody can guess from that of others. */
+    private byte[] seed() {
+        MessageDigest digest = Sha256.begin();
+        digest.update(secret);
+        digest.update(
+                ByteBuffer.allocate(Long.BYTES).putLong(seeds.incrementAndGet()).flip());
+        return Arrays.copyOf(digest.digest(), SEED_LENGTH);
+    }
+
+    /** One call of a command. Made on its caller's thread, whose position in the log it has. */
+    private final class Call {
+
+        private final ReplicatedMethod method;
+        private final Duration timeout;
+        private final ObservedCall observed;
+        private final @Nullable SessionPosition position = SessionPosition.current();
+
+        /** Also for a command without a context: it may call one that has it, inline. */
+        private final ByteString seed = ByteString.copyFrom(seed());
+
+        Call(ReplicatedMethod method) {
+            this.method = method;
+            this.observed = ObservedCall.ofCommand(method.command(), observers);
+            Duration own = method.timeout();
+            this.timeout = own != null ? own : CommandCaller.this.timeout;
+        }
+
+        CompletableFuture<byte[]> propose(@Nullable Object[] arguments) {
+            if (node == null) {
+                throw new NodeStoppedException("The " + method + " cannot be called: " + OutcomeResolver.NO_MEMBER);
+            }
+            admission.check(method);
+            CommandWriter.Entry entry = writer.write(method, arguments, seed, node);
+            observed.prepared();
+            thrownHere.await(seed);
+            return entry.propose(node, timeout);
+        }
+
+        CommandOutcome parse(byte[] answer) {
+            observed.answered();
+            try {
+                return OutcomeReader.parse(answer, position);
+            } catch (OutcomeUnknownException unreadable) {
+                ended(Outcome.UNKNOWN, unreadable);
+                throw unreadable;
+            }
+        }
+
+        /**
+         * The leader may be ahead: what this member's own bean throws is there when this member has applied the command, too. A
+         * read brings it that far at once; by itself it would learn of the command with the next heartbeat.
+         */
+        CompletableFuture<CommandOutcome> appliedHere(CommandOutcome outcome) {
+            return outcome.hasException() && node != null && !thrownHere.isThere(seed)
+                    ? node.readIndex(left()).handle((index, notHere) -> outcome)
+                    : CompletableFuture.completedFuture(outcome);
+        }
+
+        Duration left() {
+            Duration left = timeout.minusNanos(System.nanoTime() - observed.start());
+            return left.compareTo(LEAST) > 0 ? left : LEAST;
+        }
+
+        /** What the caller gets out of the outcome. */
+        @Nullable Object read(CommandOutcome told) throws Exception {
+            if (told.hasException()) {
+                rollback.commandThrew(method);
+            }
+            Outcome outcome = Outcome.EXCEPTION;
+            Throwable failure = null;
+            try {
+                Object value = reader.value(method, told, thrownHere.take(seed));
+                outcome = Outcome.VALUE;
+                return value;
+            } catch (OutcomeUnknownException unreadable) {
+                outcome = Outcome.UNKNOWN;
+                failure = unreadable;
+                throw unreadable;
+            } catch (Exception | Error thrown) {
+                failure = thrown;
+                throw thrown;
+            } finally {
+                ended(outcome, failure);
+            }
+        }
+
+        /** There is no outcome. */
+        RuntimeException failed(RuntimeException why) {
+            boolean unknown = why instanceof OutcomeUnknownException;
+            ended(unknown ? Outcome.UNKNOWN : Outcome.REJECTED, why);
+            return unknown
+                    ? outcomes.unknown(method.toString(), (OutcomeUnknownException) why)
+                    : OutcomeResolver.adapt(why);
+        }
+
+        /** On the caller's thread, or beside the member's: those have commands to apply. */
+        private void ended(Outcome outcome, @Nullable Throwable failure) {
+            thrownHere.take(seed);
+            observed.end(outcome, failure);
+            Duration duration = Duration.ofNanos(observed.nanos());
+            for (CommandListener listener : listeners) {
+                listener.commandEnded(method.command(), outcome, duration);
+            }
+        }
+    }
+}

@@ -1,0 +1,121 @@
+package io.raftify.replication.call;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.raftify.node.CallKey;
+import io.raftify.node.RaftNode;
+import io.raftify.replication.CommandCodec;
+import io.raftify.replication.ReplicatedMethod;
+import io.raftify.replication.UnsupportedArgumentException;
+import io.raftify.replication.admission.ApplicationBuild;
+import io.raftify.replication.admission.CommandAdmission;
+import io.raftify.replication.atomic.AtomicScopes;
+import io.raftify.replication.codec.CborCommandCodec;
+import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.model.Signatures;
+import io.raftify.replication.observe.CallerTrace;
+import io.raftify.replication.state.ApplicationState;
+import io.raftify.replication.support.CallScope;
+import io.raftify.replication.wire.CommandEnvelope;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Serializes a call of a command into its log entry. Thread-safe. */
+public final class CommandWriter {
+
+    /** A serialized command with its idempotency key, if it has one. */
+    static final class Entry {
+
+        private final byte[] bytes;
+        private final @Nullable CallKey key;
+        private final boolean shortLivedKey;
+
+        private Entry(byte[] bytes, @Nullable CallKey key, boolean shortLivedKey) {
+            this.bytes = bytes;
+            this.key = key;
+            this.shortLivedKey = shortLivedKey;
+        }
+
+        CompletableFuture<byte[]> propose(RaftNode node, Duration timeout) {
+            return key != null && shortLivedKey
+                    ? node.proposeWithShortLivedKey(bytes, key, timeout)
+                    : node.propose(bytes, key, timeout);
+        }
+    }
+
+    private final CommandCodec codec;
+    private final ApplicationState state;
+    private final CommandAdmission admission;
+    private final AtomicScopes scopes;
+    private final ApplicationBuild build;
+    private final KeyedCalls keyed = new KeyedCalls(new CborFormat());
+
+    public CommandWriter(
+            CommandCodec codec,
+            ApplicationState state,
+            CommandAdmission admission,
+            AtomicScopes scopes,
+            ApplicationBuild build) {
+        this.codec = codec;
+        this.state = state;
+        this.admission = admission;
+        this.scopes = scopes;
+        this.build = build;
+    }
+
+    /** @throws UnsupportedArgumentException if an argument would not be deserialized as the same value */
+    Entry write(ReplicatedMethod method, @Nullable Object[] arguments, ByteString seed, RaftNode node) {
+        @Nullable Object[] written = Signatures.written(method, arguments);
+        byte[] payload;
+        CallKey key;
+        try {
+            payload = codec.encodeCall(method, written);
+            // What cannot be read back would stop every member once it is in the log; here it only costs its
+            // caller.
+            @Nullable Object[] decoded = codec.decodeCall(method, payload);
+            if (codec instanceof CborCommandCodec) {
+                CborCommandCodec.requireSameArguments(method, written, decoded);
+            }
+            key = key(method, written, payload);
+        } catch (IllegalArgumentException unwritable) {
+            throw new UnsupportedArgumentException(unwritable);
+        }
+        if (codec.id().equals(CborCommandCodec.ID)) {
+            admission.checkNames(method, payload);
+        }
+        CommandEnvelope.Builder command = CommandEnvelope.newBuilder()
+                .setCodec(codec.id())
+                .setCommand(method.command())
+                .setVersion(method.version())
+                .setSeed(seed)
+                .setAtomic(method.atomic())
+                .setPayload(UnsafeByteOperations.unsafeWrap(payload));
+        Object declaredKey = method.keyArgument() < 0 ? null : written[method.keyArgument()];
+        if (declaredKey != null) {
+            command.setKeyDigest(
+                    UnsafeByteOperations.unsafeWrap(keyed.digest(Signatures.keyType(method), declaredKey)));
+        }
+        if (!state.isBegun()) {
+            command.setBeginning(UnsafeByteOperations.unsafeWrap(state.beginning()));
+        }
+        command.setExactValues(admission.allMembersCheckValues(node));
+        CallerTrace.attach(command);
+        command.setArgumentsForm(build.upcasters().form(method));
+        command.setKeyOrders(build.keyOrders().recordedBy(method));
+        scopes.describe(method, command, node);
+        boolean shortLivedKey = key != null && declaredKey == null && KeyedCalls.isShortLived(CallScope.key());
+        return new Entry(command.build().toByteArray(), key, shortLivedKey);
+    }
+
+    private @Nullable CallKey key(ReplicatedMethod method, @Nullable Object[] written, byte[] payload) {
+        int at = method.keyArgument();
+        byte[] name = at < 0 ? null : keyed.name(method, Signatures.keyType(method), written[at]);
+        if (name == null) {
+            name = keyed.name(method, String.class, CallScope.key());
+        }
+        return name == null
+                ? null
+                : new CallKey(name, method.version(), keyed.arguments(method.argumentTypes(), written, payload));
+    }
+}

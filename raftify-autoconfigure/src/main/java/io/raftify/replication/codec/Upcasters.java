@@ -1,0 +1,253 @@
+package io.raftify.replication.codec;
+
+import io.raftify.node.UnsupportedEntryException;
+import io.raftify.replication.CommandCodec;
+import io.raftify.replication.CommandUpcaster;
+import io.raftify.replication.ReplicatedBeanException;
+import io.raftify.replication.ReplicatedMethod;
+import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.Conversions;
+import io.raftify.replication.encoding.JavaNames;
+import io.raftify.replication.encoding.Redacted;
+import io.raftify.replication.encoding.SameValue;
+import io.raftify.replication.encoding.UnfitValueException;
+import io.raftify.replication.encoding.UnknownFields;
+import io.raftify.replication.encoding.WrittenForms;
+import io.raftify.replication.wire.CommandEnvelope;
+import java.lang.reflect.Type;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.core.ResolvableType;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+
+/** Reads the arguments of a command, of its own version and of those from which there are {@link CommandUpcaster}s. */
+public final class Upcasters {
+
+    private static final Logger log = LoggerFactory.getLogger(Upcasters.class);
+
+    static final String RESET =
+            " In development, you can reset instead: stop the application and delete its data directory (raftify.data-dir), which loses all data.";
+
+    private final CborFormat format;
+    private final Conversions conversions;
+    private final Map<List<Type>, Long> forms = new ConcurrentHashMap<>();
+    private final Map<Type, Conversions.Target> targets = new ConcurrentHashMap<>();
+
+    /** By command and the version from which they lead to the next. */
+    private final Map<String, Map<Integer, Named>> steps = new HashMap<>();
+
+    private Upcasters(CborFormat format) {
+        this.format = format;
+        this.conversions = new Conversions(format);
+    }
+
+    /**
+     * Checks the upcasters against the commands of the application.
+     *
+     * @param found by bean name
+     * @param commands by name
+     * @throws ReplicatedBeanException if one leads nowhere
+     */
+    public static Upcasters of(
+            Map<String, CommandUpcaster> found, Map<String, ReplicatedMethod> commands, CborFormat format) {
+        Upcasters upcasters = new Upcasters(format);
+        new TreeMap<>(found).forEach((name, upcaster) -> {
+            Named named = new Named(name, upcaster);
+            ReplicatedMethod command = commands.get(upcaster.command());
+            if (command == null) {
+                throw named.refused(
+                        "It brings up the command '" + upcaster.command() + "', which this application does not have.",
+                        "Name a command as its @ReplicatedCommand does, or remove the bean.");
+            }
+            if (upcaster.fromVersion() < 1 || upcaster.fromVersion() >= command.version()) {
+                throw named.refused(
+                        "It begins at version " + upcaster.fromVersion() + " of the " + command + ", whose version is "
+                                + command.version() + ".",
+                        command.version() == 1
+                                ? "Declare the new version on the method: @ReplicatedCommand(value = \""
+                                        + upcaster.command() + "\", version = 2)."
+                                : "Begin at a version from 1 to " + (command.version() - 1) + ".");
+            }
+            Named other = upcasters
+                    .steps
+                    .computeIfAbsent(upcaster.command(), first -> new HashMap<>())
+                    .putIfAbsent(upcaster.fromVersion(), named);
+            if (other != null) {
+                throw named.refused(
+                        "It begins at version " + upcaster.fromVersion() + " of the " + command + ", as the bean '"
+                                + other.beanName + "' does.",
+                        "Keep one of the two.");
+            }
+        });
+        return upcasters;
+    }
+
+    /** What happens at an entry from which no way leads to the method is worth knowing before it happens. */
+    public void warnOfGaps(Iterable<ReplicatedMethod> commands) {
+        for (ReplicatedMethod command : commands) {
+            int oldest = oldest(command);
+            if (oldest > 1) {
+                log.warn(
+                        "The {} is version {}, and no CommandUpcaster leads there from version {}: a member that finds an"
+                                + " entry of that version in its log will park before it",
+                        command,
+                        command.version(),
+                        oldest - 1);
+            }
+        }
+    }
+
+    /** Entries of this version and of all after it can be read. */
+    public int oldest(ReplicatedMethod command) {
+        Map<Integer, Named> known = steps.getOrDefault(command.command(), Map.of());
+        int oldest = command.version();
+        while (known.containsKey(oldest - 1)) {
+            oldest--;
+        }
+        return oldest;
+    }
+
+    /**
+     * The arguments in the entry, as the method takes them.
+     *
+     * @param codec the one that wrote the entry
+     * @throws UnsupportedEntryException if they cannot be read by this build of the application
+     */
+    public @Nullable Object[] arguments(
+            long index, String proposer, CommandEnvelope envelope, ReplicatedMethod method, CommandCodec codec) {
+        String where = "Entry " + index + ", proposed by '" + proposer + "'";
+        byte[] payload = envelope.getPayload().toByteArray();
+        int version = envelope.getVersion();
+        if (version > method.version()) {
+            throw new UnsupportedEntryException(where + ", holds the command '" + method.command() + "' version "
+                    + version + ", this application has version " + method.version()
+                    + ": deploy here a version that has it.");
+        }
+        String how = "";
+        try {
+            if (version < method.version()) {
+                how = ", brought up from version " + version;
+                byte[] upcast = upcast(where, payload, version, method, codec);
+                @Nullable Object[] arguments = decodeUpcast(upcast, method, codec);
+                checkConversions(upcast, method, Conversions.Origin.in(() -> format.readTree(payload)));
+                return arguments;
+            }
+            @Nullable Object[] arguments = codec.decodeCall(method, payload);
+            if (codec.id().equals(CborCommandCodec.ID)
+                    && !envelope.getMigrated()
+                    && envelope.getArgumentsForm() != form(method)) {
+                checkConversions(payload, method, Conversions.Origin.STORED);
+            }
+            return arguments;
+        } catch (UnsupportedEntryException alreadySaid) {
+            throw alreadySaid;
+        } catch (RuntimeException unreadable) {
+            boolean ours = codec.id().equals(CborCommandCodec.ID);
+            throw new UnsupportedEntryException(
+                    where + how + ": " + (ours ? unreadable.getMessage() : Redacted.reason(unreadable)) + "."
+                            + (JavaNames.areUnknownIn(unreadable) ? "" : waysOut(method, version)),
+                    unreadable);
+        }
+    }
+
+    /** Stands for the types of a command's arguments in its entries. */
+    public long form(ReplicatedMethod method) {
+        return forms.computeIfAbsent(
+                method.argumentTypes(), types -> WrittenForms.hash(WrittenForms.ofArguments(types)));
+    }
+
+    /** Rejects arguments that were serialized as other types, and that the method's types would change. */
+    private void checkConversions(byte[] payload, ReplicatedMethod method, Conversions.Origin origin) {
+        JsonNode arguments = format.readTree(payload);
+        List<Type> types = method.argumentTypes();
+        for (int i = 0; i < types.size(); i++) {
+            try {
+                targets.computeIfAbsent(types.get(i), type -> conversions.to(ResolvableType.forType(type)))
+                        .check(arguments.path(i), Conversions.Place.argument(i), origin);
+            } catch (UnfitValueException | JacksonException changed) {
+                throw new IllegalArgumentException(
+                        "Argument " + (i + 1) + " of " + method + " cannot be decoded: " + Redacted.reason(changed),
+                        changed);
+            }
+        }
+    }
+
+    private static String waysOut(ReplicatedMethod method, int entryVersion) {
+        String convert = entryVersion < method.version()
+                ? "Or correct the CommandUpcaster beans from version " + entryVersion + " on."
+                : "To keep an edited signature, declare @ReplicatedCommand(value = \"" + method.command()
+                        + "\", version = " + (entryVersion + 1) + ") and add a CommandUpcaster bean from version "
+                        + entryVersion + ".";
+        return " Deploy here a version whose " + method + " takes these arguments. " + convert + RESET;
+    }
+
+    /** A new version may drop a field of an argument. If it also gains one, that may be a rename, and is reported. */
+    private @Nullable Object[] decodeUpcast(byte[] payload, ReplicatedMethod method, CommandCodec codec) {
+        try (UnknownFields unknown = UnknownFields.collect()) {
+            @Nullable Object[] arguments = codec.decodeCall(method, payload);
+            if (unknown.isEmpty()
+                    || SameValue.holds(
+                            format.readTree(payload), format.readTree(codec.encodeCall(method, arguments)))) {
+                return arguments;
+            }
+        }
+        // Again, so that the caller's collector sees the fields.
+        return codec.decodeCall(method, payload);
+    }
+
+    private byte[] upcast(String where, byte[] payload, int from, ReplicatedMethod method, CommandCodec codec) {
+        String what = where + ", holds the command '" + method.command() + "' version " + from
+                + ", this application has version " + method.version();
+        if (!codec.id().equals(CborCommandCodec.ID)) {
+            throw new UnsupportedEntryException(what + ", and entries of the codec '" + codec.id()
+                    + "' cannot be brought up: deploy here a version whose method takes them as they are.");
+        }
+        Map<Integer, Named> known = steps.getOrDefault(method.command(), Map.of());
+        ArrayNode arguments = read(what, payload);
+        for (int version = from; version < method.version(); version++) {
+            Named step = known.get(version);
+            if (step == null) {
+                throw new UnsupportedEntryException(what + ", and no CommandUpcaster leads on from version " + version
+                        + ": deploy here a version that has one." + RESET);
+            }
+            arguments = step.upcast(what, arguments);
+        }
+        return format.writeTree(arguments);
+    }
+
+    private ArrayNode read(String what, byte[] payload) {
+        try {
+            return (ArrayNode) format.readTree(payload);
+        } catch (JacksonException | IllegalArgumentException | ClassCastException unreadable) {
+            throw new UnsupportedEntryException(
+                    what + ". It cannot be read: " + Redacted.reason(unreadable), unreadable);
+        }
+    }
+
+    private record Named(String beanName, CommandUpcaster upcaster) {
+
+        ReplicatedBeanException refused(String problem, String remedy) {
+            return new ReplicatedBeanException(beanName, CommandUpcaster.class, null, problem, remedy);
+        }
+
+        ArrayNode upcast(String what, ArrayNode arguments) {
+            try {
+                return Objects.requireNonNull(upcaster.upcast().apply(arguments), "it returned null");
+            } catch (RuntimeException | StackOverflowError failed) {
+                throw new UnsupportedEntryException(
+                        what + ". The upcaster '" + beanName + "' from version " + upcaster.fromVersion() + " failed: "
+                                + Redacted.reason(failed) + ". Deploy here a version that mends it.",
+                        failed);
+            }
+        }
+    }
+}

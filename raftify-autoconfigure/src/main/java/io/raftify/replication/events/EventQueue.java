@@ -1,0 +1,157 @@
+package io.raftify.replication.events;
+
+import io.raftify.node.NodeStatus;
+import io.raftify.node.RaftNode;
+import io.raftify.replication.Resync;
+import io.raftify.replication.support.DaemonThreads;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Carries the events of commands from the apply thread to the listeners, and replaces every gap with a {@link Resync}. */
+public final class EventQueue {
+
+    public static final int CAPACITY = 10_000;
+
+    private static final Logger log = LoggerFactory.getLogger(EventQueue.class);
+    private static final long CATCH_UP_POLL_MILLIS = 20;
+
+    private record Connection(RaftNode node, Consumer<Object> listeners) {}
+
+    private final ScheduledExecutorService executor = DaemonThreads.executor("raftify-events", 1);
+    private final Deque<Object> queue = new ArrayDeque<>();
+    private final UnaryOperator<Object> copy;
+
+    private volatile @Nullable Connection connection;
+    private volatile @Nullable Thread dispatcher;
+
+    /** False while the member replays or catches up. */
+    private volatile boolean live;
+
+    /** Never decreases: a repair applies entries a second time. */
+    private long lastIndex;
+
+    private boolean draining;
+    private boolean overflowReported;
+    private long dropped;
+
+    /** @param copy separates an event from the state, before the next command changes that */
+    EventQueue(UnaryOperator<Object> copy) {
+        this.copy = copy;
+    }
+
+    public void start(RaftNode node, Consumer<Object> listeners) {
+        connection = new Connection(node, listeners);
+        awaitCatchUp();
+    }
+
+    public synchronized void stop() {
+        connection = null;
+        live = false;
+        queue.clear();
+    }
+
+    public void close() {
+        stop();
+        executor.shutdownNow();
+    }
+
+    synchronized void applied(long index, List<Object> events) {
+        if (index <= lastIndex) {
+            if (live && !(queue.peekLast() instanceof Resync)) {
+                enqueue(List.of(new Resync(index)));
+            }
+            return;
+        }
+        lastIndex = index;
+        if (!live || events.isEmpty()) {
+            return;
+        }
+        if (queue.size() + events.size() <= CAPACITY) {
+            enqueue(events.stream().map(copy).toList());
+            return;
+        }
+        dropped += queue.size() + events.size();
+        queue.clear();
+        enqueue(List.of(new Resync(index)));
+        if (!overflowReported) {
+            overflowReported = true;
+            log.warn(
+                    "Events up to entry {} were dropped because more than {} were queued; listeners receive a Resync instead. Move slow work out of the listeners.",
+                    index,
+                    CAPACITY);
+        }
+    }
+
+    synchronized void restored() {
+        if (live) {
+            live = false;
+            executor.execute(this::awaitCatchUp);
+        }
+    }
+
+    private void awaitCatchUp() {
+        resumeIfCaughtUp();
+        if (!live && connection != null) {
+            var unused = executor.schedule(this::awaitCatchUp, CATCH_UP_POLL_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /** Must not be called on the apply thread, since it asks the member. */
+    void resumeIfCaughtUp() {
+        Connection current = connection;
+        if (live || current == null) {
+            return;
+        }
+        NodeStatus status = current.node().status();
+        synchronized (this) {
+            if (status.caughtUp() && !live && connection != null) {
+                live = true;
+                enqueue(List.of(new Resync(status.appliedIndex())));
+            }
+        }
+    }
+
+    private void enqueue(List<Object> events) {
+        queue.addAll(events);
+        if (!draining) {
+            draining = true;
+            executor.execute(this::drain);
+        }
+    }
+
+    private void drain() {
+        dispatcher = Thread.currentThread();
+        for (Object event = next(); event != null; event = next()) {
+            Connection current = connection;
+            if (current != null) {
+                current.listeners().accept(event);
+            }
+        }
+    }
+
+    private synchronized @Nullable Object next() {
+        draining = !queue.isEmpty();
+        overflowReported &= draining;
+        return queue.poll();
+    }
+
+    boolean isDispatcherThread() {
+        return Thread.currentThread().equals(dispatcher);
+    }
+
+    public synchronized int size() {
+        return queue.size();
+    }
+
+    public synchronized long dropped() {
+        return dropped;
+    }
+}

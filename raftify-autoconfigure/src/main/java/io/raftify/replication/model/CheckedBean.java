@@ -1,0 +1,18 @@
+package io.raftify.replication.model;
+
+import io.raftify.replication.ReplicatedBeanException;
+import java.lang.reflect.Method;
+import org.jspecify.annotations.Nullable;
+
+/** The bean that is being checked. */
+public record CheckedBean(String name, Class<?> type) {
+
+    /**
+     * Why the bean cannot be replicated.
+     *
+     * @param method the one that is to blame; null if it is the bean as a whole
+     */
+    public ReplicatedBeanException refused(@Nullable Method method, String problem, String remedy) {
+        return new ReplicatedBeanException(name, type, method, problem, remedy);
+    }
+}

@@ -1,0 +1,43 @@
+package io.raftify.replication.observe;
+
+import io.raftify.replication.model.BeanCatalog;
+import io.raftify.replication.model.ReplicatedBean;
+import io.raftify.replication.state.ApplicationState;
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.Map;
+
+/** What monitoring may know about the replicated beans, once all singletons exist. Takes no lock on the state. Internal to raftify. */
+public final class BeanStatistics {
+
+    private final BeanCatalog catalog;
+    private final ApplicationState state;
+
+    public BeanStatistics(BeanCatalog catalog, ApplicationState state) {
+        this.catalog = catalog;
+        this.state = state;
+    }
+
+    /** Bytes by bean, as of the last time that its state was serialized or restored. */
+    public Map<String, Long> stateSizes() {
+        return state.sizes().byBean();
+    }
+
+    /** The names under which queries are observed. */
+    public List<String> queries() {
+        return catalog.beans().stream()
+                .flatMap(bean -> bean.queries().keySet().stream())
+                .map(this::queryName)
+                .distinct()
+                .toList();
+    }
+
+    /** Bean and method; type and method if several beans inherit it. */
+    public String queryName(Method method) {
+        Class<?> type = method.getDeclaringClass();
+        List<ReplicatedBean> owners = catalog.beans().stream()
+                .filter(bean -> type.isInstance(bean.target()))
+                .toList();
+        return (owners.size() == 1 ? owners.get(0).name() : type.getSimpleName()) + "." + method.getName();
+    }
+}

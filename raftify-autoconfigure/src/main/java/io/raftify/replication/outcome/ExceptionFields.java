@@ -1,0 +1,128 @@
+package io.raftify.replication.outcome;
+
+import com.google.protobuf.ByteString;
+import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.Conversions;
+import io.raftify.replication.encoding.ValueChecks;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.ResolvableType;
+import sun.reflect.ReflectionFactory;
+
+/**
+ * What exceptions have of their own, beside what every {@link Throwable} has: the fields of their classes. They are written when
+ * a command throws, so that an exception that is told again later is equal to the first.
+ */
+public final class ExceptionFields {
+
+    /** In bytes; it is kept with the outcome, as a message is. */
+    private static final int LARGEST = 64 << 10;
+
+    private static final CborFormat FORMAT = new CborFormat();
+    private static final Conversions CONVERSIONS = new Conversions(FORMAT);
+
+    /** Asking what can be written costs more than writing it. */
+    private static final ClassValue<Own> OF = new ClassValue<>() {
+        @Override
+        protected Own computeValue(Class<?> type) {
+            return find(type);
+        }
+    };
+
+    private ExceptionFields() {}
+
+    /**
+     * The fields of a class by name.
+     *
+     * @param complete whether all of them can be written; if not, none is
+     */
+    private record Own(Map<String, Field> fields, boolean complete) {}
+
+    private static Own find(Class<?> type) {
+        Map<String, Field> fields = new LinkedHashMap<>();
+        boolean complete = true;
+        for (Class<?> level = type; level != null && level != Throwable.class; level = level.getSuperclass()) {
+            for (Field field : level.getDeclaredFields()) {
+                if (Modifier.isStatic(field.getModifiers())) {
+                    continue;
+                }
+                ResolvableType declared = ResolvableType.forField(field);
+                boolean usable = !field.isSynthetic() && field.trySetAccessible();
+                if (!Modifier.isTransient(field.getModifiers())) {
+                    complete &= usable
+                            && FORMAT.problemWith(declared).isEmpty()
+                            && fields.put(field.getName(), field) == null;
+                }
+            }
+        }
+        return new Own(complete ? fields : Map.of(), complete);
+    }
+
+    /** Empty also if they cannot be written, would come back changed, or are too large. */
+    public static Map<String, ByteString> write(Throwable thrown) {
+        Map<String, ByteString> written = new LinkedHashMap<>();
+        int size = 0;
+        for (Field field : OF.get(thrown.getClass()).fields().values()) {
+            try {
+                ResolvableType type = ResolvableType.forField(field);
+                byte[] value = FORMAT.writer(type).writeValueAsBytes(field.get(thrown));
+                ValueChecks.requireRoundTrip(field.get(thrown), FORMAT.reader(type), value);
+                size += value.length;
+                written.put(field.getName(), ByteString.copyFrom(value));
+            } catch (IllegalAccessException | RuntimeException | StackOverflowError unwritable) {
+                // The value alone decides that, so it is so on every member.
+                return Map.of();
+            }
+            if (size > LARGEST) {
+                return Map.of();
+            }
+        }
+        return written;
+    }
+
+    /** Makes one without its own constructor, which would make another message of the message; null if it would not be equal. */
+    public static @Nullable Exception create(
+            Class<? extends Exception> type,
+            @Nullable String message,
+            @Nullable Throwable cause,
+            Map<String, ByteString> written) {
+        Own own = OF.get(type);
+        if (!own.complete()) {
+            return null;
+        }
+        Exception created;
+        try {
+            Constructor<?> constructor = ReflectionFactory.getReflectionFactory()
+                    .newConstructorForSerialization(
+                            type, Throwable.class.getConstructor(String.class, Throwable.class));
+            created = type.cast(constructor.newInstance(message, cause));
+        } catch (ReflectiveOperationException | LinkageError notUsableHere) {
+            // It, or a class that it names, is missing here or could not be initialised.
+            return null;
+        }
+        for (Field field : own.fields().values()) {
+            ByteString value = written.get(field.getName());
+            if (value == null || !put(created, field, value)) {
+                return null;
+            }
+        }
+        boolean equal = Objects.equals(Breakdown.message(created), message) && Breakdown.cause(created) == cause;
+        return equal ? created : null;
+    }
+
+    private static boolean put(Exception into, Field field, ByteString written) {
+        byte[] value = written.toByteArray();
+        try {
+            CborFormat.check(value);
+            field.set(into, CONVERSIONS.to(ResolvableType.forField(field)).read(value));
+            return true;
+        } catch (IllegalAccessException | RuntimeException ofAnotherBuild) {
+            return false;
+        }
+    }
+}

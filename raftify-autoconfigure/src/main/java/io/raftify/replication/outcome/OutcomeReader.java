@@ -1,0 +1,81 @@
+package io.raftify.replication.outcome;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftify.node.OutcomeUnknownException;
+import io.raftify.replication.CommandCodec;
+import io.raftify.replication.ReplicatedMethod;
+import io.raftify.replication.codec.Codecs;
+import io.raftify.replication.encoding.WrittenForms;
+import io.raftify.replication.support.SessionPosition;
+import io.raftify.replication.wire.CommandOutcome;
+import org.jspecify.annotations.Nullable;
+
+/** Turns what came back from the log into what a caller gets. */
+public final class OutcomeReader {
+
+    private final Codecs codecs;
+    private final WrittenForms forms = new WrittenForms();
+
+    public OutcomeReader(Codecs codecs) {
+        this.codecs = codecs;
+    }
+
+    /**
+     * Reads the envelope.
+     *
+     * @param position of the caller, who sees the command's effect from now on; null if it has none
+     * @throws OutcomeUnknownException if it cannot be read
+     */
+    public static CommandOutcome parse(byte[] bytes, @Nullable SessionPosition position) {
+        CommandOutcome outcome;
+        try {
+            outcome = CommandOutcome.parseFrom(bytes);
+        } catch (InvalidProtocolBufferException broken) {
+            throw new OutcomeUnknownException(
+                    "The command was applied, but its outcome cannot be read: " + broken.getMessage());
+        }
+        if (position != null) {
+            position.seen(outcome.getIndex());
+        }
+        return outcome;
+    }
+
+    /**
+     * The method's value, or its exception thrown.
+     *
+     * @param thrown what this member's own bean threw in that call; null if it is not at hand
+     * @throws OutcomeUnknownException if it was applied, but what it came to cannot be read here
+     */
+    public @Nullable Object value(ReplicatedMethod method, CommandOutcome outcome, @Nullable Throwable thrown)
+            throws Exception {
+        if (outcome.hasException()) {
+            throw BusinessExceptions.tell(method, outcome.getException(), thrown);
+        }
+        if (!outcome.getResultProblem().isEmpty()) {
+            throw new OutcomeUnknownException("The " + method + " was applied, but its outcome cannot be read: "
+                    + outcome.getResultProblem() + ".");
+        }
+        CommandCodec codec = codecs.find(outcome.getCodec());
+        if (codec == null) {
+            throw new OutcomeUnknownException(
+                    "The " + method + " was applied, but its result was written by the codec '" + outcome.getCodec()
+                            + "', which this member does not have.");
+        }
+        byte[] value = outcome.getValue().toByteArray();
+        boolean own = outcome.getResultForm() == forms.of(method.resultType());
+        try {
+            return own ? codec.decodeResult(method, value) : codec.decodeResultOfAnotherForm(method, value);
+        } catch (IllegalArgumentException unreadable) {
+            OutcomeUnknownException unknown =
+                    new OutcomeUnknownException("The " + method + " was applied, but its outcome cannot be read: "
+                            + (own ? "" : writtenBy(method, outcome)) + unreadable.getMessage());
+            unknown.initCause(unreadable);
+            throw unknown;
+        }
+    }
+
+    private static String writtenBy(ReplicatedMethod method, CommandOutcome outcome) {
+        return "its result was written by " + (outcome.getVersion() == method.version() ? "another form of " : "")
+                + "version " + outcome.getVersion() + ", which this build cannot read. ";
+    }
+}

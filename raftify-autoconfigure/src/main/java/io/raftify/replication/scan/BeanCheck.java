@@ -1,0 +1,125 @@
+package io.raftify.replication.scan;
+
+import io.raftify.replication.ReplicatedMethod;
+import io.raftify.replication.StreamedState;
+import io.raftify.replication.codec.Codecs;
+import io.raftify.replication.model.CheckedBean;
+import io.raftify.replication.model.Freshness;
+import io.raftify.replication.model.ReplicatedBean;
+import io.raftify.replication.model.RollbackPolicy;
+import io.raftify.replication.state.ApplicationState;
+import io.raftify.replication.state.BeanState;
+import io.raftify.replication.state.UnfitStateException;
+import io.raftify.replication.support.Proxies;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.util.StringValueResolver;
+
+/** Holds one bean against everything a replicated bean must be, and refuses it in words that name the remedy. */
+final class BeanCheck {
+
+    private final CheckedBean bean;
+    private final BeanScan scan;
+    private final ApplicationState state;
+    private final SignatureCheck signatures;
+    private final StringValueResolver placeholders;
+
+    /** @param placeholders resolves what annotations leave to the environment */
+    BeanCheck(
+            CheckedBean bean,
+            BeanScan scan,
+            Codecs codecs,
+            ApplicationState state,
+            StringValueResolver placeholders,
+            RollbackPolicy rollback) {
+        this.bean = bean;
+        this.scan = scan;
+        this.state = state;
+        this.placeholders = placeholders;
+        this.signatures = new SignatureCheck(bean, codecs, placeholders, rollback);
+    }
+
+    /** What can be said before the bean exists. */
+    void checkDefinition(String definition, ConfigurableListableBeanFactory beanFactory) {
+        if (!beanFactory.isSingleton(definition)) {
+            throw bean.refused(
+                    null,
+                    "The bean is not a singleton, so there is no one object for the log to act on.",
+                    "Remove the scope from the bean, or the annotations from its class.");
+        }
+        if (Modifier.isFinal(bean.type().getModifiers())) {
+            throw bean.refused(
+                    firstMarked(),
+                    "The class is final, so a call cannot be intercepted and would stay local.",
+                    bean.type().isRecord() ? "Make it a class instead of a record." : "Remove 'final' from the class.");
+        }
+        Method local = LifecycleCheck.calledByTheContainer(scan.methods(), definition, bean.type(), beanFactory);
+        if (local != null) {
+            throw bean.refused(
+                    local,
+                    "The container itself calls the method when it makes the bean or destroys it, on the object and past"
+                            + " its proxy, so that call would stay local.",
+                    "Leave it to a method that is not replicated, and call the command when the application is ready, for"
+                            + " example from an ApplicationRunner.");
+        }
+        if (scan.commands().isEmpty() && !scan.state().isEmpty()) {
+            throw bean.refused(
+                    null,
+                    "The field '" + scan.state().get(0).getName()
+                            + "' is marked @ReplicatedState, but the bean has no @ReplicatedCommand that could change"
+                            + " it.",
+                    "Mark the methods that change it @ReplicatedCommand, or remove @ReplicatedState.");
+        }
+        boolean streamed = StreamedState.class.isAssignableFrom(bean.type());
+        if (!scan.commands().isEmpty() && scan.state().isEmpty() && !streamed) {
+            throw bean.refused(
+                    firstMarked(),
+                    "The bean has commands but no field marked @ReplicatedState, so what they change would be in no"
+                            + " snapshot and be lost at a restart.",
+                    "Mark the fields that the commands change @ReplicatedState, or let the class write its state itself"
+                            + " as a StreamedState.");
+        }
+        if (scan.commands().isEmpty() && streamed) {
+            throw bean.refused(
+                    null,
+                    "The class is a StreamedState, but the bean has no @ReplicatedCommand that could change its state.",
+                    "Mark the methods that change it @ReplicatedCommand, or do not implement StreamedState.");
+        }
+    }
+
+    /** What can be said of the bean itself. */
+    ReplicatedBean check(Object proxy) {
+        new ProxyCheck(bean, scan.methods()).check(proxy);
+        Object target = Proxies.target(proxy);
+        Map<Method, ReplicatedMethod> commands = new LinkedHashMap<>();
+        scan.commands().forEach((method, command) -> commands.put(method, signatures.command(command, method)));
+        Map<Method, Freshness> queries = new LinkedHashMap<>();
+        scan.queries().forEach((method, query) -> {
+            signatures.query(method);
+            queries.put(method, Freshness.of(bean, method, query, placeholders));
+        });
+        commands.keySet().forEach(method -> method.setAccessible(true));
+        return new ReplicatedBean(bean.name(), bean.type(), target, commands, queries, state(target));
+    }
+
+    private BeanState state(Object target) {
+        try {
+            return state.check(
+                    bean.name(),
+                    bean.type(),
+                    target,
+                    scan.state(),
+                    target instanceof StreamedState streamed ? new StreamedBean(streamed) : null);
+        } catch (UnfitStateException unfit) {
+            throw bean.refused(null, unfit.problem(), unfit.remedy());
+        }
+    }
+
+    private @Nullable Method firstMarked() {
+        return scan.methods().stream().findFirst().orElse(null);
+    }
+}

@@ -1,0 +1,194 @@
+package io.raftify.replication.scan;
+
+import io.raftify.node.RaftNode;
+import io.raftify.node.StateMachine;
+import io.raftify.replication.DeterminismCheck;
+import io.raftify.replication.ReplicatedBeanException;
+import io.raftify.replication.ReplicationSettings;
+import io.raftify.replication.StreamedState;
+import io.raftify.replication.codec.Codecs;
+import io.raftify.replication.encoding.FinalFields;
+import io.raftify.replication.model.BeanCatalog;
+import io.raftify.replication.model.CheckedBean;
+import io.raftify.replication.model.ReplicatedBean;
+import io.raftify.replication.model.RollbackPolicy;
+import io.raftify.replication.state.ApplicationState;
+import io.raftify.replication.state.UnfitStateException;
+import io.raftify.replication.support.Proxies;
+import io.raftify.replication.timers.TaskHandlers;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
+import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.util.ClassUtils;
+
+/** Finds and checks the replicated beans when all singletons exist. It creates lazy ones, since the log may need them at any time. */
+public final class BeanDiscovery {
+
+    private static final Logger log = LoggerFactory.getLogger(BeanDiscovery.class);
+
+    private final ConfigurableListableBeanFactory beanFactory;
+    private final Codecs codecs;
+    private final ApplicationState state;
+    private final RollbackPolicy rollback;
+    private final TaskHandlers tasks;
+    private final ProxiedBeans proxied;
+    private final Class<? extends StateMachine> stateMachineType;
+
+    /** @param stateMachineType applies the commands of the beans; a state machine of another type would replace it */
+    public BeanDiscovery(
+            ConfigurableListableBeanFactory beanFactory,
+            Codecs codecs,
+            ApplicationState state,
+            RollbackPolicy rollback,
+            TaskHandlers tasks,
+            ProxiedBeans proxied,
+            Class<? extends StateMachine> stateMachineType) {
+        this.beanFactory = beanFactory;
+        this.codecs = codecs;
+        this.state = state;
+        this.rollback = rollback;
+        this.tasks = tasks;
+        this.proxied = proxied;
+        this.stateMachineType = stateMachineType;
+    }
+
+    /**
+     * Finds the beans and the task handlers, and registers the beans' state.
+     *
+     * @throws ReplicatedBeanException if a bean cannot be replicated as it stands
+     */
+    public BeanCatalog.Contents discover() {
+        BeanCatalog.Contents found = find();
+        Map<String, ReplicatedBean> byName = new TreeMap<>();
+        found.beans().forEach(bean -> byName.put(bean.name(), bean));
+        proxied.refuseAllBut(found.beans().stream().map(ReplicatedBean::target).toList(), byName.keySet());
+        OtherContexts.refuseAbove(beanFactory);
+        found.beans().forEach(this::refuseBesideAnotherStateMachine);
+        checkFinalFields();
+        beginState(byName);
+        return found;
+    }
+
+    private BeanCatalog.Contents find() {
+        BeanCatalog.Contents found = new BeanCatalog.Contents();
+        BytecodeCheck bytecode = bytecodeCheck();
+        for (String name : beanFactory.getBeanNamesForType(Object.class, true, false)) {
+            Class<?> type = classOf(name);
+            if (type == null || isMock(name, type)) {
+                continue;
+            }
+            CheckedBean checked = new CheckedBean(Proxies.displayName(name), type);
+            tasks.addEffects(checked, beanFactory);
+            BeanScan scan = BeanScan.of(checked);
+            boolean replicated = !scan.isEmpty() || StreamedState.class.isAssignableFrom(type);
+            if (replicated && !isScopedProxy(name)) {
+                BeanCheck check =
+                        new BeanCheck(checked, scan, codecs, state, beanFactory::resolveEmbeddedValue, rollback);
+                check.checkDefinition(name, beanFactory);
+                ReplicatedBean bean = check.check(beanFactory.getBean(name));
+                // The log acts on it, so it is destroyed after the member alone.
+                beanFactory.registerDependentBean(name, OtherContexts.REPLICATED_BEANS);
+                bytecode.check(checked);
+                scan.state().forEach(field -> rollback.check(bean.name(), field));
+                checkDigest(bean);
+                found.add(bean);
+            }
+        }
+        tasks.finish(found.beans(), codecs.primary()).ifPresent(found::add);
+        bytecode.checkTasks(tasks.names());
+        return found;
+    }
+
+    private void checkFinalFields() {
+        String denied = FinalFields.warning();
+        if (denied != null) {
+            log.warn("{}", denied);
+            addWarning("finalFieldsDenied", denied);
+        }
+    }
+
+    private BytecodeCheck bytecodeCheck() {
+        ReplicationSettings settings =
+                beanFactory.getBeanProvider(ReplicationSettings.class).getIfAvailable();
+        return new BytecodeCheck(
+                settings != null ? settings.determinismCheck() : DeterminismCheck.WARN, this::checkSkipped);
+    }
+
+    private void checkSkipped(String message) {
+        log.warn("{}", message);
+        addWarning("checkSkipped", message);
+    }
+
+    /** Overriding {@link StreamedState#digest} to return null is a decision; inheriting the default may be an oversight. */
+    private void checkDigest(ReplicatedBean bean) {
+        if (bean.target() instanceof StreamedState
+                && ClassUtils.getMethod(bean.type(), "digest").getDeclaringClass() == StreamedState.class) {
+            checkSkipped(
+                    "The streamed state of bean '" + bean.name()
+                            + "' is not compared between members, because it has no digest."
+                            + " Override StreamedState.digest(); return null from it to accept that divergence goes unnoticed.");
+        }
+    }
+
+    /** Also the proof that the state, as the application starts with it, can be written at all. */
+    private void beginState(Map<String, ReplicatedBean> beans) {
+        try {
+            state.begin(beans.values().stream().map(ReplicatedBean::state).toList());
+        } catch (UnfitStateException unfit) {
+            ReplicatedBean bean = Objects.requireNonNull(beans.get(unfit.bean()), "the bean is known");
+            throw new ReplicatedBeanException(bean.name(), bean.type(), null, unfit.problem(), unfit.remedy());
+        }
+    }
+
+    /** The class of the object itself, which its declaration need not name. So a lazy bean is made here, if it is replicated. */
+    private @Nullable Class<?> classOf(String name) {
+        Class<?> type = AutoProxyUtils.determineTargetClass(beanFactory, name);
+        if (type != null && !BeanScan.marked(type).isEmpty() && beanFactory.isSingleton(name)) {
+            beanFactory.getBean(name);
+        }
+        if (beanFactory.containsSingleton(name)) {
+            Object bean = beanFactory.getSingleton(name);
+            if (bean != null && !(bean instanceof org.springframework.beans.factory.FactoryBean<?>)) {
+                type = Proxies.target(bean).getClass();
+            }
+        }
+        return type != null ? ClassUtils.getUserClass(type) : null;
+    }
+
+    private boolean isMock(String name, Class<?> type) {
+        return !BeanScan.marked(type).isEmpty()
+                && beanFactory.containsSingleton(name)
+                && Mocks.isMock(Proxies.target(beanFactory.getBean(name)));
+    }
+
+    private boolean isScopedProxy(String name) {
+        return beanFactory.containsBeanDefinition(ScopedProxyUtils.getTargetBeanName(name));
+    }
+
+    private void refuseBesideAnotherStateMachine(ReplicatedBean bean) {
+        for (String name : beanFactory.getBeanNamesForType(StateMachine.class, true, false)) {
+            Class<?> type = beanFactory.getType(name, false);
+            if (type != null && !stateMachineType.isAssignableFrom(type)) {
+                throw new ReplicatedBeanException(
+                        bean.name(),
+                        bean.type(),
+                        bean.commands().keySet().stream().findFirst().orElse(null),
+                        "The application brings its own state machine, bean '" + name + "' (" + type.getName()
+                                + "), which takes the place of the one that would apply this bean's commands.",
+                        "Keep one of the two: remove the bean '" + name + "', or the annotations from "
+                                + bean.type().getSimpleName() + ".");
+            }
+        }
+    }
+
+    /** Shows a finding that lasts until the next start in {@link RaftNode#warnings()}. The caller logs it. */
+    private void addWarning(String name, String message) {
+        beanFactory.getBeanProvider(RaftNode.class).ifAvailable(node -> node.addWarning(name, () -> message));
+    }
+}

@@ -1,0 +1,81 @@
+package io.raftify.replication.scan;
+
+import io.raftify.replication.StreamedState;
+import io.raftify.replication.bytecode.StateAccessors;
+import io.raftify.replication.encoding.ImmutableTypes;
+import io.raftify.replication.support.Declarations;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import org.aopalliance.aop.Advice;
+import org.springframework.aop.Pointcut;
+import org.springframework.aop.support.AbstractPointcutAdvisor;
+import org.springframework.aop.support.StaticMethodMatcherPointcut;
+import org.springframework.core.Ordered;
+import org.springframework.core.ResolvableType;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ConcurrentReferenceHashMap;
+
+/**
+ * Puts the log between a caller and every command and query of a bean. Innermost of all advisors, which
+ * {@link ProxyCheck} sees to: security, retries, transactions, caching and observations of a call belong to its caller and
+ * happen once, while the method itself runs on every member.
+ */
+public final class ReplicatedMethodAdvisor extends AbstractPointcutAdvisor {
+
+    private final transient Pointcut pointcut = new MarkedMethods();
+    private final transient Advice advice;
+
+    public ReplicatedMethodAdvisor(Advice advice) {
+        this.advice = advice;
+        setOrder(Ordered.LOWEST_PRECEDENCE);
+    }
+
+    @Override
+    public Pointcut getPointcut() {
+        return pointcut;
+    }
+
+    @Override
+    public Advice getAdvice() {
+        return advice;
+    }
+
+    private static final class MarkedMethods extends StaticMethodMatcherPointcut {
+
+        private final Map<Class<?>, Set<Method>> marked = new ConcurrentReferenceHashMap<>();
+
+        MarkedMethods() {
+            setClassFilter(this::isProxyable);
+        }
+
+        /** A final class would fail in the proxy factory; left alone, it is refused later in words that help. */
+        private boolean isProxyable(Class<?> type) {
+            return (!Modifier.isFinal(type.getModifiers()) || Proxy.isProxyClass(type))
+                    && !marked(type).isEmpty();
+        }
+
+        @Override
+        public boolean matches(Method method, Class<?> targetClass) {
+            return marked(targetClass).contains(Declarations.own(method, targetClass));
+        }
+
+        private Set<Method> marked(Class<?> type) {
+            return marked.computeIfAbsent(ClassUtils.getUserClass(type), MarkedMethods::intercepted);
+        }
+
+        /** The commands and queries, and the other methods whose results may have to be copied. */
+        private static Set<Method> intercepted(Class<?> type) {
+            Set<Method> methods = new HashSet<>(BeanScan.marked(type));
+            if (!methods.isEmpty()) {
+                StateAccessors.find(type, StreamedState.class).stream()
+                        .filter(method -> !ImmutableTypes.contains(ResolvableType.forMethodReturnType(method, type)))
+                        .forEach(methods::add);
+            }
+            return methods;
+        }
+    }
+}

@@ -1,0 +1,127 @@
+package io.raftify.replication.scan;
+
+import io.raftify.annotation.CommandContext;
+import io.raftify.annotation.ReplicatedCommand;
+import io.raftify.replication.ReplicatedMethod;
+import io.raftify.replication.codec.Codecs;
+import io.raftify.replication.model.CheckedBean;
+import io.raftify.replication.model.ReplicatedBean;
+import io.raftify.replication.model.ResultForm;
+import io.raftify.replication.model.RollbackPolicy;
+import io.raftify.replication.model.Signatures;
+import io.raftify.replication.support.DeclaredDuration;
+import java.lang.reflect.Method;
+import java.lang.reflect.Parameter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.ResolvableType;
+import org.springframework.util.StringValueResolver;
+
+/** Holds what a command or query takes and returns against what can go through the log and back. */
+final class SignatureCheck {
+
+    private final CheckedBean bean;
+    private final Codecs codecs;
+    private final StringValueResolver placeholders;
+    private final RollbackPolicy rollback;
+
+    SignatureCheck(CheckedBean bean, Codecs codecs, StringValueResolver placeholders, RollbackPolicy rollback) {
+        this.bean = bean;
+        this.codecs = codecs;
+        this.placeholders = placeholders;
+        this.rollback = rollback;
+    }
+
+    ReplicatedMethod command(ReplicatedCommand declared, Method method) {
+        List<String> keys = keys(method);
+        if (keys.size() > 1) {
+            throw bean.refused(
+                    method,
+                    "The arguments " + keys + " are marked @IdempotencyKey, but a call is recognised by one.",
+                    "Keep the annotation on one of them, or make them one argument, such as a record.");
+        }
+        checkForm(method);
+        ReplicatedMethod command = Signatures.of(
+                declared.value(),
+                declared.version(),
+                timeout(declared, method),
+                ReplicatedBean.isLibrary(bean.type()) ? declared.atomic() : rollback.isAtomic(declared),
+                bean.name(),
+                bean.type(),
+                method);
+        List<Parameter> written = new ArrayList<>(List.of(method.getParameters()));
+        if (command.contextParameter() >= 0) {
+            written.remove(command.contextParameter());
+        }
+        for (int i = 0; i < written.size(); i++) {
+            Optional<String> problem =
+                    codecs.primary().problemWith(command.argumentTypes().get(i));
+            if (problem.isPresent()) {
+                throw bean.refused(
+                        method,
+                        "The argument '" + written.get(i).getName() + "' cannot be encoded: " + problem.get() + ".",
+                        "Change the type of the argument, or pass what the command needs to know in another form.");
+            }
+        }
+        Optional<String> problem = codecs.primary().problemWith(command.resultType());
+        if (problem.isPresent()) {
+            throw bean.refused(
+                    method,
+                    "The result cannot be encoded: " + problem.get() + ".",
+                    "Change the type of the result, or return what the caller needs to know in another form.");
+        }
+        return command;
+    }
+
+    void query(Method method) {
+        for (Parameter parameter : method.getParameters()) {
+            if (parameter.getType() == CommandContext.class) {
+                throw bean.refused(
+                        method,
+                        "The argument '" + parameter.getName() + "' is a CommandContext, but a query is no entry of the"
+                                + " log and has none.",
+                        "Remove the parameter, or make the method a @ReplicatedCommand.");
+            }
+        }
+        List<String> keys = keys(method);
+        if (!keys.isEmpty()) {
+            throw bean.refused(
+                    method,
+                    "The argument '" + keys.get(0)
+                            + "' is marked @IdempotencyKey, but a query may be repeated as it is.",
+                    "Remove @IdempotencyKey, or make the method a @ReplicatedCommand.");
+        }
+        checkForm(method);
+    }
+
+    private List<String> keys(Method method) {
+        Parameter[] parameters = method.getParameters();
+        return Signatures.keyParameters(method, bean.type()).stream()
+                .map(index -> parameters[index].getName())
+                .toList();
+    }
+
+    private void checkForm(Method method) {
+        Optional<String> problem = ResultForm.problemWith(ResolvableType.forMethodReturnType(method, bean.type()));
+        if (problem.isPresent()) {
+            throw bean.refused(
+                    method,
+                    "The result cannot be handed to a caller: " + problem.get() + ".",
+                    "Change the type of the result.");
+        }
+    }
+
+    private @Nullable Duration timeout(ReplicatedCommand declared, Method method) {
+        try {
+            return DeclaredDuration.parse(declared.timeout(), placeholders);
+        } catch (IllegalArgumentException wrong) {
+            throw bean.refused(
+                    method,
+                    "The timeout of the command '" + declared.value() + "' cannot be used: " + wrong.getMessage() + ".",
+                    DeclaredDuration.REMEDY);
+        }
+    }
+}

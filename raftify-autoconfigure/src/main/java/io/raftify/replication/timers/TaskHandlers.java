@@ -1,0 +1,242 @@
+package io.raftify.replication.timers;
+
+import io.raftify.annotation.Attempt;
+import io.raftify.annotation.LeaderEffect;
+import io.raftify.annotation.ReplicatedCommand;
+import io.raftify.annotation.ReplicatedQuery;
+import io.raftify.annotation.ReplicatedTimer;
+import io.raftify.leadership.LeaderOnly;
+import io.raftify.replication.CommandCodec;
+import io.raftify.replication.ReplicatedBeanException;
+import io.raftify.replication.ReplicatedMethod;
+import io.raftify.replication.model.CheckedBean;
+import io.raftify.replication.model.ReplicatedBean;
+import io.raftify.replication.model.Signatures;
+import io.raftify.replication.state.BeanState;
+import io.raftify.replication.support.Declarations;
+import io.raftify.replication.support.DeclaredDuration;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.util.ReflectionUtils;
+
+/** Finds and checks the {@link ReplicatedTimer} and {@link LeaderEffect} methods. Filled at startup, and read-only afterwards. */
+public final class TaskHandlers {
+
+    private static final int MAX_NAME_LENGTH = 256;
+
+    /** Removes the row of an effect that has run, or of a retired task. */
+    public static final ReplicatedMethod COMPLETE = Signatures.of(
+            "raftify.timers.complete",
+            1,
+            null,
+            false,
+            TimerTable.BEAN,
+            TimerTable.class,
+            Objects.requireNonNull(
+                    ReflectionUtils.findMethod(TimerTable.class, "complete", String.class, String.class, long.class)));
+
+    /** An effect's method, which is called through the bean's proxy so that its advice applies. */
+    record Effect(CheckedBean owner, Object bean, Method method, Duration timeout) {
+
+        void invoke(String key, Attempt attempt) throws Throwable {
+            AopUtils.invokeJoinpointUsingReflection(
+                    bean, method, method.getParameterCount() == 1 ? new Object[] {key} : new Object[] {key, attempt});
+        }
+    }
+
+    private final Map<String, ReplicatedMethod> timers = new HashMap<>();
+    private final Map<String, Effect> effects = new HashMap<>();
+    private final TimerTable table = new TimerTable();
+
+    /** How members announce that they have a handler. */
+    public static String announcedName(String task) {
+        return "task '" + task + "'";
+    }
+
+    public void addEffects(CheckedBean bean, ConfigurableListableBeanFactory beanFactory) {
+        Map<Method, LeaderEffect> found = new LinkedHashMap<>();
+        for (Class<?> level : Declarations.levels(bean.type())) {
+            for (Method method : Declarations.methods(level)) {
+                if (method.isAnnotationPresent(LeaderEffect.class)) {
+                    found.putIfAbsent(Declarations.own(method, bean.type()), method.getAnnotation(LeaderEffect.class));
+                }
+            }
+        }
+        found.forEach((method, declared) -> {
+            checkName(bean, method, declared.value());
+            checkEffect(bean, method);
+            Effect other = effects.put(declared.value(), resolve(bean, method, declared, beanFactory));
+            if (other != null) {
+                throw nameTaken(bean, method, declared.value(), other.owner().name());
+            }
+        });
+    }
+
+    private static void checkName(CheckedBean bean, Method method, String task) {
+        if (task.isBlank() || task.length() > MAX_NAME_LENGTH) {
+            throw bean.refused(
+                    method,
+                    "The name of the task is blank or too long.",
+                    "Use 1 to " + MAX_NAME_LENGTH + " characters.");
+        }
+    }
+
+    private static void checkEffect(CheckedBean bean, Method method) {
+        List<Class<?>> parameters = List.of(method.getParameterTypes());
+        if (method.getReturnType() != void.class
+                || !(parameters.equals(List.of(String.class))
+                        || parameters.equals(List.of(String.class, Attempt.class)))) {
+            throw bean.refused(
+                    method,
+                    "The @LeaderEffect method has an unsupported signature.",
+                    "Declare it as void " + method.getName()
+                            + "(String key, Attempt attempt), and return when the work is done.");
+        }
+        if ((method.getModifiers() & (Modifier.PRIVATE | Modifier.STATIC | Modifier.FINAL)) != 0) {
+            throw bean.refused(
+                    method,
+                    "The @LeaderEffect method is private, static or final, so it cannot be called through a proxy.",
+                    "Remove the modifier.");
+        }
+        for (Class<? extends Annotation> other :
+                List.of(Async.class, LeaderOnly.class, ReplicatedCommand.class, ReplicatedQuery.class)) {
+            if (AnnotatedElementUtils.hasAnnotation(method, other)
+                    || AnnotatedElementUtils.hasAnnotation(bean.type(), other)) {
+                throw bean.refused(
+                        method,
+                        "@LeaderEffect cannot be combined with @" + other.getSimpleName()
+                                + ": an effect already runs on the leader, on its own thread, and counts as done when it returns.",
+                        "Remove one of the two annotations.");
+            }
+        }
+    }
+
+    private static Effect resolve(
+            CheckedBean bean, Method method, LeaderEffect declared, ConfigurableListableBeanFactory beanFactory) {
+        if (!beanFactory.isSingleton(bean.name())
+                || beanFactory.containsBeanDefinition(ScopedProxyUtils.getTargetBeanName(bean.name()))) {
+            throw bean.refused(
+                    method, "The bean has a @LeaderEffect, but is not a singleton.", "Remove the scope from the bean.");
+        }
+        Object proxy = beanFactory.getBean(bean.name());
+        try {
+            Duration timeout = Optional.ofNullable(
+                            DeclaredDuration.parse(declared.timeout(), beanFactory::resolveEmbeddedValue))
+                    .orElseThrow(() -> new IllegalArgumentException("it is empty"));
+            return new Effect(bean, proxy, AopUtils.selectInvocableMethod(method, proxy.getClass()), timeout);
+        } catch (IllegalArgumentException invalid) {
+            throw bean.refused(
+                    method,
+                    "The timeout of the effect is invalid: " + invalid.getMessage() + ".",
+                    DeclaredDuration.REMEDY);
+        } catch (IllegalStateException hidden) {
+            throw bean.refused(
+                    method,
+                    "The bean's proxy does not expose the @LeaderEffect method.",
+                    "Declare the method in an interface of the bean.");
+        }
+    }
+
+    private static ReplicatedBeanException nameTaken(CheckedBean bean, Method method, String task, String otherBean) {
+        return bean.refused(
+                method,
+                "The name '" + task + "' is also used by a command, timer or effect of bean '" + otherBean + "'.",
+                "Rename one of the two.");
+    }
+
+    /** Finds the timers. Returns the table as a replicated bean, or nothing if there is no handler: such an application stores no table. */
+    public Optional<ReplicatedBean> finish(Collection<ReplicatedBean> beans, CommandCodec codec) {
+        beans.forEach(bean -> bean.commands().values().forEach(this::addIfTimer));
+        if (names().isEmpty()) {
+            return Optional.empty();
+        }
+        checkCodec(codec);
+        return Optional.of(new ReplicatedBean(
+                TimerTable.BEAN,
+                TimerTable.class,
+                table,
+                Map.of(COMPLETE.method(), COMPLETE),
+                Map.of(),
+                new BeanState(TimerTable.BEAN, TimerTable.class, List.of(), table)));
+    }
+
+    /** Effects would otherwise run, but never complete. */
+    private static void checkCodec(CommandCodec codec) {
+        for (Class<?> type : List.of(String.class, long.class, void.class)) {
+            Optional<String> problem = codec.problemWith(type);
+            if (problem.isPresent()) {
+                throw new CheckedBean(TimerTable.BEAN, TimerTable.class)
+                        .refused(
+                                null,
+                                "The codec '" + codec.id() + "' cannot encode " + type.getSimpleName()
+                                        + ", which timers and effects need: " + problem.get() + ".",
+                                "Support String, long and void in the codec.");
+            }
+        }
+    }
+
+    private void addIfTimer(ReplicatedMethod command) {
+        CheckedBean bean = new CheckedBean(command.beanName(), command.beanClass());
+        Method method = command.method();
+        Effect effect = effects.get(command.command());
+        if (effect != null) {
+            throw nameTaken(bean, method, command.command(), effect.owner().name());
+        }
+        if (!AnnotatedElementUtils.hasAnnotation(method, ReplicatedTimer.class)) {
+            return;
+        }
+        checkName(bean, method, command.command());
+        if (method.getReturnType() != void.class
+                || !command.argumentTypes().equals(List.of(String.class))
+                || command.keyArgument() >= 0) {
+            throw bean.refused(
+                    method,
+                    "The @ReplicatedTimer method has an unsupported signature.",
+                    "Declare it as void " + method.getName()
+                            + "(String key, CommandContext context), without @IdempotencyKey.");
+        }
+        if (ReplicatedBean.isLibrary(bean.type())) {
+            throw bean.refused(method, "A @LibraryBean cannot have a timer.", "Remove one of the two annotations.");
+        }
+        timers.put(command.command(), command);
+    }
+
+    public TimerTable table() {
+        return table;
+    }
+
+    public @Nullable ReplicatedMethod timer(String task) {
+        return timers.get(task);
+    }
+
+    @Nullable Effect effect(String task) {
+        return effects.get(task);
+    }
+
+    public boolean has(String task) {
+        return timers.containsKey(task) || effects.containsKey(task);
+    }
+
+    public SortedSet<String> names() {
+        SortedSet<String> names = new TreeSet<>(timers.keySet());
+        names.addAll(effects.keySet());
+        return names;
+    }
+}
