@@ -23,6 +23,7 @@
     <module>raftify-client</module>
     <module>raftify-rocksdb</module>
     <module>raftify-lmdb</module>
+    <module>raftify-spring</module>
     <module>raftify-autoconfigure</module>
     <module>raftify-test</module>
     <module>raftify-coordination</module>
@@ -116,6 +117,11 @@
       <dependency>
         <groupId>io.raftify</groupId>
         <artifactId>raftify-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftify</groupId>
+        <artifactId>raftify-spring</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -7,8 +7,8 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>raftify-autoconfigure</artifactId>
-  <name>raftify: Spring in front of a member</name>
-  <description>From annotated beans to the log and back; auto-configuration, endpoint, health and metrics</description>
+  <name>raftify: Spring Boot auto-configuration</name>
+  <description>Auto-configuration, properties, endpoints, health and metrics</description>
 
   <dependencies>
     <dependency>
@@ -17,35 +17,15 @@
     </dependency>
     <dependency>
       <groupId>io.raftify</groupId>
+      <artifactId>raftify-spring</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.raftify</groupId>
       <artifactId>raftify-client</artifactId>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-autoconfigure</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework</groupId>
-      <artifactId>spring-aop</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>tools.jackson.dataformat</groupId>
-      <artifactId>jackson-dataformat-cbor</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.google.protobuf</groupId>
-      <artifactId>protobuf-java</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.ow2.asm</groupId>
-      <artifactId>asm-analysis</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.ow2.asm</groupId>
-      <artifactId>asm-tree</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.ow2.asm</groupId>
-      <artifactId>asm</artifactId>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>
@@ -83,17 +63,6 @@
           <artifactId>*</artifactId>
         </exclusion>
       </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.projectreactor</groupId>
-      <artifactId>reactor-core</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <!-- to know the mocks of an application's tests -->
-      <groupId>org.mockito</groupId>
-      <artifactId>mockito-core</artifactId>
-      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.springframework</groupId>
@@ -145,11 +114,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>io.reactivex.rxjava3</groupId>
-      <artifactId>rxjava</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit-junit5</artifactId>
       <scope>test</scope>
@@ -159,44 +123,10 @@
       <artifactId>raftify-lmdb</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>com.google.guava</groupId>
-      <artifactId>guava-testlib</artifactId>
-      <version>33.6.0-android</version>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <!-- keeps the version and scope that gRPC brings -->
-          <groupId>com.google.guava</groupId>
-          <artifactId>guava</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>junit</groupId>
-      <artifactId>junit</artifactId>
-      <version>4.13.2</version>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
     <plugins>
-      <plugin>
-        <groupId>io.github.ascopes</groupId>
-        <artifactId>protobuf-maven-plugin</artifactId>
-        <configuration>
-          <!-- nothing is imported from a dependency, so none needs to be looked through -->
-          <ignoreProjectDependencies>true</ignoreProjectDependencies>
-        </configuration>
-        <executions>
-          <execution>
-            <goals>
-              <goal>generate</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>

@@ -15,6 +15,11 @@
     <dependencies>
       <dependency>
         <groupId>io.raftify</groupId>
+        <artifactId>raftify-spring</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftify</groupId>
         <artifactId>raftify-autoconfigure</artifactId>
         <version>${project.version}</version>
       </dependency>

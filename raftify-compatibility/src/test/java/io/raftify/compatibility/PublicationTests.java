@@ -37,6 +37,7 @@ class PublicationTests {
                     "jraft",
                     "lmdb",
                     "rocksdb",
+                    "spring",
                     "spring-boot-starter",
                     "test")
             .map(name -> "raftify-" + name)

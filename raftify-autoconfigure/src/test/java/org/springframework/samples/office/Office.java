@@ -1,10 +1,8 @@
-package org.springframework.samples.shop;
+package org.springframework.samples.office;
 
 import io.raftify.annotation.ReplicatedCommand;
-import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.leadership.LeaderOnly;
-import java.time.Instant;
 import org.jspecify.annotations.NullMarked;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
 import org.springframework.context.annotation.Bean;
@@ -12,9 +10,9 @@ import org.springframework.context.annotation.Configuration;
 
 /** Beans of an application whose package begins like Spring's own, as the packages of Spring's samples do. */
 @NullMarked
-public final class Shop {
+public final class Office {
 
-    private Shop() {}
+    private Office() {}
 
     public interface Sales {
         long sell(long count);
@@ -26,30 +24,10 @@ public final class Shop {
         private long sold;
 
         @Override
-        @ReplicatedCommand(value = "till.sell", atomic = true)
+        @ReplicatedCommand("till.sell")
         public long sell(long count) {
             sold += count;
             return sold;
-        }
-
-        @ReplicatedQuery
-        public long sold() {
-            return sold;
-        }
-    }
-
-    public static class SelfInvokingTill extends Till {
-
-        public void sellOne() {
-            sell(1);
-        }
-    }
-
-    public static class ClockReadingTill extends Till {
-
-        @ReplicatedCommand("till.stamp")
-        public long stamp() {
-            return Instant.now().toEpochMilli();
         }
     }
 

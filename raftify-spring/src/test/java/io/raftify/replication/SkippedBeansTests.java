@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedState;
-import io.raftify.autoconfigure.RaftifyAutoConfiguration;
 import io.raftify.replication.atomic.BeanFootprint;
 import io.raftify.replication.atomic.CommandReach;
 import io.raftify.replication.bytecode.CallGraph;
@@ -24,10 +23,6 @@ import org.junit.jupiter.api.Test;
 import org.springframework.beans.BeanUtils;
 import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.config.BeanPostProcessor;
-import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
-import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.OverridingClassLoader;
@@ -36,10 +31,6 @@ import org.springframework.samples.shop.Shop;
 /** An annotated bean is replicated or causes an error, whatever its package and however it is declared. */
 @NullMarked
 class SkippedBeansTests {
-
-    private final ApplicationContextRunner autoConfigured = new ApplicationContextRunner()
-            .withPropertyValues("raftify.enabled=false")
-            .withConfiguration(AutoConfigurations.of(AopAutoConfiguration.class, RaftifyAutoConfiguration.class));
 
     @Test
     void beanInASpringPackageIsReplicated() {
@@ -89,27 +80,6 @@ class SkippedBeansTests {
     @Test
     void superclassInASpringPackageIsChecked() {
         fails(context(InheritsSelfInvocation.class), "sellOne() calls", "");
-    }
-
-    @Test
-    void leaderOnlyMethodsInASpringPackageFollowTheOrdinaryRules() {
-        autoConfigured
-                .withUserConfiguration(Shop.Report.class)
-                .run(context -> assertThat(context).hasNotFailed());
-        autoConfigured
-                .withUserConfiguration(Shop.SelfInvokingReport.class)
-                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("calls send() on 'this'"));
-    }
-
-    @Test
-    void lazyInitializationFindsABeanThatASpringPackageDeclaresByItsInterface() {
-        autoConfigured
-                .withInitializer(context ->
-                        context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
-                .withUserConfiguration(Shop.DeclaredByInterface.class)
-                .run(context -> assertThat(
-                                context.getBean(ReplicatedBeans.class).commands())
-                        .hasSize(1));
     }
 
     @Test

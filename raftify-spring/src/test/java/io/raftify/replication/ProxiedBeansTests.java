@@ -403,7 +403,8 @@ class ProxiedBeansTests {
 
     static class NeedsTheClass {
         @Autowired
-        @Qualifier("proxiedBeansTests.AddsCounter") AddsCounter counter;
+        @Qualifier("proxiedBeansTests.AddsCounter")
+        AddsCounter counter;
     }
 
     static class CommandsAtConstruction {
@@ -550,7 +551,8 @@ class ProxiedBeansTests {
         }
     }
 
-    @Qualifier("other") static class OtherCounter implements Adds {
+    @Qualifier("other")
+    static class OtherCounter implements Adds {
         @ReplicatedState
         private int value;
 
@@ -571,6 +573,7 @@ class ProxiedBeansTests {
         Adds primary;
 
         @Autowired
-        @Qualifier("other") Adds other;
+        @Qualifier("other")
+        Adds other;
     }
 }

@@ -1,0 +1,183 @@
+package io.raftify.replication;
+
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.Dependency;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
+
+/** Enforces the package structure that docs/architecture.md describes. */
+@NullMarked
+class LayersTests {
+
+    private static final String ROOT = "io.raftify.replication";
+    private static final String API = "API";
+    private static final String ENTRY_POINTS = "entry points";
+
+    /** From the bottom up. A package may use those of the layers below it. */
+    private static final List<Set<String>> LAYERS = List.of(
+            Set.of("support", "wire", "encoding", "bytecode"),
+            Set.of("graph", "stored"),
+            Set.of("state"),
+            Set.of("upgrade", "divergence"),
+            Set.of(API),
+            Set.of("model", "json"),
+            Set.of("codec", "observe", "timers"),
+            Set.of("scan"),
+            Set.of("atomic"),
+            Set.of("isolation", "admission"),
+            Set.of("outcome", "events"),
+            Set.of("replay"),
+            Set.of("apply"),
+            Set.of("call"),
+            Set.of(ENTRY_POINTS));
+
+    /** Released names keep these in one package with the API, which is everything else in it. */
+    private static final Set<String> ENTRY_POINT_CLASSES = Set.of(
+            "CommandOutcomes",
+            "EventDelivery",
+            "HistoryGuard",
+            "HoldBack",
+            "JsonCalls",
+            "PendingTimers",
+            "ReplicatedBeans",
+            "ReplicatedFields",
+            "ReplicatedStateMachine",
+            "ReplicationConfiguration",
+            "ReplicationParts",
+            "ShutdownSnapshot");
+
+    private static final JavaClasses MODULE = new ClassFileImporter()
+            .importUrl(
+                    ReplicatedBeans.class.getProtectionDomain().getCodeSource().getLocation());
+
+    @Test
+    void everyPackageHasALayer() {
+        assertThat(replication().map(LayersTests::partOf).distinct())
+                .containsExactlyInAnyOrderElementsOf(
+                        LAYERS.stream().flatMap(Set::stream).toList());
+    }
+
+    @Test
+    void packagesUseOnlyLowerLayers() {
+        assertThat(replication()
+                        .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
+                        .filter(LayersTests::isUpwardOrSideways)
+                        .map(Dependency::getDescription))
+                .isEmpty();
+    }
+
+    @Test
+    void entryPointsHaveNoCycles() {
+        slices().assignedFrom(new SliceAssignment() {
+                    @Override
+                    public SliceIdentifier getIdentifierOf(JavaClass type) {
+                        return type.getPackageName().equals(ROOT)
+                                        && partOf(type).equals(ENTRY_POINTS)
+                                ? SliceIdentifier.of(topLevelName(type))
+                                : SliceIdentifier.ignore();
+                    }
+
+                    @Override
+                    public String getDescription() {
+                        return ENTRY_POINTS;
+                    }
+                })
+                .should()
+                .beFreeOfCycles()
+                .check(MODULE);
+    }
+
+    @Test
+    void moduleUsesOnlySpringAndTheApiOfAMember() {
+        noClasses()
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(
+                        "org.springframework.boot..",
+                        "io.micrometer..",
+                        "io.grpc..",
+                        "io.netty..",
+                        "com.alipay..",
+                        "io.raftify.engine..",
+                        "io.raftify.member..",
+                        "io.raftify.storage..",
+                        "io.raftify.transport..")
+                .check(MODULE);
+        slices().matching("io.raftify.(*)..").should().beFreeOfCycles().check(MODULE);
+    }
+
+    @Test
+    void valuesAndStateDoNotUseTheApplicationContext() {
+        noClasses()
+                .that()
+                .resideInAnyPackage(ROOT + ".encoding", ROOT + ".state")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(
+                        "org.springframework.aop..", "org.springframework.beans..", "org.springframework.context..")
+                .check(MODULE);
+    }
+
+    @Test
+    void onlyBytecodeReadsClassFilesAndItDoesNotUseTheMember() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage(ROOT + ".bytecode")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("org.objectweb.asm..")
+                .check(MODULE);
+        noClasses()
+                .that()
+                .resideInAPackage(ROOT + ".bytecode")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("io.raftify.node..")
+                .check(MODULE);
+    }
+
+    private static Stream<JavaClass> replication() {
+        return MODULE.stream().filter(type -> type.getPackageName().startsWith(ROOT));
+    }
+
+    private static boolean isUpwardOrSideways(Dependency dependency) {
+        JavaClass target = dependency.getTargetClass().getBaseComponentType();
+        if (!target.getPackageName().startsWith(ROOT)) {
+            return false;
+        }
+        String from = partOf(dependency.getOriginClass());
+        String to = partOf(target);
+        return !from.equals(to) && layerOf(to) >= layerOf(from);
+    }
+
+    private static int layerOf(String part) {
+        for (int layer = 0; layer < LAYERS.size(); layer++) {
+            if (LAYERS.get(layer).contains(part)) {
+                return layer;
+            }
+        }
+        throw new AssertionError("The package '" + part + "' has no layer. Add it here and to docs/architecture.md.");
+    }
+
+    private static String partOf(JavaClass type) {
+        if (!type.getPackageName().equals(ROOT)) {
+            return type.getPackageName().substring(ROOT.length() + 1);
+        }
+        return ENTRY_POINT_CLASSES.contains(topLevelName(type)) ? ENTRY_POINTS : API;
+    }
+
+    private static String topLevelName(JavaClass type) {
+        return type.getEnclosingClass().map(LayersTests::topLevelName).orElse(type.getSimpleName());
+    }
+}
