@@ -44,9 +44,28 @@ jobs:
           path: |
             **/target/surefire-reports/
             **/target/failsafe-reports/
-            sample-app/target/drills/**/*.log
+            raftify-system-tests/target/drills/**/*.log
             raftify-compatibility/target/rolling-upgrade/*.log
             raftify-compatibility/target/publication/*.log
+
+  mutations:
+    if: github.event_name == 'schedule'
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      # The day of the week selects the share, so each mutation runs once a week.
+      - run: mutations/run --share "$(date -u +%u)/7"
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: mutation-logs
+          path: target/mutations/**/*.log
 
   newest-jackson:
     runs-on: ubuntu-latest
