@@ -59,7 +59,7 @@ final class LegacyEntries {
 
     private static MigrationException needsSnapshot(String cause) {
         return new MigrationException(
-                cause + " Run the cluster on release bc57241 until every member has a snapshot that covers"
+                cause + " Run the cluster on preview 1 until every member has a snapshot that covers"
                         + " the entry (raftify.snapshot.entries=1), then stop it and migrate every member again.");
     }
 
@@ -69,7 +69,7 @@ final class LegacyEntries {
                 what
                         + (customStateMachine
                                 ? " was written by replicated beans. Remove --custom-state-machine."
-                                : " was not written by the replicated beans of release bc57241. If the application implements StateMachine, add --custom-state-machine."));
+                                : " was not written by the replicated beans of preview 1. If the application implements StateMachine, add --custom-state-machine."));
     }
 
     byte[] convert(long index, ByteString data) throws MigrationException {

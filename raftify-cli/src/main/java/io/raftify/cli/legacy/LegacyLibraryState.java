@@ -33,7 +33,7 @@ final class LegacyLibraryState {
     LegacyLibraryState(Map<String, byte[]> parts) throws MigrationException {
         if (!KNOWN.containsAll(parts.keySet())) {
             throw new MigrationException(
-                    "The snapshot has the sections " + parts.keySet() + ", so release bc57241 did not write it.");
+                    "The snapshot has the sections " + parts.keySet() + ", so preview 1 did not write it.");
         }
         this.parts = parts;
     }
@@ -42,7 +42,7 @@ final class LegacyLibraryState {
         byte[] part = parts.get(name);
         if (part == null) {
             throw new MigrationException(
-                    "The snapshot lacks the section '" + name + "', so release bc57241 did not write it.");
+                    "The snapshot lacks the section '" + name + "', so preview 1 did not write it.");
         }
         return new DataInputStream(new ByteArrayInputStream(part));
     }
@@ -104,7 +104,7 @@ final class LegacyLibraryState {
             case KEY_REUSED -> Outcome.Kind.KEY_REUSED;
             case NOT_KEPT -> Outcome.Kind.NOT_KEPT;
             case REASON_UNSPECIFIED, UNRECOGNIZED ->
-                throw new MigrationException("The snapshot has an outcome that release bc57241 does not write.");
+                throw new MigrationException("The snapshot has an outcome that preview 1 does not write.");
         };
     }
 
