@@ -10,7 +10,7 @@ import org.springframework.security.authentication.AuthenticationTrustResolverIm
 import org.springframework.security.core.Authentication;
 import org.springframework.util.ClassUtils;
 
-/** Rejects anonymous cluster operations in an application with Spring Security. Internal to raftify. */
+/** Rejects anonymous cluster operations in an application with Spring Security. */
 public final class OperatorCheck {
 
     static final OperatorCheck NONE = new OperatorCheck(false);

@@ -28,7 +28,10 @@ class SupportedTypesTests {
             Set.of("architecture.md", "fault-injection.md", "releasing.md");
 
     private static final Pattern CODE = Pattern.compile("(?s)```.*?```|`[^`]+`");
-    private static final Pattern TYPE_NAME = Pattern.compile("\\b(io\\.raftify(\\.[a-z]+)+\\.)?[A-Z]\\w+");
+
+    /** A word that two lowercase words follow begins a quoted message. */
+    private static final Pattern TYPE_NAME =
+            Pattern.compile("\\b(io\\.raftify(\\.[a-z]+)+\\.)?[A-Z]\\w++(?! [a-z]+ [a-z]+)");
 
     private static final Set<String> publicClassFiles = new TreeSet<>();
     private static final List<String> supported = new ArrayList<>();
@@ -105,7 +108,7 @@ class SupportedTypesTests {
     @Test
     void findsInternalTypesInCodeOnly() {
         assertThat(internalTypesIn("""
-                        Membership, `StoredMap`, `List`, `@ReplicatedState` and `CborFormat.create()`:
+                        Membership, `Waiting for member n1`, `StoredMap`, `List`, `@ReplicatedState` and `CborFormat.create()`:
                         ```java
                         import io.raftify.member.consensus.Outcome;
                         import io.raftify.coordination.Lease;
