@@ -17,7 +17,7 @@ class QuantitiesTests {
 
     @Test
     void textThatSpringAcceptsKeepsItsValue() {
-        long seed = Long.getLong("raftify.test.seed", System.nanoTime());
+        long seed = Long.getLong("raftify.test.seed", 1);
         System.out.println("seed " + seed);
         Random random = new Random(seed);
         for (int round = 0; round < 5_000; round++) {

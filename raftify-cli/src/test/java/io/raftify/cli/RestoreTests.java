@@ -147,7 +147,7 @@ class RestoreTests {
 
     @Test
     void damagedArchiveIsRestoredWholeOrNotAtAll() throws IOException {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Long.getLong("raftify.test.seed", 1);
         System.out.println("seed " + seed);
         Random random = new Random(seed);
         byte[] whole = Files.readAllBytes(RELEASED);

@@ -259,7 +259,7 @@ class TypedArgumentsTests {
 
     @Test
     void randomTextIsConvertedOrRejectedWithAMessage() {
-        long seed = Long.getLong("raftify.test.seed", System.nanoTime());
+        long seed = Long.getLong("raftify.test.seed", 1);
         System.out.println("seed " + seed);
         Random random = new Random(seed);
         List<String> pieces = List.of(

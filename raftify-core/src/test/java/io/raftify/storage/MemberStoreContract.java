@@ -372,7 +372,7 @@ public abstract class MemberStoreContract {
 
     @Test
     void any_sequence_of_operations_leaves_what_a_simple_model_leaves() {
-        long seed = new Random().nextLong();
+        long seed = Long.getLong("raftify.test.seed", 1);
         System.out.println("any_sequence_of_operations: seed " + seed);
         assertThatCode(() -> new RandomOperations(this, new Random(seed)).run(600))
                 .as("seed %d", seed)

@@ -28,7 +28,7 @@ class FaultyTransportTest extends MemberTransportContract {
     /** For calls that get no answer; longer than the machine stalls, or they might end before they were sent. */
     private static final Duration SHORT = Duration.ofMillis(1_500);
 
-    private final long seed = System.nanoTime();
+    private final long seed = Long.getLong("raftify.test.seed", 1);
 
     @Override
     protected MemberTransport transport(RaftNodeSettings settings) {

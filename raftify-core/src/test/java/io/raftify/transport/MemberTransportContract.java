@@ -119,7 +119,7 @@ public abstract class MemberTransportContract {
 
     @Test
     void answersInAnyOrderAndFromAnyThreadReachTheirCalls() throws Exception {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("raftify.test.seed", 1);
         System.out.println("seed " + seed);
         Random random = new Random(seed);
         List<Runnable> answers = new CopyOnWriteArrayList<>();

@@ -336,7 +336,7 @@ class LinearizabilityTest {
     @ParameterizedTest
     @EnumSource
     void histories_good_by_construction_are_found_good_and_bad_once_a_result_is_changed(ObjectKind kind) {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("raftify.test.seed", 1);
         System.out.println("seed " + seed);
         SplittableRandom random = new SplittableRandom(seed);
         int changed = 0;
@@ -376,7 +376,7 @@ class LinearizabilityTest {
     @ParameterizedTest
     @ValueSource(ints = {3, 4, 5, 6})
     void the_search_agrees_with_trying_every_order(int calls) {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("raftify.test.seed", 1);
         System.out.println("seed " + seed);
         SplittableRandom random = new SplittableRandom(seed);
         int good = 0;

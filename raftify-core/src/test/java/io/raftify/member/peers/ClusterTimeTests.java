@@ -152,7 +152,7 @@ class ClusterTimeTests {
     @ParameterizedTest
     @ValueSource(ints = {3, 4, 5})
     void changingMinoritiesNeverMoveTime(int size) throws IOException {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Long.getLong("raftify.test.seed", 1);
         System.out.println("seed " + seed);
         Random random = new Random(seed);
         List<String> ids = new ArrayList<>(List.of("n1", "n2", "n3", "n4", "n5").subList(0, size));

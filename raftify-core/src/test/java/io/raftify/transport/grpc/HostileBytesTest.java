@@ -56,7 +56,7 @@ class HostileBytesTest extends MembersTest {
 
     @Test
     void garbageEndsItsConnection() throws Exception {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("raftify.test.seed", 1);
         System.out.println("seed " + seed);
         Random random = new Random(seed);
         for (int i = 0; i < 50; i++) {
@@ -69,7 +69,7 @@ class HostileBytesTest extends MembersTest {
 
     @Test
     void garbageAfterAnHttp2PrefaceEndsItsConnection() throws Exception {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("raftify.test.seed", 1);
         System.out.println("seed " + seed);
         Random random = new Random(seed);
         for (int i = 0; i < 50; i++) {

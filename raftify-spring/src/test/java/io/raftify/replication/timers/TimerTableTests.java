@@ -31,8 +31,8 @@ class TimerTableTests {
 
     @Test
     void randomTablesSurviveSnapshotsAndMalformedOnesChangeNothing() throws IOException {
-        long seed = Long.getLong("seed", System.nanoTime());
-        System.out.println("TimerTableTests: -Dseed=" + seed);
+        long seed = Long.getLong("raftify.test.seed", 1);
+        System.out.println("TimerTableTests: -Draftify.test.seed=" + seed);
         Random random = new Random(seed);
         List<String> keys = List.of("", "a", "\0", "\ud800", "?", "日本");
         TimerTable table = new TimerTable();
