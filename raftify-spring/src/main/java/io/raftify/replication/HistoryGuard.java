@@ -7,7 +7,7 @@ import io.raftify.replication.divergence.DivergenceWatch;
 import io.raftify.replication.replay.CommandRate;
 import io.raftify.replication.replay.History;
 import io.raftify.replication.replay.ReplayRecord;
-import java.util.concurrent.Executors;
+import io.raftify.replication.support.DaemonThreads;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -32,11 +32,7 @@ public final class HistoryGuard implements AutoCloseable {
     private final Divergence divergence;
     private final CommandAdmission admission;
     private final Supplier<HistorySettings> settings;
-    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread thread = new Thread(task, "raftify-history");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledExecutorService timer = DaemonThreads.executor("raftify-history", 1);
 
     private final AtomicBoolean used = new AtomicBoolean();
     private volatile Runnable closeRecord = () -> {};

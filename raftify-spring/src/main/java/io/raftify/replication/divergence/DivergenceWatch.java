@@ -5,6 +5,7 @@ import io.raftify.node.NodeStatus;
 import io.raftify.node.PeerStatus;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeListener;
+import io.raftify.replication.support.DaemonThreads;
 import io.raftify.replication.wire.Checkpoint;
 import io.raftify.replication.wire.DigestReport;
 import java.time.Duration;
@@ -13,8 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -54,11 +53,7 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
     private final PeerVersions versions;
     private volatile boolean unannounced;
 
-    private final ScheduledExecutorService comparing = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread thread = new Thread(task, "raftify-divergence-watch");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledExecutorService comparing = DaemonThreads.executor("raftify-divergence-watch", 1);
 
     /** One comparison that waits is enough: it sees everything there is then. */
     private final AtomicBoolean oneWaits = new AtomicBoolean();
@@ -154,11 +149,7 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
     }
 
     private void later(Duration wait, Runnable task) {
-        try {
-            comparing.schedule(task, wait.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException closing) {
-            log.trace("No more comparisons: the application is closing", closing);
-        }
+        comparing.schedule(task, wait.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** @param patienceIsOver whether it is to be said that no majority is right */

@@ -2,8 +2,8 @@ package io.raftify.replication.observe;
 
 import io.raftify.replication.CommandInProgress;
 import io.raftify.replication.ReplicatedMethod;
+import io.raftify.replication.support.DaemonThreads;
 import java.time.Duration;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -24,11 +24,7 @@ public final class CommandWatch implements AutoCloseable {
     private volatile @Nullable Running running;
     private final Stalls stalls = new Stalls();
 
-    private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread thread = new Thread(task, "raftify-command-watchdog");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledExecutorService clock = DaemonThreads.executor("raftify-command-watchdog", 1);
 
     /**
      * Looks from now on whether a command does not come to an end, and reports it for as long as it does not.
