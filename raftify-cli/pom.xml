@@ -46,14 +46,10 @@
     <dependency>
       <!-- for the envelope in which the log holds a command -->
       <groupId>io.raftify</groupId>
-      <artifactId>raftify-autoconfigure</artifactId>
+      <artifactId>raftify-spring</artifactId>
       <exclusions>
         <exclusion>
           <groupId>org.springframework</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>org.springframework.boot</groupId>
           <artifactId>*</artifactId>
         </exclusion>
       </exclusions>
