@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.raftify.testing.Processes;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.InsecureServerCredentials;
@@ -21,7 +22,6 @@ import io.raftify.client.wire.CallRequest;
 import io.raftify.client.wire.CallResponse;
 import io.raftify.client.wire.RaftServiceGrpc;
 import io.raftify.member.FreePorts;
-import io.raftify.testnode.OtherJvm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -127,9 +127,9 @@ class OtherProgramsTests {
                         + "\n}}");
 
         assertPrintsFive(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                Processes.jdkTool("java"),
                 "-cp",
-                OtherJvm.classPath(),
+                Processes.classPath(),
                 "Program.java");
     }
 

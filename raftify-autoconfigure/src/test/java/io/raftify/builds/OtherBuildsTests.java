@@ -3,8 +3,9 @@ package io.raftify.builds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.time.Duration;
+import io.raftify.testing.Processes;
 import io.raftify.member.FreePorts;
-import io.raftify.testnode.OtherJvm;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -218,7 +219,7 @@ class OtherBuildsTests {
 
     /** That of an application, without Mockito, whose agent would interfere with a cache. */
     private static String classPath(String... first) {
-        return Stream.concat(Stream.of(first), Stream.of(OtherJvm.classPath().split(File.pathSeparator)))
+        return Stream.concat(Stream.of(first), Stream.of(Processes.classPath().split(File.pathSeparator)))
                 .filter(each -> !each.contains("mockito"))
                 .collect(Collectors.joining(File.pathSeparator));
     }
@@ -257,21 +258,8 @@ class OtherBuildsTests {
 
     /** What a tool says that ends well. */
     private String jdk(String tool, List<String> arguments) throws Exception {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", tool).toString());
-        command.addAll(arguments);
-        Path output = Files.createTempFile(directory, "output", ".txt");
-        Process process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        try {
-            assertThat(process.waitFor(3, TimeUnit.MINUTES)).as("it ends").isTrue();
-        } finally {
-            process.destroyForcibly();
-        }
-        String said = Files.readString(output);
-        assertThat(process.exitValue()).as(said).isZero();
-        return said;
+        ProcessBuilder builder = new ProcessBuilder(Processes.jdkTool(tool));
+        builder.command().addAll(arguments);
+        return Processes.run(builder, Duration.ofMinutes(3)).successfully();
     }
 }

@@ -2,7 +2,8 @@ package io.raftify.devtools;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftify.testnode.OtherJvm;
+import java.time.Duration;
+import io.raftify.testing.Processes;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,9 +88,8 @@ class DevToolsRestartTests {
                 "--spring.devtools.restart.enabled=false",
                 "--spring.main.web-application-type=none"));
         arguments.addAll(List.of(moreArguments));
-        Process application = OtherJvm.command(
-                        "256m",
-                        String.join(File.pathSeparator, first.toString(), OtherJvm.classPath(), devtools.toString()),
+        Process application = Processes.java(List.of("-Xmx256m", "-XX:+ExitOnOutOfMemoryError"),
+                        String.join(File.pathSeparator, first.toString(), Processes.classPath(), devtools.toString()),
                         DevToolsApplication.class,
                         arguments)
                 .directory(directory.toFile())

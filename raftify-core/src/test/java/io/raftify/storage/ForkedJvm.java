@@ -1,5 +1,7 @@
 package io.raftify.storage;
 
+import java.time.Duration;
+import io.raftify.testing.Processes;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -22,16 +24,9 @@ public final class ForkedJvm implements AutoCloseable {
     }
 
     public static ForkedJvm run(Class<?> main, List<String> options, Object... arguments) throws IOException {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(List.of("-Xmx128m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
-        command.addAll(options);
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
-        for (Object argument : arguments) {
-            command.add(argument.toString());
-        }
-        return new ForkedJvm(
-                new ProcessBuilder(command).redirectErrorStream(true).start());
+        List<String> all = new ArrayList<>(List.of("-Xmx128m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+        all.addAll(options);
+        return new ForkedJvm(Processes.java(all, main, List.of(arguments)).start());
     }
 
     public long pid() {

@@ -2,11 +2,12 @@ package io.raftify.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
+import io.raftify.testing.Processes;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.node.StateSnapshot;
 import io.raftify.replication.support.Proxies;
-import io.raftify.testnode.OtherJvm;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -45,18 +46,8 @@ class LargeStateTests {
     }
 
     private void run(String memory, Class<?> program) throws Exception {
-        Path output = directory.resolve("output");
-        Process jvm = OtherJvm.command(
-                        memory, program, List.of(directory.resolve("snapshot").toString()))
-                .redirectOutput(output.toFile())
-                .start();
-        try {
-            assertThat(jvm.waitFor(3, TimeUnit.MINUTES)).isTrue();
-            assertThat(output).content().contains("agrees after restoring");
-            assertThat(jvm.exitValue()).isZero();
-        } finally {
-            jvm.destroyForcibly();
-        }
+        ProcessBuilder jvm = Processes.java(List.of("-Xmx" + memory, "-XX:+ExitOnOutOfMemoryError"), program, List.of(directory.resolve("snapshot")));
+        assertThat(Processes.run(jvm, Duration.ofMinutes(3)).successfully()).contains("agrees after restoring");
     }
 
     /** What runs in the small JVM. */

@@ -1,5 +1,7 @@
 package io.raftify.transport.grpc;
 
+import java.time.Duration;
+import io.raftify.testing.Processes;
 import io.raftify.node.TransportSecurity;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,7 +23,7 @@ import javax.net.ssl.TrustManagerFactory;
 /** A certificate authority of the test's own, made by the JDK's keytool, so that nothing checked in can expire. */
 public final class TestAuthority {
 
-    private static final String PASSWORD = "test-only";
+    public static final String PASSWORD = "test-only";
 
     private final Path store;
 
@@ -50,7 +52,15 @@ public final class TestAuthority {
         return security(empty(), this);
     }
 
-    private KeyStore keyOf(String subject, String... extensions) throws Exception {
+    /** Holds the certificate of this authority. */
+    public KeyStore trust() throws GeneralSecurityException, IOException {
+        KeyStore trust = empty();
+        trust.setCertificateEntry("ca", load().getCertificate("ca"));
+        return trust;
+    }
+
+    /** Holds a new key, with a certificate that this authority signed. */
+    public KeyStore keyOf(String subject, String... extensions) throws Exception {
         List<String> options = new ArrayList<>();
         for (String extension : extensions) {
             options.addAll(List.of("-ext", extension));
@@ -72,7 +82,7 @@ public final class TestAuthority {
 
     private void keytool(String... arguments) throws Exception {
         List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
+                Processes.jdkTool("keytool"),
                 "-J-XX:TieredStopAtLevel=1",
                 "-J-XX:+UseSerialGC",
                 "-J-Dkeystore.pkcs12.keyPbeIterationCount=1",
@@ -88,14 +98,7 @@ public final class TestAuthority {
                 "-storepass",
                 PASSWORD));
         command.addAll(Arrays.asList(arguments));
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String output;
-        try (InputStream said = process.getInputStream()) {
-            output = new String(said.readAllBytes());
-        }
-        if (!process.waitFor(60, TimeUnit.SECONDS) || process.exitValue() != 0) {
-            throw new IllegalStateException("keytool failed: " + output);
-        }
+        Processes.run(new ProcessBuilder(command), Duration.ofSeconds(60)).successfully();
     }
 
     private KeyStore load() throws GeneralSecurityException, IOException {
@@ -115,11 +118,8 @@ public final class TestAuthority {
     private static TransportSecurity security(KeyStore key, TestAuthority trusted) throws Exception {
         KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
         keys.init(key, PASSWORD.toCharArray());
-        Certificate authority = trusted.load().getCertificate("ca");
-        KeyStore trust = empty();
-        trust.setCertificateEntry("ca", authority);
         TrustManagerFactory trusts = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trusts.init(trust);
+        trusts.init(trusted.trust());
         return new Managers(keys.getKeyManagers(), trusts.getTrustManagers());
     }
 
