@@ -2,16 +2,12 @@ package io.raftify.autoconfigure;
 
 import io.raftify.transport.grpc.TestAuthority;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.KeyStore;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** The SSL bundles of members that one {@link TestAuthority} signed. */

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.raftify.testing.Processes;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.InsecureServerCredentials;
@@ -22,6 +21,7 @@ import io.raftify.client.wire.CallRequest;
 import io.raftify.client.wire.CallResponse;
 import io.raftify.client.wire.RaftServiceGrpc;
 import io.raftify.member.FreePorts;
+import io.raftify.testing.Processes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -126,11 +126,7 @@ class OtherProgramsTests {
                 lines.get(true) + "\nclass Program { public static void main(String[] none) {\n" + lines.get(false)
                         + "\n}}");
 
-        assertPrintsFive(
-                Processes.jdkTool("java"),
-                "-cp",
-                Processes.classPath(),
-                "Program.java");
+        assertPrintsFive(Processes.jdkTool("java"), "-cp", Processes.classPath(), "Program.java");
     }
 
     @Test

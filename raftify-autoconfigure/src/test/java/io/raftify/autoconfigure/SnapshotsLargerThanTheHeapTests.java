@@ -2,13 +2,13 @@ package io.raftify.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftify.testing.Processes;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.member.FreePorts;
 import io.raftify.node.RaftNode;
 import io.raftify.node.StateSnapshot;
 import io.raftify.replication.StreamedState;
+import io.raftify.testing.Processes;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -109,7 +109,9 @@ class SnapshotsLargerThanTheHeapTests {
                 "--raftify.read.timeout=60s"));
         ports.forEach((peer, port) -> arguments.add("--raftify.cluster.peers." + peer + "=127.0.0.1:" + port));
         Member member = new Member(
-                id, Processes.java(List.of("-Xmx" + HEAP, "-XX:+ExitOnOutOfMemoryError"), Application.class, arguments).start());
+                id,
+                Processes.java(List.of("-Xmx" + HEAP, "-XX:+ExitOnOutOfMemoryError"), Application.class, arguments)
+                        .start());
         members.add(member);
         return member;
     }

@@ -2,7 +2,6 @@ package io.raftify.devtools;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
 import io.raftify.testing.Processes;
 import java.io.File;
 import java.nio.file.Files;
@@ -88,7 +87,8 @@ class DevToolsRestartTests {
                 "--spring.devtools.restart.enabled=false",
                 "--spring.main.web-application-type=none"));
         arguments.addAll(List.of(moreArguments));
-        Process application = Processes.java(List.of("-Xmx256m", "-XX:+ExitOnOutOfMemoryError"),
+        Process application = Processes.java(
+                        List.of("-Xmx256m", "-XX:+ExitOnOutOfMemoryError"),
                         String.join(File.pathSeparator, first.toString(), Processes.classPath(), devtools.toString()),
                         DevToolsApplication.class,
                         arguments)

@@ -2,12 +2,11 @@ package io.raftify.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
-import io.raftify.testing.Processes;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.node.StateSnapshot;
 import io.raftify.replication.support.Proxies;
+import io.raftify.testing.Processes;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -15,11 +14,11 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,7 +45,10 @@ class LargeStateTests {
     }
 
     private void run(String memory, Class<?> program) throws Exception {
-        ProcessBuilder jvm = Processes.java(List.of("-Xmx" + memory, "-XX:+ExitOnOutOfMemoryError"), program, List.of(directory.resolve("snapshot")));
+        ProcessBuilder jvm = Processes.java(
+                List.of("-Xmx" + memory, "-XX:+ExitOnOutOfMemoryError"),
+                program,
+                List.of(directory.resolve("snapshot")));
         assertThat(Processes.run(jvm, Duration.ofMinutes(3)).successfully()).contains("agrees after restoring");
     }
 
