@@ -14,6 +14,7 @@ import io.raftify.replication.JsonCalls;
 import io.raftify.replication.RemoteCommandException;
 import io.raftify.replication.UnsupportedArgumentException;
 import io.raftify.replication.call.CallProgress;
+import io.raftify.replication.outcome.BusinessExceptions;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
@@ -84,7 +85,7 @@ class BeanService extends RaftServiceGrpc.RaftServiceImplBase {
             return thrown(thrown.originalType(), thrown.originalMessage());
         }
         if (!(failed instanceof RaftException)) {
-            return thrown(failed.getClass().getName(), failed.getMessage());
+            return thrown(BusinessExceptions.typeName(failed), failed.getMessage());
         }
         boolean forGood = failed instanceof UnsupportedArgumentException
                 || failed instanceof ProposalTooLargeException

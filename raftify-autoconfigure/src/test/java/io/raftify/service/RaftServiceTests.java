@@ -23,6 +23,7 @@ import io.raftify.node.InvalidSettingException;
 import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -142,6 +143,14 @@ class RaftServiceTests {
                 () -> program.call("accounts.close", "[\"nobody\"]"));
         assertEnds(
                 Fate.THROWN, "x".repeat(400), () -> program.call("accounts.close", "[\"" + "x".repeat(9_000) + "\"]"));
+    }
+
+    @Test
+    void resultThatCannotBeSerializedKeepsItsReleasedExceptionName() {
+        assertEnds(
+                Fate.THROWN,
+                "io.raftify.replication.CommandApplication$UnencodableResultException",
+                () -> program.call("accounts.statement", "[]"));
     }
 
     @Test
@@ -270,6 +279,21 @@ class RaftServiceTests {
             if (balances.remove(holder) == null) {
                 throw new IllegalStateException(holder + " has no account");
             }
+        }
+
+        @ReplicatedCommand("accounts.statement")
+        public CompletableFuture<List<String>> statement() {
+            return CompletableFuture.completedFuture(new AbstractList<>() {
+                @Override
+                public String get(int index) {
+                    throw new IllegalStateException("unreadable");
+                }
+
+                @Override
+                public int size() {
+                    return 1;
+                }
+            });
         }
 
         @Async

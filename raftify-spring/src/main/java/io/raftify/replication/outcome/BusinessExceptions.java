@@ -47,10 +47,12 @@ public final class BusinessExceptions {
     }
 
     /**
-     * A class that cannot be initialised is one error at the first use and another one at the next, and members may be at
+     * The type that outcomes store and remote callers see.
+     *
+     * <p>A class that cannot be initialised is one error at the first use and another one at the next, and members may be at
      * different uses of it, some after a restart; they must come to the same outcome.
      */
-    private static String typeName(Throwable thrown) {
+    public static String typeName(Throwable thrown) {
         if (thrown instanceof UnencodableResultException) {
             return UnencodableResultException.STORED_NAME;
         }
