@@ -10,6 +10,7 @@ import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -299,7 +300,11 @@ public interface RaftNode extends AutoCloseable {
      * @since 0.1.0
      */
     default Set<String> divergedPeers() {
-        return Set.of();
+        // An implementation that predates this method has only the text of the reason.
+        return status().peers().stream()
+                .filter(peer -> peer.parked() != null && peer.parked().startsWith("the state of member "))
+                .map(PeerStatus::nodeId)
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     /**
@@ -309,7 +314,11 @@ public interface RaftNode extends AutoCloseable {
      * @since 0.1.0
      */
     default @Nullable String redactedFailure() {
-        return null;
+        // An implementation that predates this method has only the text of the failure.
+        String failure = status().failure();
+        return failure == null
+                ? null
+                : failure.replaceFirst("(?s)(could not be applied: [\\w.$]+):.*", "$1. Its log has the details");
     }
 
     /** Registers a listener; its methods run on a thread of the member and must not block. */
