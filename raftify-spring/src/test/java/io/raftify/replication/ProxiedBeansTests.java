@@ -403,8 +403,7 @@ class ProxiedBeansTests {
 
     static class NeedsTheClass {
         @Autowired
-        @Qualifier("proxiedBeansTests.AddsCounter")
-        AddsCounter counter;
+        @Qualifier("proxiedBeansTests.AddsCounter") AddsCounter counter;
     }
 
     static class CommandsAtConstruction {
@@ -551,8 +550,7 @@ class ProxiedBeansTests {
         }
     }
 
-    @Qualifier("other")
-    static class OtherCounter implements Adds {
+    @Qualifier("other") static class OtherCounter implements Adds {
         @ReplicatedState
         private int value;
 
@@ -573,7 +571,6 @@ class ProxiedBeansTests {
         Adds primary;
 
         @Autowired
-        @Qualifier("other")
-        Adds other;
+        @Qualifier("other") Adds other;
     }
 }
