@@ -202,7 +202,7 @@ public final class CommandAdmission implements RaftNodeListener {
         return refusal == null ? null : refusal.getMessage();
     }
 
-    /** @throws UnsupportedCommandException if some member is not known to be able to apply the command */
+    /** Throws {@link UnsupportedCommandException} if some member is not known to be able to apply the command. */
     public void check(ReplicatedMethod method) {
         UnsupportedCommandException refusal = refusal(method);
         if (refusal != null) {
