@@ -147,12 +147,13 @@ class FailedWriteTest {
         assertThat(store.log().getLastLogIndex()).isEqualTo(12);
     }
 
-    @Test
-    void an_error_of_the_jvm_in_the_middle_of_a_write_puts_the_flag_up_and_is_thrown() {
+    @ParameterizedTest
+    @MethodSource("writes")
+    void an_error_of_the_jvm_in_the_middle_of_a_write_puts_the_flag_up_and_is_thrown(String name) {
         openWithTenEntries();
         sync.before = new OutOfMemoryError("made up");
 
-        assertThatThrownBy(() -> store.log().appendEntry(entry(11, 1))).isSameAs(sync.before);
+        assertThatThrownBy(() -> WRITES.get(name).test(store)).isSameAs(sync.before);
 
         assertThat(store.failure()).isNotNull();
         assertThat(store.log().appendEntry(entry(11, 1))).isFalse();
