@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -77,11 +78,16 @@ class SnapshotTransferTests {
     @Test
     void theLogIsRetainedFromTheMomentASnapshotIsOffered() throws Exception {
         long offered = leader.status().snapshotIndex();
-        long offers = leader.transport().calls(EngineFacts.INSTALL_SNAPSHOT);
-        leader.transport().lose(follower, kind -> kind == EngineFacts.INSTALL_SNAPSHOT);
+        AtomicBoolean offerLost = new AtomicBoolean();
+        // The engine also offers snapshots to a peer that is down. Those calls must fail as usual, and retain nothing.
+        leader.transport().lose(follower, kind -> {
+            boolean lose =
+                    kind == EngineFacts.INSTALL_SNAPSHOT && leader.transport().connected(follower);
+            offerLost.compareAndSet(false, lose);
+            return lose;
+        });
         cluster.start(follower);
-        await().atMost(TestCluster.DEADLINE)
-                .until(() -> leader.transport().calls(EngineFacts.INSTALL_SNAPSHOT) > offers);
+        await().atMost(TestCluster.DEADLINE).untilTrue(offerLost);
 
         writeAndSnapshot("during");
 
