@@ -47,7 +47,7 @@ public final class MigratedRollback implements StateImage.Replacement {
                 field.value().writeTo(bytes);
             } catch (UnwritableStateException unwritable) {
                 throw new IOException(
-                        unwritable.getMessage() + ". Run release bc57241 on the original directories until every"
+                        unwritable.getMessage() + ". Run preview 1 on the original directories until every"
                                 + " member has a snapshot that covers this entry, then migrate again.",
                         unwritable);
             }
