@@ -217,6 +217,19 @@ class CallsTest {
         }
     }
 
+    /** The clock may have picked the call up just before it ended. */
+    @Test
+    void rejectedCallIsNotSentToTheNextLeader() throws Exception {
+        CompletableFuture<byte[]> call = propose(LONG);
+        next().answer(Outcome.of(Kind.OVERLOADED, "full"));
+        assertThatThrownBy(() -> call.get(10, TimeUnit.SECONDS)).cause().isInstanceOf(OverloadedException.class);
+
+        leader.set("n3");
+        ((Pending.Waiter) call).look(System.nanoTime());
+
+        assertThat(sent).isEmpty();
+    }
+
     /** The clock looks after calls beside the threads that bring answers. */
     @Test
     void what_ends_as_not_applied_is_sent_to_nobody_at_that_moment_or_later() throws Exception {
