@@ -107,7 +107,7 @@ public final class KeyOrderCheck {
         replayedThrough = lastIndex;
     }
 
-    /** @throws UnsupportedEntryException if the entry's proposer sorts some field differently */
+    /** Throws {@link UnsupportedEntryException} if the entry's proposer sorts some field differently. */
     public void check(long index, String proposer, ReplicatedMethod command, ByteString recorded) {
         if (recorded.isEmpty() || index <= replayedThrough || recorded.equals(recordedBy(command))) {
             return;
