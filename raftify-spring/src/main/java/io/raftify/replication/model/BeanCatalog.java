@@ -82,9 +82,9 @@ public final class BeanCatalog {
 
         private final Map<String, ReplicatedBean> beans = new TreeMap<>();
         private final Map<String, Target> commands = new TreeMap<>();
-        private final Map<Object, ReplicatedBean> byTarget = new IdentityHashMap<>();
+        private final IdentityHashMap<Object, ReplicatedBean> byTarget = new IdentityHashMap<>();
 
-        /** @throws ReplicatedBeanException if another command has the name of one of the bean's */
+        /** Adds a bean, or throws {@link ReplicatedBeanException} if the name of one of its commands is taken. */
         public void add(ReplicatedBean bean) {
             beans.put(bean.name(), bean);
             byTarget.put(bean.target(), bean);
