@@ -23,6 +23,7 @@ public final class CommandReader {
      * @param atomic as the entry says, whatever this build declares
      * @param arguments as they were written
      */
+    @SuppressWarnings("ArrayRecordComponent") // Passed on to the method, and never compared.
     public record Prepared(
             BeanCatalog.Target target,
             CommandCodec codec,
@@ -56,7 +57,7 @@ public final class CommandReader {
         this.watch = watch;
     }
 
-    /** @throws UnsupportedEntryException if this application cannot run it; nothing was touched then */
+    /** Reads an entry. Throws {@link UnsupportedEntryException}, without changing the state, if this application cannot run it. */
     public Prepared prepare(long index, String proposer, CommandEnvelope envelope) {
         BeanCatalog.Target target = catalog.command(envelope.getCommand());
         if (target == null) {

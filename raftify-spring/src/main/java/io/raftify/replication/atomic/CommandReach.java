@@ -71,7 +71,7 @@ public final class CommandReach {
         this.code = new CallGraph(files, this::access);
     }
 
-    /** @throws UnknownReachException if it may be any bean */
+    /** Finds the beans that the command can reach, or throws {@link UnknownReachException} if it may be any bean. */
     public static Result of(
             Object target, ReplicatedMethod method, List<BeanFootprint> beans, CallGraph.ClassFiles files) {
         CommandReach reach = new CommandReach(beans, files, FrameworkClasses.forBean(method.beanClass()));
