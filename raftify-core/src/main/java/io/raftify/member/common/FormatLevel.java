@@ -26,6 +26,9 @@ public final class FormatLevel {
     /** Adds stored maps and idempotency keys in LMDB. */
     public static final int STORED_STATE = 2;
 
+    /** Adds timers, effects and the values of the coordination adapters in LMDB. */
+    public static final int STORED_TASKS = 3;
+
     /** The format version of entries and snapshots that name a level. Releases without levels reject it. */
     public static final int LEVELED_VERSION = 2;
 
@@ -41,7 +44,7 @@ public final class FormatLevel {
 
     /** The highest level that this member can apply. Called for every report to a peer, so it must be cheap. */
     public static int supportedByThisMember(StateMachine stateMachine) {
-        return STORED_STATE;
+        return STORED_TASKS;
     }
 
     public int supported() {
