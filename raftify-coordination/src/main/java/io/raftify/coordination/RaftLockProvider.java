@@ -1,77 +1,141 @@
 package io.raftify.coordination;
 
-import io.raftify.coordination.ValueTable.Operation;
+import io.raftify.coordination.ShedLockClaim.Period;
 import io.raftify.coordination.ValueTable.Space;
 import io.raftify.node.OutcomeUnknownException;
 import io.raftify.node.RaftException;
+import java.time.Duration;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import net.javacrumbs.shedlock.core.AbstractSimpleLock;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
+import net.javacrumbs.shedlock.core.LockingTaskExecutor;
 import net.javacrumbs.shedlock.core.SimpleLock;
-import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
 
-/** A ShedLock provider. Durations are measured in cluster time, so the caller's clock does not matter. */
+/**
+ * A ShedLock provider. Durations are measured in cluster time, so the caller's clock does not matter. A failed release is retried in the
+ * background. A failed extension is retried by its caller while the lock lasts, for at most five minutes.
+ */
 public final class RaftLockProvider implements ExtensibleLockProvider {
 
-    private final Values values;
+    private static final Duration MAX_EXTENSION_RETRIES = Duration.ofMinutes(5);
+    private static final long RETRY_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final Logger log = LoggerFactory.getLogger(RaftLockProvider.class);
 
-    RaftLockProvider(ValueTable table) {
+    private final Values values;
+    private final ShedLockJobs jobs;
+
+    RaftLockProvider(ValueTable table, ShedLockJobs jobs) {
         this.values = new Values(table, Space.SHEDLOCK, "ShedLock", "Use fewer lock names or shorter durations.");
+        this.jobs = jobs;
     }
 
     /** Creates a provider for an application that wraps it in its own {@link LockProvider} bean. */
     public static RaftLockProvider create(BeanFactory beans) {
-        return new RaftLockProvider(beans.getBean(ValueTable.class));
+        return new RaftLockProvider(beans.getBean(ValueTable.class), beans.getBean(ShedLockJobs.class));
     }
 
     @Override
     public Optional<SimpleLock> lock(LockConfiguration configuration) {
-        String token = UUID.randomUUID().toString();
+        ShedLockClaim claim =
+                new ShedLockClaim(values, values.checkKey(configuration.getName()), configuration.getLockAtMostFor());
+        if (isCalledForAJob()) {
+            jobs.begin(claim);
+        }
+        boolean acquired = false;
         try {
-            return take(configuration, null, token);
+            acquired = claim.acquire();
+            return acquired ? Optional.of(new TaskLock(configuration, claim)) : Optional.empty();
         } catch (OutcomeUnknownException unknown) {
-            // The task will not run, so try not to block it until lockAtMostFor.
-            try {
-                Interrupts.deferring(() -> values.write(Operation.SWAP, configuration.getName(), token, null, 0));
-            } catch (RaftException failure) {
-                unknown.addSuppressed(failure);
-            }
+            // The job will not run, so it must not be blocked until lockAtMostFor.
+            releaseLater(claim, Duration.ZERO, unknown);
             throw unknown;
+        } finally {
+            if (!acquired) {
+                jobs.end(claim);
+            }
         }
     }
 
-    private Optional<SimpleLock> take(LockConfiguration configuration, @Nullable String expected, String token) {
-        long atMost = TimeUnit.MILLISECONDS.convert(configuration.getLockAtMostFor());
-        return values.write(Operation.SWAP, configuration.getName(), expected, token, atMost)
-                        .written()
-                ? Optional.of(new TaskLock(configuration, token))
-                : Optional.empty();
+    /** Other callers may leave a lock to expire, or release it when a bean is destroyed. The shutdown must not wait for those. */
+    private static boolean isCalledForAJob() {
+        return StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
+                .walk(frames ->
+                        frames.anyMatch(frame -> LockingTaskExecutor.class.isAssignableFrom(frame.getDeclaringClass())
+                                || frame.getClassName().startsWith("org.springframework.scheduling.")));
+    }
+
+    private void releaseLater(ShedLockClaim claim, Duration atLeast, RaftException cause) {
+        if (!jobs.releases().add(claim, atLeast)) {
+            log.warn(
+                    "ShedLock '{}' may stay held until lockAtMostFor: its release cannot be retried, because the application has stopped"
+                            + " or {} releases are pending. To release it earlier, run 'raftify unlock'.",
+                    claim.printableName(),
+                    ShedLockReleases.MAX_PENDING);
+            throw cause;
+        }
+        log.warn("ShedLock '{}' will be released in the background: {}", claim.printableName(), cause.getMessage());
     }
 
     private final class TaskLock extends AbstractSimpleLock {
 
-        private final String token;
+        private final ShedLockClaim claim;
 
-        TaskLock(LockConfiguration configuration, String token) {
+        TaskLock(LockConfiguration configuration, ShedLockClaim claim) {
             super(configuration);
-            this.token = token;
+            this.claim = claim;
         }
 
         @Override
         protected void doUnlock() {
-            long atLeast = TimeUnit.MILLISECONDS.convert(lockConfiguration.getLockAtLeastFor());
-            Interrupts.deferring(
-                    () -> values.write(Operation.SWAP_BACKDATED, lockConfiguration.getName(), token, token, atLeast));
+            Duration atLeast = lockConfiguration.getLockAtLeastFor();
+            try {
+                Interrupts.deferring(() -> {
+                    claim.release(atLeast);
+                    return claim;
+                });
+            } catch (RaftException failure) {
+                releaseLater(claim, atLeast, failure);
+            } finally {
+                jobs.end(claim);
+            }
         }
 
         @Override
         protected Optional<SimpleLock> doExtend(LockConfiguration configuration) {
-            return take(configuration, token, token);
+            if (extendWithRetries(configuration.getLockAtMostFor())) {
+                return Optional.of(new TaskLock(configuration, claim));
+            }
+            jobs.end(claim);
+            return Optional.empty();
+        }
+
+        private boolean extendWithRetries(Duration atMost) {
+            Period retries = new Period(MAX_EXTENSION_RETRIES);
+            while (true) {
+                try {
+                    return claim.extend(atMost);
+                } catch (RaftException failure) {
+                    if (claim.mayHaveExpired()
+                            || retries.isOver()
+                            || jobs.isClosed()
+                            || Thread.currentThread().isInterrupted()) {
+                        // KeepAliveLockProvider stops extending at an exception, and does not report it.
+                        log.warn(
+                                "ShedLock '{}' was not extended, so its job may also start on another member: {}",
+                                claim.printableName(),
+                                failure.getMessage());
+                        throw failure;
+                    }
+                }
+                LockSupport.parkNanos(RETRY_PAUSE_NANOS);
+            }
         }
     }
 }

@@ -18,7 +18,8 @@ final class RaftMetadataStore implements ConcurrentMetadataStore {
                 table,
                 Space.METADATA,
                 "metadata",
-                "Remove entries, or set a short raftify.coordination.metadata-store.retention.");
+                Values.UPGRADE_ADVICE
+                        + " Until then, remove entries, or set a short raftify.coordination.metadata-store.retention.");
         this.retentionMillis = retention == null ? ValueSpace.NEVER : TimeUnit.MILLISECONDS.convert(retention);
     }
 

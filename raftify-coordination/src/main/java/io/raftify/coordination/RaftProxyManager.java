@@ -42,7 +42,8 @@ public final class RaftProxyManager extends AbstractCompareAndSwapBasedProxyMana
                 table,
                 Space.BUCKETS,
                 "bucket",
-                "Use fewer keys, or lower raftify.coordination.bucket4j.keep-after-refill.");
+                Values.UPGRADE_ADVICE
+                        + " Until then, use fewer keys, or lower raftify.coordination.bucket4j.keep-after-refill.");
     }
 
     /**

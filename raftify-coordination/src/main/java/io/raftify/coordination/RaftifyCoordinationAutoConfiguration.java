@@ -22,6 +22,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.DependsOn;
 import org.springframework.core.NativeDetector;
 import org.springframework.integration.metadata.MetadataStore;
 import org.springframework.integration.support.locks.LockRegistry;
@@ -71,8 +72,23 @@ public final class RaftifyCoordinationAutoConfiguration {
     }
 
     @Bean
-    ValueTable raftifyValues(ClusterClock clock) {
-        return new ValueTable(clock);
+    ValueTable raftifyValues(ClusterClock clock, RaftNode node) {
+        return new ValueTable(clock, node::formatLevel);
+    }
+
+    @Bean
+    PeriodicTask raftifyValueSweep(ValueTable table, RaftNode node) {
+        return new PeriodicTask("raftify-value-sweep", new ValueSweep(table, node));
+    }
+
+    @Bean
+    ShedLockJobs raftifyShedLockJobs() {
+        return new ShedLockJobs();
+    }
+
+    @Bean
+    ShedLockLifecycle raftifyShedLockLifecycle(ShedLockJobs jobs) {
+        return new ShedLockLifecycle(jobs);
     }
 
     @Bean
@@ -85,7 +101,9 @@ public final class RaftifyCoordinationAutoConfiguration {
         return new LockClient(table, claims, node);
     }
 
+    /** The dependency makes the ShedLock jobs' last wait follow the destruction of the schedulers, which interrupts the jobs. */
     @Bean
+    @DependsOn("raftifyShedLockJobs")
     PeriodicTask raftifyLeaseRenewal(LockClient client) {
         return new PeriodicTask("raftify-lease-renewal", client::maintain);
     }
@@ -128,8 +146,8 @@ public final class RaftifyCoordinationAutoConfiguration {
 
         @Bean
         @ConditionalOnMissingBean(LockProvider.class)
-        RaftLockProvider raftLockProvider(ValueTable table) {
-            return new RaftLockProvider(table);
+        RaftLockProvider raftLockProvider(ValueTable table, ShedLockJobs jobs) {
+            return new RaftLockProvider(table, jobs);
         }
     }
 

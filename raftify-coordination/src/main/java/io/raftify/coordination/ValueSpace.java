@@ -7,8 +7,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** A bounded map of strings that expire by cluster time. It is replicated state, so its limits are part of the log format. */
-final class ValueSpace {
+/** A bounded map of strings in the heap that expire by cluster time. It is replicated state, so its limits are part of the log format. */
+final class ValueSpace implements ValueRows {
 
     static final int MAX_ENTRIES = 100_000;
     static final int MAX_CHARACTERS = 32_000_000;
@@ -35,7 +35,8 @@ final class ValueSpace {
     private final NavigableSet<Expiry> expiries = new TreeSet<>();
     private long characters;
 
-    @Nullable Row get(String key, long now) {
+    @Override
+    public @Nullable Row get(String key, long now) {
         Row row = rows.get(key);
         return row != null && row.expiresAt() > now ? row : null;
     }
@@ -46,12 +47,22 @@ final class ValueSpace {
         return live;
     }
 
-    /**
-     * Stores a row, or returns false if there is no room.
-     *
-     * @param evictBefore rows without an expiry that were written before this time may be dropped to make room
-     */
-    boolean put(String key, Row row, long now, long evictBefore) {
+    /** The lowest key, even if its row has expired; null if there is none. */
+    @Nullable String firstKey() {
+        return rows.isEmpty() ? null : rows.keySet().iterator().next();
+    }
+
+    /** Removes a row, and stores it in the target unless it has expired. */
+    void move(String key, ValueRows target, long now) {
+        Row row = get(key, now);
+        if (row != null) {
+            target.put(key, row, now, Long.MIN_VALUE);
+        }
+        remove(key);
+    }
+
+    @Override
+    public boolean put(String key, Row row, long now, long evictBefore) {
         while (!fits(key, row)) {
             if (!purgeOne(now) && !evictOne(evictBefore)) {
                 return false;
@@ -68,7 +79,8 @@ final class ValueSpace {
         return true;
     }
 
-    void remove(String key) {
+    @Override
+    public void remove(String key) {
         Row row = rows.remove(key);
         if (row != null) {
             expiries.remove(new Expiry(row.expiresAt(), row.writtenAt(), key));

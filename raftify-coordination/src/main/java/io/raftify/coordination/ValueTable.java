@@ -8,19 +8,34 @@ import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.coordination.ValueSpace.Row;
 import io.raftify.node.ClusterClock;
+import io.raftify.replication.StoredMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The replicated state of the ShedLock, metadata and Bucket4j adapters. It only compares and swaps opaque strings, so no library's
  * version affects how the log is applied.
+ *
+ * <p>From format level 3, metadata and buckets are on disk. Those of an upgraded cluster move there a few per command, and each key
+ * is in one place at a time. Below that level the other fields keep their initial values, so earlier releases skip them in a snapshot.
  */
 @LibraryBean
 class ValueTable {
 
     static final long RESERVATION_MILLIS = 250;
+    static final int STORED_LEVEL = 3;
+
+    /** Changes no value. It is a write because a further command would be rejected while a member runs an earlier release. */
+    static final Write SWEEP = new Write(Space.BUCKETS, Operation.SWAP, "", null, null, 0);
+
+    private static final int ROWS_PER_WRITE = 4;
+    private static final int ROWS_PER_SWEEP = 256;
+    private static final long SWEEP_DELAY_MILLIS = 60_000;
+    private static final List<Space> STORED_SPACES = List.of(Space.METADATA, Space.BUCKETS);
 
     enum Space {
         SHEDLOCK,
@@ -63,17 +78,28 @@ class ValueTable {
     @ReplicatedState
     private final Map<Space, ValueSpace> spaces = new TreeMap<>();
 
-    private final ClusterClock clock;
+    @ReplicatedState
+    private final StoredMap<String, Row> storedRows = StoredMap.create();
 
-    ValueTable(ClusterClock clock) {
+    @ReplicatedState
+    private final StoredMap<StoredValues.Expiry, Boolean> storedExpiries = StoredMap.create();
+
+    @ReplicatedState
+    private StoredValues.Cursor expiryCursor = new StoredValues.Cursor();
+
+    private final ClusterClock clock;
+    private final IntSupplier formatLevel;
+
+    ValueTable(ClusterClock clock, IntSupplier formatLevel) {
         this.clock = clock;
+        this.formatLevel = formatLevel;
     }
 
     @ReplicatedCommand("raftify.values.apply")
     public Result apply(Write write, @Nullable CommandContext context) {
         long now = Objects.requireNonNull(context).time().toEpochMilli();
         String member = context.proposer();
-        ValueSpace space = spaces.computeIfAbsent(write.space(), unused -> new ValueSpace());
+        ValueRows space = prepare(write, now);
         Row old = space.get(write.key(), now);
         String found = old == null ? null : old.value();
         boolean reserved =
@@ -97,13 +123,53 @@ class ValueTable {
         return new Result(space.put(write.key(), row, now, evictBefore) ? Status.WRITTEN : Status.FULL, null);
     }
 
+    /** Returns the rows that the write applies to. */
+    private ValueRows prepare(Write write, long now) {
+        ValueSpace heap = spaces.computeIfAbsent(write.space(), unused -> new ValueSpace());
+        if (formatLevel.getAsInt() < STORED_LEVEL || !STORED_SPACES.contains(write.space())) {
+            return heap;
+        }
+        int limit = write.equals(SWEEP) ? ROWS_PER_SWEEP : ROWS_PER_WRITE;
+        moveToDisk(now, limit);
+        stored().purge(now, limit);
+        ValueRows disk = stored().of(write.space());
+        heap.move(write.key(), disk, now);
+        return disk;
+    }
+
+    private void moveToDisk(long now, int limit) {
+        int moved = 0;
+        for (Space space : STORED_SPACES) {
+            ValueSpace heap = spaces.get(space);
+            for (String key; heap != null && moved < limit && (key = heap.firstKey()) != null; moved++) {
+                heap.move(key, stored().of(space), now);
+            }
+        }
+    }
+
+    private StoredValues stored() {
+        return new StoredValues(storedRows, storedExpiries, expiryCursor);
+    }
+
+    /** At format level 3, whether rows are still in the heap, or writes have not kept up with expiry. */
+    @ReplicatedQuery(ReadConsistency.LOCAL)
+    public boolean needsSweep() {
+        return stored().mayHaveExpired(clock.millis() - SWEEP_DELAY_MILLIS)
+                || STORED_SPACES.stream().map(spaces::get).anyMatch(heap -> heap != null && heap.firstKey() != null);
+    }
+
     @ReplicatedQuery
     public @Nullable String get(Space space, String key) {
         ValueSpace values = spaces.get(space);
-        Row row = values == null ? null : values.get(key, clock.millis());
+        long now = clock.millis();
+        Row row = values == null ? null : values.get(key, now);
+        if (row == null) {
+            row = stored().of(space).get(key, now);
+        }
         return row == null ? null : row.value();
     }
 
+    /** The rows in the heap, which for ShedLock are all. */
     @ReplicatedQuery
     public Map<String, Row> rows(Space space) {
         ValueSpace values = spaces.get(space);

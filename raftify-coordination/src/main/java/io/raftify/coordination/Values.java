@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 final class Values {
 
     static final int MAX_VALUE_LENGTH = 16_384;
+    static final String UPGRADE_ADVICE =
+            "Run 'raftify upgrade': from format level 3 the table is on disk, without this limit.";
 
     private final ValueTable table;
     private final Space space;

@@ -17,7 +17,7 @@ class WallsTests {
                 .doNotBelongToAnyOf(RaftifyCoordinationAutoConfiguration.class, RaftLocksEndpoint.class)
                 .should()
                 .dependOnClassesThat()
-                .haveNameMatching("io\\.raftify\\.(?!annotation|node|coordination).*")
+                .haveNameMatching("io\\.raftify\\.(?!annotation|node|coordination|replication\\.StoredMap$).*")
                 .check(new ClassFileImporter()
                         .withImportOption(new ImportOption.DoNotIncludeTests())
                         .importPackagesOf(RaftLocks.class));
