@@ -32,6 +32,7 @@ import io.raftify.storage.DataDirectory;
 import io.raftify.storage.TermAndVote;
 import io.raftify.transport.MemberTransport;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -171,6 +172,20 @@ final class JRaftConsensus implements Consensus {
         return entry == null || entry.getType() != EnumOutter.EntryType.ENTRY_TYPE_DATA
                 ? null
                 : new Entry(entry.getId().getTerm(), entry.getData().duplicate());
+    }
+
+    @Override
+    public long latestCommitIndex() {
+        return EngineInternals.commitIndex(node);
+    }
+
+    @Override
+    public @Nullable ByteBuffer committedEntry(long index) {
+        // The store may still hold an entry that a later leader has replaced.
+        LogEntry entry = EngineInternals.log(node).getEntry(index);
+        return entry == null || entry.getType() != EnumOutter.EntryType.ENTRY_TYPE_DATA
+                ? null
+                : entry.getData().duplicate();
     }
 
     /** A backup is of a term that a new disk has not heard of; what is written next must not seem to be older. */
@@ -328,7 +343,8 @@ final class JRaftConsensus implements Consensus {
 
     @Override
     public void compactToSnapshot() {
-        LogCompaction.toNewestSnapshot(node);
+        // The engine compacts without a new snapshot only if nothing was applied since the last.
+        EngineInternals.log(node).clearBufferedLogs();
     }
 
     @Override

@@ -172,7 +172,7 @@ final class Member implements RaftNode {
     public CompletableFuture<byte[]> propose(byte[] command, @Nullable CallKey key, Duration timeout) {
         Duration patience = bounded(timeout);
         return serve(
-                member -> member.calls().propose(command, key, patience),
+                member -> member.proposals().propose(command, key, patience),
                 absent -> new NodeStoppedException("Not applied: " + absent + "."));
     }
 

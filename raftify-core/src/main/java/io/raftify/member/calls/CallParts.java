@@ -20,7 +20,8 @@ public record CallParts(
         Pending pending,
         Reads reads,
         FormatUpgrade format,
-        Calls commands) {
+        Calls commands,
+        Proposals proposals) {
 
     public static CallParts create(
             MemberContext context, Consensus consensus, ApplyParts apply, PeerParts peers, int formatLimit) {
@@ -34,7 +35,8 @@ public record CallParts(
         Calls.Leader own = new ProposalQueue(new LogAdmission(self, consensus, apply, peers.time(), format));
         Calls commands =
                 new Calls(context, apply.applied()::known, peers.time()::proposalMillis, own, lostMajority, pending);
-        return new CallParts(asking, lostMajority, pending, reads, format, commands);
+        Proposals proposals = new Proposals(commands, reads.rounds(), consensus, asking, pending);
+        return new CallParts(asking, lostMajority, pending, reads, format, commands, proposals);
     }
 
     /** See {@link FormatUpgrade#upgrade}. */

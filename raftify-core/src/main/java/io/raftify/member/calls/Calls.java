@@ -27,6 +27,7 @@ import io.raftify.node.ProposalTooLargeException;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.transport.CallFailure;
 import io.raftify.transport.MemberTransport;
+import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -69,7 +70,8 @@ public final class Calls {
     private final MemberTransport transport;
     private final LostMajority lostMajority;
     private final Pending pending;
-    private final PendingGate gate;
+    private final PendingGate ordinaryGate;
+    private final PendingGate priorityGate = new PendingGate(Priority.MAX_PENDING, Priority.MAX_PENDING_BYTES);
     private volatile CallerSession session;
 
     /**
@@ -95,12 +97,16 @@ public final class Calls {
         this.transport = context.transport();
         this.lostMajority = lostMajority;
         this.pending = pending;
-        this.gate = new PendingGate(settings.maxPendingProposals(), settings.maxPendingBytes());
+        this.ordinaryGate = new PendingGate(settings.maxPendingProposals(), settings.maxPendingBytes());
         this.session = newSession();
     }
 
     public int inFlight() {
-        return gate.count();
+        return ordinaryGate.count();
+    }
+
+    private PendingGate gate(boolean priority) {
+        return priority ? priorityGate : ordinaryGate;
     }
 
     private CallerSession newSession() {
@@ -127,6 +133,12 @@ public final class Calls {
 
     public CompletableFuture<byte[]> propose(
             byte[] command, @Nullable CallKey key, boolean shortLived, Duration timeout) {
+        return propose(command, key, shortLived, false, timeout);
+    }
+
+    /** Returns a {@link Call}, unless the command is rejected at once. */
+    CompletableFuture<byte[]> propose(
+            byte[] command, @Nullable CallKey key, boolean shortLived, boolean priority, Duration timeout) {
         if (command.length > maxSize) {
             return CompletableFuture.failedFuture(new ProposalTooLargeException("Not proposed: the command has "
                     + command.length + " bytes, but at most " + maxSize + " are allowed."));
@@ -139,11 +151,11 @@ public final class Calls {
                     .setShortLived(shortLived)
                     .setArguments(ByteString.copyFrom(key.arguments())));
         }
-        return begin(new Call(entry, command.length, timeout));
+        return begin(new Call(entry, command.length, priority, timeout));
     }
 
     public CompletableFuture<Void> setKeyPolicy(KeyPolicy policy, Duration timeout) {
-        return begin(new Call(Entry.newBuilder().setKeyLimits(StoredKeys.limitsOf(policy)), 0, timeout))
+        return begin(new Call(Entry.newBuilder().setKeyLimits(StoredKeys.limitsOf(policy)), 0, false, timeout))
                 .thenRun(() -> {});
     }
 
@@ -153,7 +165,7 @@ public final class Calls {
 
     /** Appends an entry that only raises the format level. Having no command, it always completes exceptionally. */
     CompletableFuture<byte[]> raiseFormatLevel(int level, boolean tablesInHeap, Duration timeout) {
-        return begin(new Call(Entry.newBuilder().setFormatLevel(level).setTablesInHeap(tablesInHeap), 0, timeout));
+        return begin(new Call(Entry.newBuilder().setFormatLevel(level).setTablesInHeap(tablesInHeap), 0, false, timeout));
     }
 
     /** Puts an entry into the log that changes nothing: it asks for a command that there never was. */
@@ -168,6 +180,7 @@ public final class Calls {
             call.neverBegun();
             return CompletableFuture.failedFuture(call.refused(refusal, NodeStoppedException::new));
         }
+        PendingGate gate = gate(call.priority);
         if (!gate.enter(call.size)) {
             call.neverBegun();
             return CompletableFuture.failedFuture(
@@ -181,6 +194,7 @@ public final class Calls {
     /** Another member passes an entry on, because it believes that this one leads. */
     public void receive(ByteString entry, MemberTransport.Responder responder) {
         int size = entry.size();
+        PendingGate gate = gate(Priority.isMarked(entry));
         String refusal = failStop.refusal();
         if (refusal != null) {
             responder.answer(Outcome.of(Outcome.Kind.NOT_TAKEN, refusal).toBytes());
@@ -219,10 +233,11 @@ public final class Calls {
     }
 
     /** One command, from call to end: its caller's future. */
-    private final class Call extends CompletableFuture<byte[]> implements Pending.Waiter {
+    final class Call extends CompletableFuture<byte[]> implements Pending.Waiter {
 
         private final Entry.Builder entry;
         private final int size;
+        private final boolean priority;
         private final long begun = System.nanoTime();
         private final long deadline;
 
@@ -246,7 +261,8 @@ public final class Calls {
         private String lastReason = "it was not tried yet";
         private boolean over;
 
-        Call(Entry.Builder entry, int size, Duration timeout) {
+        Call(Entry.Builder entry, int size, boolean priority, Duration timeout) {
+            this.priority = priority;
             this.entry = entry;
             this.size = size;
             this.deadline = begun + timeout.toNanos();
@@ -260,6 +276,7 @@ public final class Calls {
         Call(CommandId asked, Duration timeout) {
             this.entry = Entry.newBuilder();
             this.size = 0;
+            this.priority = false;
             this.deadline = begun + timeout.toNanos();
             this.session = new CallerSession(asked.session());
             this.id = asked;
@@ -268,7 +285,7 @@ public final class Calls {
         }
 
         private byte[] named(CallerSession.Begun begun) {
-            return entry.setFormatVersion(
+            Entry named = entry.setFormatVersion(
                             entry.getFormatLevel() == 0 ? FormatVersion.WRITTEN : FormatLevel.LEVELED_VERSION)
                     .setProposer(self)
                     .setProposedAtMillis(time.getAsLong())
@@ -276,8 +293,8 @@ public final class Calls {
                     .setTag(begun.id().session().tag())
                     .setSequence(begun.id().sequence())
                     .setAnsweredBelow(begun.answeredBelow())
-                    .build()
-                    .toByteArray();
+                    .build();
+            return priority ? Priority.mark(named) : named.toByteArray();
         }
 
         /** Sends it to the leader, unless that one has it, or has just refused it. */
@@ -434,6 +451,24 @@ public final class Calls {
             return false;
         }
 
+        /** Ends the call as its deadline would. */
+        void abandon(String why) {
+            end(why + "; " + lastReason(), NoLeaderException::new);
+        }
+
+        /** Ends the call without a result if the committed entry is its own, to which the leader may have appended fields. */
+        void endIfCommittedAs(ByteBuffer committed, Runnable beforeEnd) {
+            synchronized (this) {
+                if (committed.remaining() < bytes.length
+                        || !committed.slice(committed.position(), bytes.length).equals(ByteBuffer.wrap(bytes))
+                        || !isEnded(true)) {
+                    return;
+                }
+            }
+            beforeEnd.run();
+            completeExceptionally(new OutcomeUnknownException("The command is committed, but not applied yet."));
+        }
+
         private synchronized String lastReason() {
             return sentTo != null ? sentTo + " has not answered yet" : lastReason;
         }
@@ -490,7 +525,7 @@ public final class Calls {
                 }
             }
             pending.remove(this);
-            gate.leave(size);
+            gate(priority).leave(size);
             return true;
         }
     }

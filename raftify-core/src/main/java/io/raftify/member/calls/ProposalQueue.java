@@ -26,6 +26,10 @@ final class ProposalQueue implements Calls.Leader {
 
     @Override
     public void take(byte[] entry, Consumer<Outcome> ended) {
+        if (Priority.isMarked(entry)) {
+            log.take(entry, ended);
+            return;
+        }
         synchronized (this) {
             waiting.add(new Proposal(entry, ended));
         }

@@ -76,6 +76,10 @@ public final class Reads {
         this.leaseRounds = new ReadRounds(answer -> ask(true, answer), asking, pending, electionTimeout);
     }
 
+    ReadRounds rounds() {
+        return rounds;
+    }
+
     private void ask(boolean byLease, Consensus.ReadIndex answer) {
         String leader = leaderKnown.get();
         if (leader == null) {

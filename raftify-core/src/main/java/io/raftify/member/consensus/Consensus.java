@@ -68,6 +68,19 @@ public interface Consensus {
     /** What the log of this member holds at an index; null if it is not there any more, or none of {@link #propose}. Reads the disk. */
     @Nullable Entry entry(long index);
 
+    /** Like {@link State#commitIndex()}, but also advances while an entry is being applied. May block. */
+    default long latestCommitIndex() {
+        return state().commitIndex();
+    }
+
+    /**
+     * The bytes that were proposed for an index up to {@link #latestCommitIndex()}, even if they are neither on this member's disk nor
+     * applied yet; null if they are unknown. May read the disk.
+     */
+    default @Nullable ByteBuffer committedEntry(long index) {
+        return null;
+    }
+
     /** An entry of the log. */
     record Entry(long term, ByteBuffer bytes) {}
 

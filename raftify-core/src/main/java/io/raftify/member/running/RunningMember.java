@@ -7,6 +7,7 @@ import io.raftify.member.apply.SnapshotFile;
 import io.raftify.member.apply.Snapshots;
 import io.raftify.member.calls.CallParts;
 import io.raftify.member.calls.Calls;
+import io.raftify.member.calls.Proposals;
 import io.raftify.member.calls.FormatUpgrade;
 import io.raftify.member.calls.Reads;
 import io.raftify.member.common.FailStop;
@@ -389,6 +390,10 @@ public final class RunningMember implements Replica, PeerRules {
             DiskIdentity identity,
             Consensus consensus,
             ReplicaTables tables) {}
+
+    public Proposals proposals() {
+        return calls.proposals();
+    }
 
     public Calls calls() {
         return calls.commands();

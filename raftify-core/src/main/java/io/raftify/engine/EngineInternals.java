@@ -1,0 +1,36 @@
+package io.raftify.engine;
+
+import com.alipay.sofa.jraft.core.BallotBox;
+import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.storage.LogManager;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+
+/** Reads what a started engine does not expose. */
+final class EngineInternals {
+
+    private static final VarHandle LOG_MANAGER = field("logManager", LogManager.class);
+    private static final VarHandle BALLOT_BOX = field("ballotBox", BallotBox.class);
+
+    private EngineInternals() {}
+
+    /** The engine's view of the log, which includes the appends and truncations that are not on disk yet. */
+    static LogManager log(NodeImpl node) {
+        return (LogManager) LOG_MANAGER.get(node);
+    }
+
+    /** {@link NodeImpl#getLastCommittedIndex} is the apply thread's copy of this, and stands still while that thread is busy. */
+    static long commitIndex(NodeImpl node) {
+        BallotBox ballots = (BallotBox) BALLOT_BOX.get(node);
+        return ballots == null ? 0 : ballots.getLastCommittedIndex();
+    }
+
+    private static VarHandle field(String name, Class<?> type) {
+        try {
+            return MethodHandles.privateLookupIn(NodeImpl.class, MethodHandles.lookup())
+                    .findVarHandle(NodeImpl.class, name, type);
+        } catch (ReflectiveOperationException anotherEngine) {
+            throw new LinkageError("This is not the engine that raftify was built with", anotherEngine);
+        }
+    }
+}
