@@ -1,5 +1,6 @@
 package io.raftify.replication;
 
+import io.raftify.replication.events.WaitersLifecycle;
 import io.raftify.node.ClusterClock;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.codec.CborCommandCodec;
@@ -114,6 +115,11 @@ public final class ReplicationConfiguration {
     @Bean
     static EventDelivery raftEventDelivery(ApplicationContext context, ReplicatedBeans beans) {
         return new EventDelivery(context, beans.parts().afterApply);
+    }
+
+    @Bean
+    static WaitersLifecycle raftWaitersLifecycle(ReplicatedBeans beans) {
+        return new WaitersLifecycle(beans.parts().afterApply.waiters());
     }
 
     @Bean

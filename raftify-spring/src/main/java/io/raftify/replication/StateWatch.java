@@ -16,7 +16,7 @@ public interface StateWatch {
      *
      * @return completes with the first result that satisfies the condition; or exceptionally with a {@link java.util.concurrent.TimeoutException}, with the
      *     exception of the query or condition, with {@link io.raftify.node.OverloadedException} if 10,000 calls are waiting, or with
-     *     {@link io.raftify.node.NodeStoppedException} at shutdown. Dependent stages may call commands
+     *     {@link io.raftify.node.NodeStoppedException} as soon as the application begins to shut down. Dependent stages may call commands
      * @throws IllegalStateException if called inside a command or query
      * @throws IllegalArgumentException if the timeout is negative
      */

@@ -41,6 +41,8 @@ public final class StateWaiters implements StateWatch {
     @SuppressWarnings("ThreadLocalUsage") // A JVM can hold several members.
     private final ThreadLocal<Boolean> checking = ThreadLocal.withInitial(() -> false);
 
+    private boolean suspended;
+
     StateWaiters(StateGate gate, StateExits exits) {
         this.gate = gate;
         this.exits = exits;
@@ -69,7 +71,7 @@ public final class StateWaiters implements StateWatch {
     }
 
     private synchronized boolean register(Waiter<?> waiter) {
-        if (thread.isShutdown()) {
+        if (suspended || thread.isShutdown()) {
             waiter.stop();
             return false;
         }
@@ -121,6 +123,16 @@ public final class StateWaiters implements StateWatch {
         }
         // Queries exclude commands, so long rounds must not follow each other without a break.
         LockSupport.parkNanos(Math.min(System.nanoTime() - start - CHEAP_ROUND_NANOS, LONGEST_REST_NANOS));
+    }
+
+    /** Fails the waiting calls, and those that would have to wait until {@link #resume()}. */
+    synchronized void suspend() {
+        suspended = true;
+        waiters.forEach(Waiter::stop);
+    }
+
+    synchronized void resume() {
+        suspended = false;
     }
 
     public synchronized void close() {
