@@ -22,6 +22,9 @@ final class Claim {
     private boolean submitted;
     private boolean ended;
     private long endedAt;
+    private LossCause lossCause = LossCause.EXPIRED;
+    private long heldSince = renewedAt;
+    private long maxHoldNanos = Long.MAX_VALUE;
 
     Claim(String owner, String name, long ttlMillis) {
         this.owner = owner;
@@ -41,6 +44,21 @@ final class Claim {
         return token;
     }
 
+    synchronized long ttlNanos() {
+        return ttlNanos;
+    }
+
+    /** Meaningful only if the claim has ended without being released. */
+    synchronized LossCause lossCause() {
+        return lossCause;
+    }
+
+    /** Ends the claim after the given time at the latest. */
+    synchronized void limit(long since, long nanos) {
+        heldSince = since;
+        maxHoldNanos = Math.min(maxHoldNanos, nanos);
+    }
+
     /** Allows renewals and releases, which must not overtake the request for the ticket. */
     synchronized void markSubmitted() {
         submitted = true;
@@ -55,17 +73,31 @@ final class Claim {
         }
     }
 
-    synchronized void renewed(long sentAt, long minTtlMillis, long status) {
-        update(status);
+    synchronized void renewed(long sentAt, long minTtlMillis) {
         if (alive()) {
             renewedAt += Math.max(0, sentAt - renewedAt);
             ttlNanos = Math.max(ttlNanos, TimeUnit.MILLISECONDS.toNanos(minTtlMillis));
         }
     }
 
-    synchronized void end() {
+    /** Ends the claim, and leaves the release of its ticket to the caller. Returns false if it had ended before. */
+    synchronized boolean beginRelease() {
+        if (!alive()) {
+            return false;
+        }
+        submitted = false;
+        end();
+        return true;
+    }
+
+    void end() {
+        end(LossCause.EXPIRED);
+    }
+
+    synchronized void end(LossCause cause) {
         if (!ended) {
             ended = true;
+            lossCause = cause;
             endedAt = System.nanoTime();
             decided.countDown();
         }
@@ -73,7 +105,7 @@ final class Claim {
 
     /** Ends the claim unless its caller may have the lock. */
     synchronized void endIfWaiting() {
-        if (token == LockTable.WAITING) {
+        if (submitted && token == LockTable.WAITING) {
             end();
         }
     }
@@ -81,6 +113,8 @@ final class Claim {
     synchronized boolean alive() {
         if (remainingNanos() <= 0) {
             end();
+        } else if (System.nanoTime() - heldSince >= maxHoldNanos) {
+            end(LossCause.MAX_HOLD_TIME);
         }
         return !ended;
     }

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 /** The claims of this process that need renewal or release. Thread-safe. */
 final class Claims implements LockTable.Listener, AutoCloseable {
 
-    private static final int MAX_CLAIMS = 2 * LockTable.MAX_TICKETS;
+    static final int MAX_CLAIMS = 2 * LockTable.MAX_TICKETS;
 
     private final String process = UUID.randomUUID().toString();
     private final AtomicLong sequence = new AtomicLong();
@@ -21,8 +21,7 @@ final class Claims implements LockTable.Listener, AutoCloseable {
 
     Claim create(String name, long ttlMillis) {
         if (closed) {
-            throw new NodeStoppedException(
-                    "Lock '" + Arguments.printable(name) + "' was not acquired: the application is shutting down.");
+            throw shuttingDown(name);
         }
         if (byOwner.size() >= MAX_CLAIMS) {
             throw new OverloadedException("Lock '" + Arguments.printable(name) + "' was not acquired: this member has "
@@ -33,9 +32,22 @@ final class Claims implements LockTable.Listener, AutoCloseable {
         return claim;
     }
 
-    /** Returns false if the claim was already removed. */
-    boolean remove(Claim claim) {
-        return byOwner.remove(claim.owner()) != null;
+    static NodeStoppedException shuttingDown(String name) {
+        return new NodeStoppedException("Lock '" + Arguments.printable(name)
+                + "' was not acquired: the application is shutting down. Retry on another member.");
+    }
+
+    void remove(Claim claim) {
+        byOwner.remove(claim.owner());
+    }
+
+    /** Whether this process asked for the ticket, but neither renews nor releases it. */
+    boolean isOrphan(String owner) {
+        return owner.endsWith(process) && !contains(owner);
+    }
+
+    int size() {
+        return byOwner.size();
     }
 
     void releaseLater(Claim claim) {
@@ -60,16 +72,10 @@ final class Claims implements LockTable.Listener, AutoCloseable {
         }
     }
 
-    /** Rejects new claims and wakes the waiters. */
-    void stopWaiting() {
-        closed = true;
-        byOwner.values().forEach(Claim::endIfWaiting);
-    }
-
     /** Open leases are left to expire, because their holders may still be working. */
     @Override
     public void close() {
         closed = true;
-        byOwner.values().forEach(Claim::end);
+        byOwner.values().forEach(claim -> claim.end(LossCause.SHUTDOWN));
     }
 }

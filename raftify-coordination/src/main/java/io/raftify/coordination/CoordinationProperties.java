@@ -23,10 +23,19 @@ record CoordinationProperties(
      *
      * @param enabled Whether to provide a Spring Integration LockRegistry.
      * @param ttl How long a lock stays taken after its member stops renewing it.
+     * @param maxHoldTime How long a thread may hold a lock before it is released. By default, there is no limit.
      */
-    record Registry(boolean enabled, @DefaultValue("30s") Duration ttl) {
+    record Registry(
+            boolean enabled,
+            @DefaultValue("30s") Duration ttl,
+            @Nullable Duration maxHoldTime) {
         Registry {
             require(LockClient.supports(ttl), "lock-registry.ttl", ttl, "from 1s to 1d");
+            require(
+                    maxHoldTime == null || maxHoldTime.toSeconds() >= 1,
+                    "lock-registry.max-hold-time",
+                    maxHoldTime,
+                    "at least 1s");
         }
     }
 

@@ -1,5 +1,6 @@
 package io.raftify.coordination;
 
+import java.time.Duration;
 import org.springframework.integration.support.locks.DistributedLock;
 
 /** A Spring Integration lock with a fencing token. It is reentrant and belongs to the thread that locked it. */
@@ -14,4 +15,24 @@ public interface FencedLock extends DistributedLock {
 
     /** Whether the current thread has locked it and its lease is still {@linkplain Lease#valid() valid}. */
     boolean valid();
+
+    /**
+     * {@linkplain Lease#limitHoldTime Limits the time} for which the current thread holds the lock this time.
+     *
+     * @throws IllegalMonitorStateException if this thread has not locked it
+     * @since 0.1.0
+     */
+    default void limitHoldTime(Duration maxHoldTime) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not support a maximum hold time.");
+    }
+
+    /**
+     * {@linkplain Lease#onLost Registers a callback} for the current thread's lease, until the lock is finally unlocked.
+     *
+     * @throws IllegalMonitorStateException if this thread has not locked it
+     * @since 0.1.0
+     */
+    default void onLost(Runnable callback) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not support callbacks.");
+    }
 }

@@ -1,5 +1,7 @@
 package io.raftify.coordination;
 
+import java.time.Duration;
+
 /** A held lock, renewed automatically until it is closed or lost. Any thread may use it. */
 public interface Lease extends AutoCloseable {
 
@@ -14,6 +16,28 @@ public interface Lease extends AutoCloseable {
      * then stays false.
      */
     boolean valid();
+
+    /**
+     * Gives the lock up once it has been held for the given time, counted from its acquisition. The lease is then lost, and the next
+     * holder starts even if this one is still working. By default there is no limit; of several, the shortest applies.
+     *
+     * @throws IllegalArgumentException if the time is not positive
+     * @since 0.1.0
+     */
+    default void limitHoldTime(Duration maxHoldTime) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not support a maximum hold time.");
+    }
+
+    /**
+     * Registers a callback that runs once if the lease is lost, or already was, and never after a successful {@link #close()}. It starts
+     * about 100 ms after {@link #valid()} has become false, on a pool of 16 threads that only runs such callbacks. The next holder may
+     * have started by then. Exceptions are logged.
+     *
+     * @since 0.1.0
+     */
+    default void onLost(Runnable callback) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not support callbacks.");
+    }
 
     /** Releases the lock. Idempotent, and never throws: a release that fails is retried in the background. */
     @Override

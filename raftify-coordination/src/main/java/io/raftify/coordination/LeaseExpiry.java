@@ -3,35 +3,46 @@ package io.raftify.coordination;
 import io.raftify.coordination.LockTable.Change;
 import io.raftify.coordination.LockTable.Ticket;
 import io.raftify.node.NodeStatus;
+import io.raftify.node.ProposalOptions;
 import io.raftify.node.RaftNode;
 import io.raftify.node.ReadUnavailableException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Expires tickets that are no longer renewed. Every member counts on its monotonic clock from when it first saw a renewal, so a new
  * leader does not start over, and a restart only lengthens a lease. Used by one thread.
  */
-final class LeaseExpiry implements Runnable {
+final class LeaseExpiry {
+
+    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final long SWEEP_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private record Countdown(Ticket ticket, long deadline) {}
 
     private final LockTable table;
+    private final Claims claims;
     private final RaftNode node;
 
     private Map<String, Countdown> countdowns = Map.of();
     private long scannedIndex;
+    private Set<String> orphans = Set.of();
+    private long sweptAt = System.nanoTime();
+    private volatile int tickets;
 
-    LeaseExpiry(LockTable table, RaftNode node) {
+    LeaseExpiry(LockTable table, Claims claims, RaftNode node) {
+        this.claims = claims;
         this.table = table;
         this.node = node;
     }
 
-    @Override
-    public void run() {
+    void run() {
         NodeStatus status = node.status();
         if (status.appliedIndex() != scannedIndex) {
             try {
@@ -45,16 +56,46 @@ final class LeaseExpiry implements Runnable {
             }
             scannedIndex = status.appliedIndex();
         }
+        releaseOrphans();
         if (status.leading()) {
             expire();
         }
     }
 
+    /** The number of tickets at the last scan. Callable from any thread. */
+    int tickets() {
+        return tickets;
+    }
+
+    /**
+     * A request whose caller has given up can enter the log after its release. A ticket must be an orphan twice, because a follower also
+     * sees released tickets until the next heartbeat.
+     */
+    private void releaseOrphans() {
+        if (System.nanoTime() - sweptAt < SWEEP_INTERVAL_NANOS) {
+            return;
+        }
+        sweptAt = System.nanoTime();
+        Set<String> current = new HashSet<>();
+        for (Countdown countdown : countdowns.values()) {
+            Ticket ticket = countdown.ticket();
+            if (!claims.isOrphan(ticket.owner())) {
+                continue;
+            }
+            if (orphans.contains(ticket.owner())) {
+                claims.releaseLater(new Claim(ticket.owner(), ticket.name(), ticket.ttlMillis()));
+            } else {
+                current.add(ticket.owner());
+            }
+        }
+        orphans = current;
+    }
+
     private void scan() {
-        List<Ticket> tickets = table.tickets();
+        List<Ticket> scanned = table.tickets();
         long now = System.nanoTime(); // After the query, and so after each of these renewals was sent.
         Map<String, Countdown> current = new HashMap<>();
-        for (Ticket ticket : tickets) {
+        for (Ticket ticket : scanned) {
             Countdown known = countdowns.get(ticket.owner());
             current.put(
                     ticket.owner(),
@@ -63,6 +104,7 @@ final class LeaseExpiry implements Runnable {
                             : new Countdown(ticket, now + TimeUnit.MILLISECONDS.toNanos(ticket.ttlMillis())));
         }
         countdowns = current;
+        tickets = current.size();
     }
 
     private void expire() {
@@ -77,7 +119,8 @@ final class LeaseExpiry implements Runnable {
         }
         if (!owners.isEmpty()) {
             // All tickets come from one scan, so a renewal that it missed has a higher index than any of them.
-            table.apply(Change.expire(owners, renewedUpTo), null);
+            Change expiry = Change.expire(owners, renewedUpTo);
+            var unused = ProposalOptions.withPriority(PATIENCE, () -> table.apply(expiry, null));
         }
     }
 }

@@ -1,21 +1,28 @@
 package io.raftify.coordination;
 
+import io.raftify.coordination.LocalQueues.Place;
 import io.raftify.coordination.LockTable.Change;
 import io.raftify.coordination.LockTable.Reply;
+import io.raftify.node.NoLeaderException;
 import io.raftify.node.OutcomeUnknownException;
 import io.raftify.node.OverloadedException;
+import io.raftify.node.ProposalOptions;
 import io.raftify.node.RaftException;
 import io.raftify.node.RaftNode;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Acquires, renews and releases the locks of this process. */
+/** Acquires and releases the locks of this process. */
 final class LockClient implements AutoCloseable {
 
     static final Duration MIN_TTL = Duration.ofSeconds(1);
@@ -24,17 +31,38 @@ final class LockClient implements AutoCloseable {
     /** Tickets per command. */
     static final int BATCH = 500;
 
+    /** How long even a caller without time left waits for a sign of a quorum, or to leave the queue. */
+    private static final Duration MIN_PATIENCE = Duration.ofMillis(400);
+
+    /** How long a cluster that has a quorum may take to answer after the caller's wait is over. */
+    private static final Duration MAX_OVERRUN = Duration.ofSeconds(2);
+
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(1);
     private static final Logger log = LoggerFactory.getLogger(LockClient.class);
+
+    /** The names in lower case are values of a meter's tag. */
+    enum Outcome {
+        ACQUIRED,
+        BUSY,
+        FAILED
+    }
 
     private final LockTable table;
     private final Claims claims;
     private final RaftNode node;
+    private final LeaseRenewal renewal;
+    private final LocalQueues queues = new LocalQueues();
+    private final OpenLeases leases = new OpenLeases();
+    private final AtomicInteger waiting = new AtomicInteger();
+    private final Map<Outcome, Long> outcomes = new ConcurrentHashMap<>();
+
+    private volatile boolean stopping;
 
     LockClient(LockTable table, Claims claims, RaftNode node) {
         this.table = table;
         this.claims = claims;
         this.node = node;
+        this.renewal = new LeaseRenewal(claims, this::send);
     }
 
     static boolean supports(Duration ttl) {
@@ -47,72 +75,178 @@ final class LockClient implements AutoCloseable {
             throw new IllegalArgumentException("Lock '" + Arguments.printable(name) + "' cannot have a lease of " + ttl
                     + ". Use one second to one day; it is renewed automatically.");
         }
-        long start = System.nanoTime();
-        long total = Math.max(0, TimeUnit.NANOSECONDS.convert(wait));
-        do {
+        Request request = new Request(name, ttl, wait);
+        Outcome outcome = Outcome.FAILED;
+        waiting.incrementAndGet();
+        try {
+            HeldLease lease = request.run();
+            outcome = lease != null ? Outcome.ACQUIRED : Outcome.BUSY;
+            return Optional.ofNullable(lease);
+        } finally {
+            waiting.decrementAndGet();
+            outcomes.merge(outcome, 1L, Long::sum);
+        }
+    }
+
+    /** One call of {@link #acquire}. */
+    private final class Request {
+
+        private final String name;
+        private final Duration ttl;
+        private final long waitNanos;
+        private final long start = System.nanoTime();
+
+        Request(String name, Duration ttl, Duration wait) {
+            this.name = name;
+            this.ttl = ttl;
+            this.waitNanos = Math.max(0, TimeUnit.NANOSECONDS.convert(wait));
+        }
+
+        @Nullable HeldLease run() throws InterruptedException {
+            if (waitNanos == 0) {
+                return hold(attempt(false), () -> {});
+            }
+            Place place = queues.enter(name);
+            Claim claim = null;
+            try {
+                claim = waitIn(place);
+                return hold(claim, place::leave);
+            } finally {
+                if (claim == null) {
+                    place.leave();
+                }
+            }
+        }
+
+        private @Nullable Claim waitIn(Place place) throws InterruptedException {
+            if (stopping || !place.awaitAdmission(0)) {
+                // The command also rejects a caller that must not wait, such as a query, or one without a quorum.
+                Claim claim = attempt(false);
+                if (claim != null) {
+                    return claim;
+                }
+                checkNotStopping();
+                if (!place.awaitAdmission(left())) {
+                    return null;
+                }
+            }
+            Claim claim = attempt(true);
+            while (claim == null && left() > 0) {
+                checkNotStopping();
+                claim = rejoin();
+            }
+            return claim;
+        }
+
+        /** A waiter whose lease has run out joins the end of the queue again. */
+        private @Nullable Claim rejoin() throws InterruptedException {
+            try {
+                return attempt(true);
+            } catch (NoLeaderException | OutcomeUnknownException unreachable) {
+                // Otherwise the callers behind it would find this out a few at a time.
+                queues.fail(
+                        name,
+                        lock -> new NoLeaderException(
+                                "Lock '" + Arguments.printable(lock)
+                                        + "' was not acquired: the cluster has not answered for a whole lease. Check that it has a quorum."));
+                throw unreachable;
+            }
+        }
+
+        /** Returns a claim that holds the lock, or null. */
+        private @Nullable Claim attempt(boolean enqueue) throws InterruptedException {
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             }
             Claim claim = claims.create(name, ttl.toMillis());
+            if (!submit(claim, enqueue)) {
+                return null;
+            }
             boolean held = false;
             try {
-                held = submit(claim, ttl, total > 0) && claim.awaitGrant(total - (System.nanoTime() - start));
+                held = claim.awaitGrant(stopping ? 0 : left());
             } finally {
                 if (!held) {
-                    release(claim);
+                    release(claim, false);
                 }
             }
-            if (held) {
-                return Optional.of(new HeldLease(claim));
+            return held ? claim : null;
+        }
+
+        /** Returns whether the claim got a ticket. */
+        private boolean submit(Claim claim, boolean enqueue) throws InterruptedException {
+            Duration left = Duration.ofNanos(stopping ? 0 : Math.max(0, left()));
+            long status;
+            try {
+                status = ProposalOptions.withDeadline(
+                        left.compareTo(MIN_PATIENCE) > 0 ? left : MIN_PATIENCE,
+                        waitNanos > 0 && !stopping ? left.plus(MAX_OVERRUN) : null,
+                        () -> send(Change.acquire(claim.owner(), name, ttl.toMillis(), enqueue))
+                                .get(0));
+            } catch (RuntimeException failure) {
+                if (failure instanceof OutcomeUnknownException) {
+                    claims.releaseLater(claim);
+                } else {
+                    claims.remove(claim);
+                }
+                if (Thread.interrupted()) {
+                    InterruptedException interrupted = new InterruptedException();
+                    interrupted.initCause(failure);
+                    throw interrupted;
+                }
+                throw failure;
             }
-            // A waiter whose lease has run out joins the end of the queue again.
-        } while (System.nanoTime() - start < total);
-        return Optional.empty();
+            if (status >= LockTable.WAITING) {
+                claim.update(status);
+                claim.markSubmitted();
+                return true;
+            }
+            claims.remove(claim);
+            if (status == LockTable.ABSENT) {
+                return false;
+            }
+            throw new OverloadedException("Lock '" + Arguments.printable(name) + "' was not acquired: "
+                    + (status == LockTable.QUEUE_FULL
+                            ? "it already has " + LockTable.MAX_WAITERS + " waiters"
+                            : "the cluster already has " + LockTable.MAX_TICKETS + " lock holders and waiters")
+                    + ". Retry later, and look for unclosed leases with 'raftify locks'.");
+        }
+
+        private @Nullable HeldLease hold(@Nullable Claim claim, Runnable leaveQueue) {
+            if (claim == null) {
+                return null;
+            }
+            HeldLease lease = new HeldLease(LockClient.this, claim, leaveQueue);
+            leases.add(lease);
+            return lease;
+        }
+
+        private void checkNotStopping() {
+            if (stopping) {
+                throw Claims.shuttingDown(name);
+            }
+        }
+
+        private long left() {
+            return waitNanos - (System.nanoTime() - start);
+        }
     }
 
-    /** Returns whether the claim got a ticket. */
-    private boolean submit(Claim claim, Duration ttl, boolean wait) throws InterruptedException {
-        long status;
-        try {
-            status = send(Change.acquire(claim.owner(), claim.name(), ttl.toMillis(), wait))
-                    .get(0);
-        } catch (RuntimeException failure) {
-            if (failure instanceof OutcomeUnknownException) {
-                claims.releaseLater(claim);
-            } else {
-                claims.remove(claim);
-            }
-            if (Thread.interrupted()) {
-                InterruptedException interrupted = new InterruptedException();
-                interrupted.initCause(failure);
-                throw interrupted;
-            }
-            throw failure;
-        }
-        if (status >= LockTable.WAITING) {
-            claim.update(status);
-            claim.markSubmitted();
-            return true;
-        }
-        claims.remove(claim);
-        if (status == LockTable.ABSENT) {
+    /**
+     * Returns false if the ticket had been lost. That case does not block, since the member is probably partitioned.
+     *
+     * @param patient whether to wait for the whole proposal timeout before the release continues in the background
+     */
+    boolean release(Claim claim, boolean patient) {
+        if (!claim.beginRelease()) {
             return false;
         }
-        throw new OverloadedException("Lock '" + Arguments.printable(claim.name()) + "' was not acquired: "
-                + (status == LockTable.QUEUE_FULL
-                        ? "it already has " + LockTable.MAX_WAITERS + " waiters"
-                        : "the cluster already has " + LockTable.MAX_TICKETS + " lock holders and waiters")
-                + ". Retry later, and look for unclosed leases with 'raftify locks'.");
-    }
-
-    /** Returns false if the ticket had been lost. That case does not block, since the member is probably partitioned. */
-    private boolean release(Claim claim) {
-        if (!claim.alive() || !claims.remove(claim)) {
-            return false;
-        }
-        claim.end();
+        Supplier<Boolean> release = () -> Interrupts.deferring(() -> releaseTicket(claim.owner()));
         try {
-            return Interrupts.deferring(() -> releaseTicket(claim.owner()));
+            boolean existed =
+                    patient ? release.get() : ProposalOptions.withDeadline(MIN_PATIENCE, MIN_PATIENCE, release);
+            claims.remove(claim);
+            return existed;
         } catch (RuntimeException failure) {
             log.debug("Lock '{}' will be released in the background", Arguments.printable(claim.name()), failure);
             claims.releaseLater(claim);
@@ -125,53 +259,55 @@ final class LockClient implements AutoCloseable {
         return send(Change.release(List.of(owner))).get(0) != LockTable.ABSENT;
     }
 
-    /** Renews the claims that are due, and releases those that have ended. */
-    void maintain() {
-        claims.stream().filter(Claim::obsolete).forEach(claims::remove);
-        List<Claim> due = claims.stream().filter(Claim::needsRenewal).toList();
-        for (int from = 0; from < due.size(); from += BATCH) {
-            renew(due.subList(from, Math.min(from + BATCH, due.size())), 0);
-        }
-        releaseEnded();
+    void extend(Claim claim, Duration minTtl) {
+        renewal.renew(List.of(claim), minTtl.toMillis());
     }
 
-    /** Releases one batch, and returns whether there may be more. */
-    private boolean releaseEnded() {
-        List<Claim> ended =
-                claims.stream().filter(Claim::needsRelease).limit(BATCH).toList();
-        if (!ended.isEmpty()) {
-            send(Change.release(owners(ended)));
-            ended.forEach(claims::remove);
-        }
-        return ended.size() == BATCH;
+    /** Renews the claims that are due, and releases those that have ended. */
+    void maintain() {
+        renewal.run();
+    }
+
+    OpenLeases leases() {
+        return leases;
+    }
+
+    int waiting() {
+        return waiting.get();
+    }
+
+    long count(Outcome outcome) {
+        return outcomes.getOrDefault(outcome, 0L);
+    }
+
+    /** Fails the callers that wait, and those that would have to. Holders keep their leases, and free locks can be acquired. */
+    void stopWaiting() {
+        stopping = true;
+        queues.failAll(Claims::shuttingDown);
+        claims.stream().forEach(Claim::endIfWaiting);
+    }
+
+    void allowWaiting() {
+        stopping = false;
     }
 
     /** Runs before the member stops. A ticket that is left in a queue would block the lock for its whole lease. */
     @Override
     public void close() {
-        claims.stopWaiting();
+        stopWaiting();
         try {
             boolean more = true;
             while (more) {
-                more = releaseEnded();
+                more = renewal.releaseEnded();
             }
         } catch (RaftException failure) {
             log.warn(
                     "Some lock requests were not withdrawn at shutdown, and end with their leases: {}",
                     failure.getMessage());
+        } finally {
+            claims.close();
+            leases.check();
         }
-    }
-
-    private void renew(List<Claim> batch, long minTtlMillis) {
-        long sentAt = System.nanoTime();
-        List<Long> statuses = send(Change.renew(owners(batch), minTtlMillis));
-        for (int i = 0; i < batch.size(); i++) {
-            batch.get(i).renewed(sentAt, minTtlMillis, statuses.get(i));
-        }
-    }
-
-    private static List<String> owners(List<Claim> batch) {
-        return batch.stream().map(Claim::owner).toList();
     }
 
     private List<Long> send(Change change) {
@@ -183,54 +319,5 @@ final class LockClient implements AutoCloseable {
             CompletableFuture<Long> unused = node.readIndex(FLUSH_TIMEOUT);
         }
         return reply.statuses();
-    }
-
-    final class HeldLease implements Lease {
-
-        private final Claim claim;
-        private final AtomicBoolean closed = new AtomicBoolean();
-
-        private HeldLease(Claim claim) {
-            this.claim = claim;
-        }
-
-        @Override
-        public long token() {
-            return claim.token();
-        }
-
-        @Override
-        public boolean valid() {
-            return claim.alive();
-        }
-
-        /** Renews the lease now, and returns whether it is still valid. */
-        boolean extend(Duration minTtl) {
-            if (valid()) {
-                renew(List.of(claim), minTtl.toMillis());
-            }
-            return valid();
-        }
-
-        /** Returns false if the lock had been lost. */
-        boolean unlock() {
-            return closed.getAndSet(true) || release(claim);
-        }
-
-        @Override
-        public void close() {
-            if (!unlock()) {
-                log.warn(
-                        "Lock '{}' (token {}) was lost before it was closed: its lease ran out, or an operator released it."
-                                + " Another holder may have run at the same time",
-                        Arguments.printable(claim.name()),
-                        token());
-            }
-        }
-
-        @Override
-        public String toString() {
-            return "Lease[" + Arguments.printable(claim.name()) + ", token " + token() + "]";
-        }
     }
 }

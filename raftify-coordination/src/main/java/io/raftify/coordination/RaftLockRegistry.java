@@ -1,6 +1,5 @@
 package io.raftify.coordination;
 
-import io.raftify.coordination.LockClient.HeldLease;
 import java.time.Duration;
 import java.util.ConcurrentModificationException;
 import java.util.Map;
@@ -8,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
+import org.jspecify.annotations.Nullable;
 import org.springframework.integration.support.locks.DistributedLock;
 import org.springframework.integration.support.locks.RenewableLockRegistry;
 
@@ -15,7 +15,8 @@ import org.springframework.integration.support.locks.RenewableLockRegistry;
  * Spring Integration's view of the {@link RaftLocks}. Keys are strings. Leases are renewed automatically, so a time to live only
  * determines how long a lock outlives its member; it is rounded into the range from one second to one day.
  *
- * <p>Re-entering or finally unlocking a lost lock throws {@link ConcurrentModificationException}.
+ * <p>Re-entering or finally unlocking a lost lock throws {@link ConcurrentModificationException}. A lock is released when its thread
+ * ends. The locks that one registry returns for equal keys are equal.
  */
 public final class RaftLockRegistry implements RenewableLockRegistry<DistributedLock> {
 
@@ -23,15 +24,40 @@ public final class RaftLockRegistry implements RenewableLockRegistry<Distributed
 
     private record HoldKey(String name, Thread thread) {}
 
-    private record Hold(HeldLease lease, long count) {}
+    /** {@code replaceable} marks a hold whose thread was told that it had exceeded the maximum hold time. */
+    private record Hold(HeldLease lease, long count, boolean replaceable) {
+
+        Hold(HeldLease lease, long count) {
+            this(lease, count, false);
+        }
+    }
 
     private final LockClient client;
     private final Duration defaultTtl;
+    private final @Nullable Duration maxHoldTime;
     private final Map<HoldKey, Hold> holds = new ConcurrentHashMap<>();
 
     RaftLockRegistry(LockClient client, Duration defaultTtl) {
+        this(client, defaultTtl, null);
+    }
+
+    RaftLockRegistry(LockClient client, Duration defaultTtl, @Nullable Duration maxHoldTime) {
         this.client = client;
         this.defaultTtl = defaultTtl;
+        this.maxHoldTime = maxHoldTime;
+        client.leases().addCheck(this::dropAbandonedHolds);
+    }
+
+    private void dropAbandonedHolds() {
+        // A pooled thread never ends, so the lost locks that it does not unlock would accumulate.
+        boolean full = holds.size() > Claims.MAX_CLAIMS;
+        holds.forEach((key, hold) -> {
+            boolean abandoned =
+                    !key.thread().isAlive() || (full && !hold.lease().valid());
+            if (abandoned && holds.remove(key, hold)) {
+                hold.lease().abandon();
+            }
+        });
     }
 
     @Override
@@ -48,8 +74,9 @@ public final class RaftLockRegistry implements RenewableLockRegistry<Distributed
     @Override
     public void renewLock(Object lockKey, Duration ttl) {
         NamedLock lock = named(lockKey);
-        if (!lock.hold().lease().extend(rounded(ttl))) {
-            throw new IllegalStateException(lock.lost());
+        Hold hold = lock.hold();
+        if (!hold.lease().extend(rounded(ttl))) {
+            throw new IllegalStateException(lock.lost(hold));
         }
     }
 
@@ -110,18 +137,29 @@ public final class RaftLockRegistry implements RenewableLockRegistry<Distributed
                 throw new InterruptedException();
             }
             Hold hold = holds.get(key());
-            if (hold == null) {
+            if (hold == null || hold.replaceable()) {
                 Optional<HeldLease> lease = client.acquire(name, rounded(ttl), waitTime);
-                lease.ifPresent(held -> holds.put(key(), new Hold(held, 1)));
+                lease.ifPresent(this::beginHold);
                 return lease.isPresent();
             }
             // The leader initiator confirms leadership by re-entering. It unlocks after an exception, but not after
             // false.
             if (!hold.lease().valid()) {
-                throw new ConcurrentModificationException(lost());
+                if (hold.lease().lossCause() == LossCause.MAX_HOLD_TIME) {
+                    // An earlier task of a pooled thread may have left the lock behind, and will never unlock it.
+                    holds.put(key(), new Hold(hold.lease(), hold.count(), true));
+                }
+                throw new ConcurrentModificationException(lost(hold));
             }
             holds.put(key(), new Hold(hold.lease(), hold.count() + 1));
             return true;
+        }
+
+        private void beginHold(HeldLease lease) {
+            if (maxHoldTime != null) {
+                lease.limitHoldTime(maxHoldTime);
+            }
+            holds.put(key(), new Hold(lease, 1));
         }
 
         private boolean tryLockUninterruptibly(Duration wait, Duration ttl) {
@@ -150,7 +188,7 @@ public final class RaftLockRegistry implements RenewableLockRegistry<Distributed
             }
             holds.remove(key());
             if (!hold.lease().unlock()) {
-                throw new ConcurrentModificationException(lost());
+                throw new ConcurrentModificationException(lost(hold));
             }
         }
 
@@ -166,8 +204,32 @@ public final class RaftLockRegistry implements RenewableLockRegistry<Distributed
         }
 
         @Override
+        public void limitHoldTime(Duration time) {
+            hold().lease().limitHoldTime(time);
+        }
+
+        @Override
+        public void onLost(Runnable callback) {
+            hold().lease().onLost(callback);
+        }
+
+        @Override
         public Condition newCondition() {
             throw new UnsupportedOperationException("A distributed lock has no conditions.");
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof NamedLock lock && lock.registry() == registry() && lock.name.equals(name);
+        }
+
+        @Override
+        public int hashCode() {
+            return name.hashCode();
+        }
+
+        private RaftLockRegistry registry() {
+            return RaftLockRegistry.this;
         }
 
         @Override
@@ -188,9 +250,9 @@ public final class RaftLockRegistry implements RenewableLockRegistry<Distributed
             return hold;
         }
 
-        private String lost() {
-            return "Lock '" + Arguments.printable(name)
-                    + "' was lost: its lease ran out, or an operator released it. Another holder may have run at the same time.";
+        private String lost(Hold hold) {
+            return "Lock '" + Arguments.printable(name) + "' was lost: "
+                    + hold.lease().lossCause().description() + ". Another holder may have run at the same time.";
         }
     }
 }

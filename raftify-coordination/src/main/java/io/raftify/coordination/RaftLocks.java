@@ -12,10 +12,11 @@ public interface RaftLocks {
      *
      * @param name at most 512 characters
      * @param ttl from one second to one day: how long the lock stays taken after this member stops renewing it
-     * @param wait how long to wait for other holders, possibly zero. Joining and leaving the queue can each add up to
-     *     {@code raftify.proposal.timeout}
+     * @param wait how long to wait for other holders, possibly zero. Without a quorum, the call takes at most about 400 ms
+     *     more. A quorum that is slow to answer gets 2 s more, or {@code raftify.proposal.timeout} if the wait is zero
      * @return the lease, which the caller must close; empty if the lock was not acquired in time
-     * @throws RaftException if there is no quorum or a limit is reached; the caller does not hold the lock then
+     * @throws RaftException if there is no quorum, a limit is reached, or the caller would have to wait during shutdown; the
+     *     caller does not hold the lock then
      */
     Optional<Lease> acquire(String name, Duration ttl, Duration wait) throws InterruptedException;
 }

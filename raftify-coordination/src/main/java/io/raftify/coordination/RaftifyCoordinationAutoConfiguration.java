@@ -3,12 +3,16 @@ package io.raftify.coordination;
 import io.github.bucket4j.distributed.ExpirationAfterWriteStrategy;
 import io.github.bucket4j.distributed.proxy.ClientSideConfig;
 import io.github.bucket4j.distributed.proxy.ProxyManager;
+import io.raftify.actuate.LockMetrics;
 import io.raftify.autoconfigure.RaftifyAutoConfiguration;
+import io.raftify.autoconfigure.RaftifyMetricsAutoConfiguration;
 import io.raftify.node.ClusterClock;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.ReplicatedStateMachine;
+import java.util.Locale;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -29,7 +33,7 @@ import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.util.ClassUtils;
 
 /** Auto-configuration for {@link RaftLocks} and the adapters. The replicated beans do not depend on which adapters are enabled. */
-@AutoConfiguration(after = RaftifyAutoConfiguration.class)
+@AutoConfiguration(after = {RaftifyAutoConfiguration.class, RaftifyMetricsAutoConfiguration.class})
 @ConditionalOnBean(
         value = {RaftNode.class, ReplicatedStateMachine.class},
         search = SearchStrategy.CURRENT)
@@ -92,8 +96,13 @@ public final class RaftifyCoordinationAutoConfiguration {
     }
 
     @Bean
-    PeriodicTask raftifyLeaseExpiry(LockTable table, RaftNode node) {
-        return new PeriodicTask("raftify-lease-expiry", new LeaseExpiry(table, node));
+    LeaseExpiry raftifyLeaseCountdowns(LockTable table, Claims claims, RaftNode node) {
+        return new LeaseExpiry(table, claims, node);
+    }
+
+    @Bean
+    PeriodicTask raftifyLeaseExpiry(LeaseExpiry expiry) {
+        return new PeriodicTask("raftify-lease-expiry", expiry::run);
     }
 
     @Bean
@@ -101,9 +110,19 @@ public final class RaftifyCoordinationAutoConfiguration {
         return new LockClient(table, claims, node);
     }
 
-    /** The dependency makes the ShedLock jobs' last wait follow the destruction of the schedulers, which interrupts the jobs. */
     @Bean
-    @DependsOn("raftifyShedLockJobs")
+    LockShutdown raftifyLockShutdown(LockClient client) {
+        return new LockShutdown(client);
+    }
+
+    @Bean
+    PeriodicTask raftifyLeaseWatch(LockClient client) {
+        return new PeriodicTask("raftify-lease-watch", client.leases()::check);
+    }
+
+    /** The first dependency makes the ShedLock jobs' last wait follow the destruction of the schedulers, which interrupts the jobs. */
+    @Bean
+    @DependsOn({"raftifyShedLockJobs", "raftifyLeaseWatch"})
     PeriodicTask raftifyLeaseRenewal(LockClient client) {
         return new PeriodicTask("raftify-lease-renewal", client::maintain);
     }
@@ -127,7 +146,10 @@ public final class RaftifyCoordinationAutoConfiguration {
         @ConditionalOnBooleanProperty("raftify.coordination.lock-registry.enabled")
         @ConditionalOnMissingBean(LockRegistry.class)
         RaftLockRegistry raftLockRegistry(LockClient client, CoordinationProperties properties) {
-            return new RaftLockRegistry(client, properties.lockRegistry().ttl());
+            return new RaftLockRegistry(
+                    client,
+                    properties.lockRegistry().ttl(),
+                    properties.lockRegistry().maxHoldTime());
         }
 
         /** Spring Integration looks up its default store by this name. */
@@ -163,6 +185,27 @@ public final class RaftifyCoordinationAutoConfiguration {
                     properties.bucket4j().keepAfterRefill());
             return RaftProxyManager.create(
                     beans, ClientSideConfig.getDefault().withExpirationAfterWriteStrategy(expiration));
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "io.micrometer.core.instrument.MeterRegistry")
+    @ConditionalOnBean(type = "io.micrometer.core.instrument.MeterRegistry")
+    static class LockMetricsConfiguration {
+
+        @Bean
+        SmartInitializingSingleton raftLockMetrics(BeanFactory beans, LockClient client, LeaseExpiry expiry) {
+            return () -> {
+                LockMetrics metrics = new LockMetrics(beans);
+                OpenLeases leases = client.leases();
+                metrics.gauges(leases::size, leases::longestHoldMillis, client::waiting, expiry::tickets);
+                for (LockClient.Outcome outcome : LockClient.Outcome.values()) {
+                    metrics.requests(outcome.name().toLowerCase(Locale.ROOT), () -> client.count(outcome));
+                }
+                for (LossCause cause : LossCause.values()) {
+                    metrics.losses(cause.name().toLowerCase(Locale.ROOT), () -> leases.losses(cause));
+                }
+            };
         }
     }
 

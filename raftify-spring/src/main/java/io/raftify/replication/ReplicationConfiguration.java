@@ -1,12 +1,12 @@
 package io.raftify.replication;
 
-import io.raftify.replication.events.WaitersLifecycle;
 import io.raftify.node.ClusterClock;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.codec.CborCommandCodec;
 import io.raftify.replication.codec.Codecs;
 import io.raftify.replication.divergence.DivergenceWatch;
 import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.events.WaitersLifecycle;
 import io.raftify.replication.model.CommandAwareClock;
 import io.raftify.replication.model.RollbackPolicy;
 import io.raftify.replication.observe.BeanStatistics;

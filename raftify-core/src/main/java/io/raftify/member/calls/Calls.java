@@ -165,7 +165,8 @@ public final class Calls {
 
     /** Appends an entry that only raises the format level. Having no command, it always completes exceptionally. */
     CompletableFuture<byte[]> raiseFormatLevel(int level, boolean tablesInHeap, Duration timeout) {
-        return begin(new Call(Entry.newBuilder().setFormatLevel(level).setTablesInHeap(tablesInHeap), 0, false, timeout));
+        return begin(
+                new Call(Entry.newBuilder().setFormatLevel(level).setTablesInHeap(tablesInHeap), 0, false, timeout));
     }
 
     /** Puts an entry into the log that changes nothing: it asks for a command that there never was. */

@@ -10,7 +10,8 @@ final class Priority {
     static final int MAX_PENDING = 10_000;
     static final long MAX_PENDING_BYTES = 32L << 20;
 
-    private static final ByteString MARK = Entry.newBuilder().setPriority(true).build().toByteString();
+    private static final ByteString MARK =
+            Entry.newBuilder().setPriority(true).build().toByteString();
 
     private Priority() {}
 
@@ -23,6 +24,8 @@ final class Priority {
     }
 
     static boolean isMarked(byte[] entry) {
-        return entry.length >= MARK.size() && entry[0] == MARK.byteAt(0) && isMarked(UnsafeByteOperations.unsafeWrap(entry));
+        return entry.length >= MARK.size()
+                && entry[0] == MARK.byteAt(0)
+                && isMarked(UnsafeByteOperations.unsafeWrap(entry));
     }
 }

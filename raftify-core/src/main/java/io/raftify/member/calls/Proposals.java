@@ -46,7 +46,8 @@ public final class Proposals {
             return calls.propose(command, key, timeout);
         }
         long committedBefore = options.hasPriority() ? consensus.latestCommitIndex() : 0;
-        CompletableFuture<byte[]> result = calls.propose(command, null, false, options.hasPriority(), options.limit(timeout));
+        CompletableFuture<byte[]> result =
+                calls.propose(command, null, false, options.hasPriority(), options.limit(timeout));
         if (result instanceof Calls.Call call) {
             Watch watch = options.hasPriority()
                     ? new CommitWatch(call, options, committedBefore)
