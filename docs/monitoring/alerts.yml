@@ -208,3 +208,21 @@ groups:
         annotations:
           summary: "The task {{ $labels.task }} of {{ $labels.job }} is over a minute late."
           runbook_url: docs/troubleshooting.md#timers-are-overdue
+
+      - alert: RaftifyLocksLost
+        expr: sum by (namespace, job, cause) (increase(raftify_locks_lost_total{cause!="shutdown"}[15m])) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Holders in {{ $labels.job }} lost their locks ({{ $labels.cause }}). Their work may have overlapped."
+          runbook_url: docs/troubleshooting.md#locks-are-lost
+
+      - alert: RaftifyLockTableNearlyFull
+        expr: max by (namespace, job) (raftify_locks_entries) > 8000
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.job }} uses over 80 % of its limit of lock holders and waiters."
+          runbook_url: docs/troubleshooting.md#the-lock-table-is-nearly-full

@@ -380,3 +380,33 @@ tests:
         exp_samples:
           - labels: '{alertname="RaftifyTimersOverdue",job="shop"}'
             value: 1
+
+  - name: RaftifyLocksLost
+    interval: 1m
+    input_series:
+      - series: 'raftify_locks_lost_total{job="shop",instance="a",cause="expired"}'
+        values: 0x29 1+1x30
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 55m
+        exp_samples:
+          - labels: '{alertname="RaftifyLocksLost",job="shop"}'
+            value: 1
+
+  - name: RaftifyLockTableNearlyFull
+    interval: 1m
+    input_series:
+      - series: 'raftify_locks_entries{job="shop",instance="a"}'
+        values: 8000x29 8001x30
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 55m
+        exp_samples:
+          - labels: '{alertname="RaftifyLockTableNearlyFull",job="shop"}'
+            value: 1

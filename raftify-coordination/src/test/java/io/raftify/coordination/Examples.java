@@ -3,6 +3,8 @@ package io.raftify.coordination;
 import io.github.bucket4j.BucketConfiguration;
 import io.github.bucket4j.distributed.proxy.ProxyManager;
 import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
 import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
@@ -21,6 +23,15 @@ class Examples {
         Duration wait = Duration.ofSeconds(5);
         try (Lease lease = locks.acquire("export", ttl, wait).orElseThrow()) {
             storage.accept(lease.token());
+        }
+    }
+
+    static void runImport(RaftLocks locks, Duration ttl, Duration wait, Future<?> job)
+            throws InterruptedException, ExecutionException {
+        try (Lease lease = locks.acquire("import", ttl, wait).orElseThrow()) {
+            lease.limitHoldTime(Duration.ofMinutes(10));
+            lease.onLost(() -> job.cancel(true));
+            job.get();
         }
     }
 
