@@ -39,6 +39,7 @@ class OptionalLibrariesTests {
         List<String> arguments = List.of(
                 adapter,
                 "--raftify.cluster.peers.n1=127.0.0.1:" + FreePorts.one(),
+                "--spring.main.web-application-type=none",
                 "--raftify.node-id=n1",
                 "--raftify.storage.type=memory",
                 "--raftify.proposal.timeout=60s",
