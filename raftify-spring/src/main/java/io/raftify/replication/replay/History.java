@@ -4,6 +4,7 @@ import io.raftify.node.CommittedCommand;
 import io.raftify.node.RaftNode;
 import io.raftify.node.UnsupportedEntryException;
 import io.raftify.replication.HistorySettings;
+import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.admission.KeyOrderCheck;
 import io.raftify.replication.bytecode.CodeFingerprint;
 import io.raftify.replication.divergence.Checkpoints;
@@ -23,6 +24,8 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +45,10 @@ public final class History {
     private final StateDigests digests;
     private final Checkpoints checkpoints;
     private final CodeVersion version;
+
+    /** The commands of raftify's own library beans. Only a format level changes their effect. */
+    private final Set<String> ownCommands;
+
     private final DigestSampler sampler;
     private final StateCopies copies;
     private final CpuBudget copying = new CpuBudget();
@@ -77,6 +84,12 @@ public final class History {
                 CodeFingerprint.of(
                         beans.stream().<Class<?>>map(ReplicatedBean::type).toList()),
                 digests.forms());
+        this.ownCommands = beans.stream()
+                .filter(bean -> ReplicatedBean.isLibrary(bean.type()))
+                .flatMap(bean -> bean.commands().values().stream())
+                .map(ReplicatedMethod::command)
+                .filter(command -> command.startsWith("raftify."))
+                .collect(Collectors.toUnmodifiableSet());
         this.sampler = new DigestSampler(digests, checkpoints, this::withoutUnusedNewFields, this::recordDigests);
     }
 
@@ -156,7 +169,7 @@ public final class History {
                 throw rejected;
             }
             if (command.index() >= replay.lastIndex()) {
-                unconfirmedReplay = replay.finish();
+                unconfirmedReplay = replay.finish(ownCommands);
                 endReplay();
             }
             if (command.index() <= replay.lastIndex()) {

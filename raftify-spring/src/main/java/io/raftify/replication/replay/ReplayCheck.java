@@ -246,8 +246,13 @@ public final class ReplayCheck {
         return null;
     }
 
-    /** Logs and returns what the finished replay could not prove; null if there is nothing. */
-    public @Nullable String finish() {
+    /**
+     * Logs and returns what the finished replay could not prove; null if there is nothing.
+     *
+     * @param stable the commands that have the same effect in every version, and so need no proof
+     */
+    public @Nullable String finish(Set<String> stable) {
+        stable.forEach(command -> suspects.remove("'" + command + "'"));
         if (!codeChanged || lastIndex == 0 || (suspects.isEmpty() && unchecked.isEmpty())) {
             return null;
         }
