@@ -2,6 +2,7 @@ package io.raftify.coordination;
 
 import static io.raftify.coordination.TestApplication.MINUTE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.raftify.annotation.ReadConsistency;
@@ -9,7 +10,9 @@ import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.coordination.LockTable.Change;
+import io.raftify.coordination.LockTable.Reply;
 import io.raftify.node.OverloadedException;
+import io.raftify.node.ProposalOptions;
 import io.raftify.node.RaftException;
 import io.raftify.test.RaftCluster;
 import io.raftify.test.RaftClusterNode;
@@ -26,6 +29,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -157,6 +161,33 @@ class LeaseUnderLoadTests {
 
         assertValidDuring(Duration.ofSeconds(1));
         assertThat(heldTokens()).contains(leases.get(0).token());
+    }
+
+    @Test
+    void commandWithPriorityEndsEarlyOnlyIfItIsCommitted() {
+        RaftClusterNode leader = cluster.leader();
+        LockTable table = leader.bean(LockTable.class);
+        Supplier<Reply> renewal = () -> table.apply(Change.renew(List.of("nobody"), 0), null);
+        assertThat(ProposalOptions.withPriority(MINUTE, renewal)).isPresent();
+        cluster.nodes().forEach(this::startQuery);
+        assertThat(ProposalOptions.withPriority(Duration.ZERO, renewal)).isEmpty();
+
+        cluster.cut(leader);
+
+        assertThatThrownBy(() -> ProposalOptions.withPriority(Duration.ZERO, renewal))
+                .isInstanceOf(RaftException.class);
+    }
+
+    @Test
+    void shortWaitEndsDuringALongQueryAndLeavesNoTicket() throws Exception {
+        RaftLocks locks = cluster.follower().bean(RaftLocks.class);
+        startQuery(cluster.leader());
+
+        assertThatThrownBy(() -> locks.acquire(name, Duration.ofDays(1), Duration.ofMillis(100)))
+                .isInstanceOf(RaftException.class);
+        threads.shutdownNow();
+
+        leases.add(acquire(cluster.awaitLeader(), name));
     }
 
     private static void flood(Workload workload, AtomicInteger rejections) {
