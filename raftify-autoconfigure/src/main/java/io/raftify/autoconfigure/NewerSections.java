@@ -18,6 +18,7 @@ final class NewerSections implements ConfigurationPropertiesBindHandlerAdvisor {
 
     private static final Set<String> NAMES = Set.of(
             "raftify.coordination",
+            "raftify.effects",
             "raftify.format",
             "raftify.monitoring",
             "raftify.repair",

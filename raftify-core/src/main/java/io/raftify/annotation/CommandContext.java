@@ -2,6 +2,7 @@ package io.raftify.annotation;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.Random;
 import java.util.UUID;
 
@@ -57,16 +58,31 @@ public interface CommandContext {
      *
      * @param task the name that the handler declares
      * @param key passed to the handler; at most 256 bytes in UTF-8
-     * @param delay from {@link #time()}, rounded up to milliseconds; zero to 1,000 years
+     * @param delay from {@link #time()}, rounded up to milliseconds; zero to 1,000 years. For a point in time, use {@link #scheduleAt}
      * @throws IllegalArgumentException if the task has no handler, or the key or delay is out of bounds
-     * @throws IllegalStateException if 100,000 timers and effects are pending
+     * @throws IllegalStateException if this command has changed 200,000 timers and effects or, below format level 3, 100,000 are pending
      */
     default void schedule(String task, String key, Duration delay) {
         throw new UnsupportedOperationException(getClass().getName() + " does not support timers.");
     }
 
     /**
-     * Cancels a timer or effect. A cancelled timer never fires; a due effect may already be running.
+     * Like {@link #schedule}, for a point in cluster time. A time in the past means now.
+     *
+     * @since 0.1.0
+     */
+    default void scheduleAt(String task, String key, Instant time) {
+        Instant now = time();
+        schedule(
+                task,
+                key,
+                now.isBefore(Objects.requireNonNull(time, "The time must not be null."))
+                        ? Duration.between(now, time)
+                        : Duration.ZERO);
+    }
+
+    /**
+     * Cancels a timer, effect or dead letter. A cancelled timer never fires; a due effect may already be running.
      *
      * @return whether it was pending
      * @throws IllegalArgumentException if the task has no handler

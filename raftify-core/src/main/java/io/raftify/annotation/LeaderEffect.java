@@ -10,8 +10,9 @@ import java.lang.annotation.Target;
  * Marks work outside the cluster that a command requests with {@link CommandContext#schedule}. The method belongs to a singleton bean that
  * every member has, returns {@code void}, and takes the key as a {@code String} and optionally an {@link Attempt}.
  *
- * <p>The leader runs it <b>at least once</b>, outside the log, possibly at the same time as a former leader. It may do I/O and call commands
- * and queries. After an exception it is retried with a backoff from one second to five minutes, until it returns or is cancelled.
+ * <p>The leader runs it <b>at least once</b>, outside the log, and never twice at once for the same key; only a former leader that
+ * cannot be reached may still be running it. It may do I/O and call commands and queries. After an exception it is retried with a backoff
+ * from one second to five minutes, until it returns, is cancelled or reaches {@link #maxAttempts()}.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
@@ -21,6 +22,71 @@ public @interface LeaderEffect {
     /** The name of the task, unique among commands, timers and effects. It is stored, so it must not change. */
     String value();
 
-    /** An attempt that takes longer is interrupted and counts as failed. May contain placeholders. */
+    /**
+     * An attempt that takes longer is interrupted and counts as failed. It still completes the effect if it then returns without having
+     * noticed the interrupt. May contain placeholders.
+     */
     String timeout() default "30s";
+
+    /**
+     * How many effects of this task run at once, from 1 to 1,000: by default 16, or 1 if the task is ordered or recurring. May contain
+     * placeholders.
+     *
+     * @since 0.1.0
+     */
+    String concurrency() default "";
+
+    /**
+     * Whether the effects run one at a time, in the order in which they became due: without a delay, the order of the {@code schedule}
+     * calls in the log. An effect that fails holds back the later ones. Needs format level 3.
+     *
+     * @since 0.1.0
+     */
+    boolean ordered() default false;
+
+    /**
+     * After this many failed attempts, an effect becomes a dead letter, which waits for an operator. By default there is no limit. Needs
+     * format level 3. May contain placeholders.
+     *
+     * @since 0.1.0
+     */
+    String maxAttempts() default "";
+
+    /**
+     * Makes the task recurring, with a cron expression in the syntax of Spring's {@code @Scheduled}; {@code "-"} turns it off. The key of
+     * each run is its scheduled time, such as {@code 2030-01-01T02:00:00Z}, and the method may omit that parameter. Needs format level 3.
+     * May contain placeholders.
+     *
+     * @since 0.1.0
+     */
+    String cron() default "";
+
+    /**
+     * The time zone of {@link #cron()}. May contain placeholders.
+     *
+     * @since 0.1.0
+     */
+    String zone() default "UTC";
+
+    /**
+     * Like {@link #cron()}, with a period such as {@code "5m"}. The first run is at once. May contain placeholders.
+     *
+     * @since 0.1.0
+     */
+    String fixedRate() default "";
+
+    /**
+     * Whether every missed run of a recurring task is made up for, oldest first. By default, only the latest is.
+     *
+     * @since 0.1.0
+     */
+    boolean catchUp() default false;
+
+    /**
+     * While the task has this many rows, the commands that add to it are rejected with an {@code OverloadedException} before they run. May
+     * contain placeholders.
+     *
+     * @since 0.1.0
+     */
+    String maxPending() default "20000000";
 }

@@ -7,8 +7,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks the handler of a durable timer that a command sets with {@link CommandContext#schedule}. It belongs to a replicated bean, returns
- * {@code void}, and takes the timer's key as a {@code String} and optionally a {@link CommandContext}.
+ * Marks the handler of a durable timer that a command sets with {@link CommandContext#schedule}, or that {@linkplain #cron() recurs}. It
+ * belongs to a replicated bean, returns {@code void}, and takes the timer's key as a {@code String} and optionally a {@link CommandContext}.
  *
  * <p>The handler is a command that the leader proposes: it runs on every member and must be deterministic. Each timer fires exactly once and
  * never early, but it can be late. An exception consumes the timer and is logged. Only other commands may call the method directly.
@@ -27,4 +27,42 @@ public @interface ReplicatedTimer {
 
     /** See {@link ReplicatedCommand#atomic()}. A rollback does not restore the timer that fired. */
     boolean atomic() default false;
+
+    /**
+     * Makes the task recurring, with a cron expression in the syntax of Spring's {@code @Scheduled}; {@code "-"} turns it off. The key of
+     * each run is its scheduled time, such as {@code 2030-01-01T02:00:00Z}, and the method may omit that parameter. Needs format level 3.
+     * May contain placeholders.
+     *
+     * @since 0.1.0
+     */
+    String cron() default "";
+
+    /**
+     * The time zone of {@link #cron()}. May contain placeholders.
+     *
+     * @since 0.1.0
+     */
+    String zone() default "UTC";
+
+    /**
+     * Like {@link #cron()}, with a period such as {@code "5m"}. The first run is at once. May contain placeholders.
+     *
+     * @since 0.1.0
+     */
+    String fixedRate() default "";
+
+    /**
+     * Whether every missed run of a recurring task is made up for, oldest first. By default, only the latest is.
+     *
+     * @since 0.1.0
+     */
+    boolean catchUp() default false;
+
+    /**
+     * While the task has this many rows, the commands that add to it are rejected with an {@code OverloadedException} before they run. May
+     * contain placeholders.
+     *
+     * @since 0.1.0
+     */
+    String maxPending() default "20000000";
 }

@@ -48,6 +48,14 @@ public interface StateMachine {
      */
     default void attach(StateTables tables) {}
 
+    /**
+     * Reports the {@linkplain RaftNode#formatLevel() format level} of the commands that follow, which is the same on every member at
+     * the same index. Called before the first command, and between commands when the level has changed.
+     *
+     * @since 0.1.0
+     */
+    default void useFormatLevel(int level) {}
+
     /** Whether a scheduled snapshot may be taken now; it is postponed while this is false. Called from any thread. */
     default boolean canSnapshot() {
         return true;

@@ -193,6 +193,7 @@ public final class SingleMemberNode implements RaftNode {
             entries.add(command);
         }
         try {
+            stateMachine.useFormatLevel(formatLevel);
             byte[] result = stateMachine.apply(command);
             applied = command.index();
             return result;

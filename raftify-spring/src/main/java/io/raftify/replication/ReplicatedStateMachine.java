@@ -29,6 +29,7 @@ import io.raftify.replication.replay.StateOrigin;
 import io.raftify.replication.state.ApplicationState;
 import io.raftify.replication.state.StateDigests;
 import io.raftify.replication.state.StateImage;
+import io.raftify.replication.timers.TimerTable;
 import io.raftify.replication.upgrade.AppliedCommands;
 import io.raftify.replication.upgrade.AppliedCommands.Applied;
 import io.raftify.replication.wire.CommandEnvelope;
@@ -71,7 +72,10 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
     /** Whether a repair has discarded the state on disk, so that every further snapshot comes from another member. */
     private boolean invalidated;
 
+    private int formatLevel = 1;
+
     private final ApplicationState applicationState;
+    private final TimerTable timers;
     private final StateGate gate;
     private final Divergence divergence;
     private final AppliedCommands appliedCommands;
@@ -94,6 +98,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
     public ReplicatedStateMachine(ReplicatedBeans beans) {
         ReplicationParts parts = beans.parts();
         this.applicationState = parts.state;
+        this.timers = parts.tasks.table();
         this.gate = parts.gate;
         this.divergence = parts.divergence;
         this.appliedCommands = parts.appliedCommands;
@@ -136,6 +141,11 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
     @Override
     public synchronized void attach(StateTables tables) {
         applicationState.storedMaps().attach(tables);
+    }
+
+    @Override
+    public synchronized void useFormatLevel(int level) {
+        formatLevel = level;
     }
 
     @Override
@@ -249,6 +259,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         if (!applicationState.isBegun()) {
             begin(committed.index(), envelope.getBeginning());
         }
+        timers.beforeCommand(formatLevel, committed);
         if (envelope.getGivenUp()) {
             return MigratedCommands.givenUp(committed.index(), envelope);
         }
@@ -317,6 +328,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         boolean another = invalidated || applicationState.isBegun();
         gate.alone(() -> replace(state));
         applicationState.storedMaps().restored(snapshot);
+        timers.dropUnusedTables();
         restored = true;
         if (history != null) {
             history.restored();

@@ -123,16 +123,20 @@ public final class ReplicationConfiguration {
     }
 
     @Bean
-    static TimerLifecycle raftTimerLifecycle(ObjectProvider<RaftNode> node, ReplicatedBeans beans) {
+    static TimerLifecycle raftTimerLifecycle(ApplicationContext context, ReplicatedBeans beans) {
         ReplicationParts parts = beans.parts();
-        return new TimerLifecycle(node, parts.tasks, parts.gate, parts.commandCaller);
+        TimerLifecycle lifecycle = new TimerLifecycle(
+                context,
+                new TimerLifecycle.Collaborators(parts.tasks, parts.gate, parts.commandCaller, parts.state::isBegun));
+        parts.whenStarted(lifecycle::prepare);
+        return lifecycle;
     }
 
     @Bean
     static PendingTimers raftPendingTimers(
             ObjectProvider<RaftNode> node, ReplicatedBeans beans, TimerLifecycle lifecycle) {
         ReplicationParts parts = beans.parts();
-        return new PendingTimers(parts.tasks, parts.gate, new CommandAwareClock(node, parts.gate), lifecycle.counts());
+        return new PendingTimers(parts.tasks, parts.gate, new CommandAwareClock(node, parts.gate), lifecycle);
     }
 
     @Bean

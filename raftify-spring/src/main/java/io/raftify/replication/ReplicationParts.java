@@ -38,11 +38,13 @@ import io.raftify.replication.state.ApplicationState;
 import io.raftify.replication.state.StateDigests;
 import io.raftify.replication.timers.TaskHandlers;
 import io.raftify.replication.timers.TimerAccess;
+import io.raftify.replication.timers.TimerTable;
 import io.raftify.replication.upgrade.AppliedCommands;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
@@ -71,11 +73,11 @@ final class ReplicationParts {
 
     final BeanCatalog catalog = new BeanCatalog();
     final StateGate gate = new StateGate();
-    final TaskHandlers tasks = new TaskHandlers();
     final CommandWatch watch = new CommandWatch();
     final Divergence divergence = new Divergence(gate::condemn, gate::mended);
     final Codecs codecs;
     final ApplicationState state;
+    final TaskHandlers tasks;
     final AfterApply afterApply;
     final AppliedCommands appliedCommands;
     final CommandAdmission admission;
@@ -92,6 +94,7 @@ final class ReplicationParts {
     private final StateExits exits = new StateExits(gate);
     private final ThrownHere thrownHere = new ThrownHere(exits);
     private final BeanDiscovery discovery;
+    private final List<Runnable> afterStart = new CopyOnWriteArrayList<>();
     private volatile RetiredBeans retired = new RetiredBeans(List.of());
     private volatile @Nullable Analysis analysis;
 
@@ -107,6 +110,7 @@ final class ReplicationParts {
         this.codecs = codecs;
         this.rollback = rollback;
         this.state = new ApplicationState(stateFormat, gate);
+        this.tasks = new TaskHandlers(new TimerTable(state.storedMaps()::tables));
         this.afterApply = new AfterApply(gate, exits);
         KnownCommands known = new KnownCommands(catalog, tasks, this::build, this::retired);
         this.appliedCommands = new AppliedCommands(known::canHold, command -> retired.skips(command));
@@ -140,6 +144,16 @@ final class ReplicationParts {
         analysis = new Analysis(build, scopes);
         catalog.publish(found);
         admission.announce();
+        afterStart.forEach(Runnable::run);
+    }
+
+    /** Runs the action once the beans are known. A lazy bean may ask only then. */
+    void whenStarted(Runnable action) {
+        if (analysis != null) {
+            action.run();
+        } else {
+            afterStart.add(action);
+        }
     }
 
     ApplicationBuild build() {

@@ -79,6 +79,11 @@ final class PartialChanges implements StateMachine {
     }
 
     @Override
+    public void useFormatLevel(int level) {
+        next.useFormatLevel(level);
+    }
+
+    @Override
     public StateSnapshot snapshot() {
         return next.snapshot();
     }

@@ -36,6 +36,7 @@ public final class ExactlyOnce {
     private volatile KeyStore keyed = new KeyedOutcomes();
     private volatile boolean tablesInHeap = true;
     private StateTables tables = StateTables.inMemory();
+    private int reportedLevel;
 
     public ExactlyOnce(StateMachine stateMachine) {
         this.stateMachine = stateMachine;
@@ -166,6 +167,10 @@ public final class ExactlyOnce {
     }
 
     private Outcome run(long index, long term, long now, CommandId id, Entry entry) {
+        if (reportedLevel != format.current()) {
+            reportedLevel = format.current();
+            stateMachine.useFormatLevel(reportedLevel);
+        }
         return Outcome.result(stateMachine.apply(command(index, term, now, id, entry)));
     }
 

@@ -1,6 +1,7 @@
 package io.raftify.replication.admission;
 
 import io.raftify.node.NodeStatus;
+import io.raftify.node.OverloadedException;
 import io.raftify.node.PeerStatus;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeListener;
@@ -199,14 +200,23 @@ public final class CommandAdmission implements RaftNodeListener {
     /** Why calls of the command are refused on this member now, naming the members that lack it; null if they are not. */
     public @Nullable String reason(ReplicatedMethod method) {
         UnsupportedCommandException refusal = refusal(method);
-        return refusal == null ? null : refusal.getMessage();
+        return refusal == null ? tasks.limits().rejection(method) : refusal.getMessage();
     }
 
-    /** Throws {@link UnsupportedCommandException} if some member is not known to be able to apply the command. */
+    /**
+     * Checks that the command may be proposed now.
+     *
+     * @throws UnsupportedCommandException if some member is not known to be able to apply it
+     * @throws OverloadedException if it schedules a task that is full
+     */
     public void check(ReplicatedMethod method) {
         UnsupportedCommandException refusal = refusal(method);
         if (refusal != null) {
             throw refusal;
+        }
+        String full = tasks.limits().rejection(method);
+        if (full != null) {
+            throw new OverloadedException(full);
         }
     }
 
@@ -302,7 +312,7 @@ public final class CommandAdmission implements RaftNodeListener {
 
     private @Nullable UnsupportedCommandException refusalOfNew(
             RaftNode member, ReplicatedMethod method, String command) {
-        boolean task = method.equals(TaskHandlers.COMPLETE) || tasks.timer(method.command()) != null;
+        boolean task = tasks.isTaskCommand(method);
         if (task && method.version() == 1) {
             // Every member that could apply the command that scheduled it has the handler.
             return null;

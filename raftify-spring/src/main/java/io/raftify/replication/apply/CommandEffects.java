@@ -37,7 +37,7 @@ public final class CommandEffects {
                             + " belongs to a @LibraryBean, which cannot use the application's timers. Keep deadlines in the bean's own state.");
         }
         if (timers == null) {
-            timers = Objects.requireNonNull(running).access().newChanges();
+            timers = Objects.requireNonNull(running).access().newChanges(command());
         }
         return timers;
     }

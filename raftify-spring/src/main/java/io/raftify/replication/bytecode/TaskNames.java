@@ -8,7 +8,8 @@ import org.objectweb.asm.tree.LdcInsnNode;
 /** Finds the tasks that a bean schedules or cancels by a constant name. */
 final class TaskNames {
 
-    private static final Pattern USE = Pattern.compile("io/raftify/annotation/CommandContext (schedule|cancel)\\(");
+    private static final Pattern USE =
+            Pattern.compile("io/raftify/annotation/CommandContext (schedule|scheduleAt|cancel)\\(");
 
     private TaskNames() {}
 

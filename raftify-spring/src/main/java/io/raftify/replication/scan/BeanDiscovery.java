@@ -100,7 +100,8 @@ public final class BeanDiscovery {
                 found.add(bean);
             }
         }
-        tasks.finish(found.beans(), codecs.primary()).ifPresent(found::add);
+        tasks.finish(found.beans(), codecs.primary(), beanFactory::resolveEmbeddedValue)
+                .ifPresent(found::add);
         bytecode.checkTasks(tasks.names());
         return found;
     }

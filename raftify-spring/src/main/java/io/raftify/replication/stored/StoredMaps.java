@@ -64,6 +64,11 @@ public final class StoredMaps {
         tables = attached;
     }
 
+    /** The tables that the next snapshot includes. */
+    public StateTables tables() {
+        return tables;
+    }
+
     /** The tables that the entries of an image are to be put in. */
     public StateTables tablesFor(StoredSnapshot image) {
         StateTables own = image.tables();

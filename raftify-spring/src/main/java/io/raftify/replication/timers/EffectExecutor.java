@@ -2,50 +2,109 @@ package io.raftify.replication.timers;
 
 import io.raftify.annotation.Attempt;
 import io.raftify.replication.support.DaemonThreads;
+import java.time.Duration;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Runs attempts of effects, and interrupts those that exceed their timeout. */
+/** Runs each attempt of an effect on a thread of its own. The concurrency of the tasks bounds the number of threads. */
 final class EffectExecutor implements AutoCloseable {
 
-    static final int THREADS = 16;
+    /** Receives what happens to one attempt, in order, on the executor for events. */
+    interface Listener {
 
-    private final ScheduledExecutorService workers = DaemonThreads.executor("raftify-effect", THREADS);
-    private final ScheduledExecutorService timeouts = DaemonThreads.executor("raftify-effect-timeout", 1);
+        void timedOut();
 
-    /** Passes the failure, or null, to {@code ended} once the handler has returned, even if it ignored the interrupt. */
-    void run(TaskHandlers.Effect effect, String key, Attempt attempt, Consumer<@Nullable Throwable> ended) {
-        workers.execute(() -> {
-            AtomicReference<@Nullable Throwable> thrown = new AtomicReference<>();
-            FutureTask<Boolean> call = new FutureTask<>(
-                    () -> {
-                        try {
-                            effect.invoke(key, attempt);
-                        } catch (Throwable failure) {
-                            thrown.set(failure);
-                        }
-                    },
-                    true);
-            Future<?> timeout =
-                    timeouts.schedule(() -> call.cancel(true), effect.timeout().toNanos(), TimeUnit.NANOSECONDS);
-            call.run();
-            timeout.cancel(false);
-            // A handler may return normally after an interrupt, without having done its work.
-            ended.accept(
-                    call.isCancelled()
-                            ? new TimeoutException("The attempt exceeded its timeout of "
-                                            + effect.timeout().toMillis() + " ms.")
-                                    .initCause(thrown.get())
-                            : thrown.get());
-        });
+        /**
+         * The method has returned or thrown.
+         *
+         * @param afterInterrupt whether it had noticed an interrupt, so that a normal return does not prove success
+         */
+        void ended(@Nullable Throwable thrown, boolean afterInterrupt);
     }
 
+    private static final int IDLE_SECONDS = 10;
+
+    private final ScheduledExecutorService events;
+    private final ExecutorService workers;
+    private final ScheduledExecutorService timeouts = DaemonThreads.executor("raftify-effect-timeout", 1);
+
+    EffectExecutor(ScheduledExecutorService events) {
+        ClassLoader application = Thread.currentThread().getContextClassLoader();
+        this.events = events;
+        this.workers = new ThreadPoolExecutor(
+                0,
+                Integer.MAX_VALUE,
+                IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                new SynchronousQueue<>(),
+                work -> new EffectThread(work, application),
+                new ThreadPoolExecutor.DiscardPolicy());
+    }
+
+    /** @param interruptAfter the effect's timeout, or more */
+    void run(Effect effect, String key, Attempt attempt, Duration interruptAfter, Listener listener) {
+        try {
+            workers.execute(() -> new Run((EffectThread) Thread.currentThread(), listener)
+                    .perform(effect, key, attempt, interruptAfter));
+        } catch (OutOfMemoryError noThread) {
+            events.execute(() -> listener.ended(noThread, false));
+        }
+    }
+
+    private final class Run {
+
+        private final EffectThread thread;
+        private final Listener listener;
+        private boolean ended;
+        private boolean interrupted;
+
+        Run(EffectThread thread, Listener listener) {
+            this.thread = thread;
+            this.listener = listener;
+        }
+
+        void perform(Effect effect, String key, Attempt attempt, Duration interruptAfter) {
+            thread.begin(effect.task());
+            Future<?> timeout =
+                    timeouts.schedule(this::timeOut, effect.timeout().toNanos(), TimeUnit.NANOSECONDS);
+            Future<?> interrupt = timeouts.schedule(this::interrupt, interruptAfter.toNanos(), TimeUnit.NANOSECONDS);
+            Throwable thrown = null;
+            try {
+                effect.invoke(key, attempt);
+            } catch (Throwable failure) {
+                thrown = failure;
+            }
+            timeout.cancel(false);
+            interrupt.cancel(false);
+            end(thrown);
+        }
+
+        private synchronized void timeOut() {
+            if (!ended) {
+                events.execute(listener::timedOut);
+            }
+        }
+
+        private synchronized void interrupt() {
+            if (!ended) {
+                interrupted = true;
+                thread.interrupt();
+            }
+        }
+
+        private synchronized void end(@Nullable Throwable thrown) {
+            ended = true;
+            boolean afterInterrupt = !thread.end() && interrupted;
+            events.execute(() -> listener.ended(thrown, afterInterrupt));
+        }
+    }
+
+    /** Interrupts the running attempts. The executor for events must have been shut down, so that none of them completes its effect. */
     @Override
     public void close() {
         workers.shutdownNow();

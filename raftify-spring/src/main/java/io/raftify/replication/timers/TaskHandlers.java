@@ -1,6 +1,7 @@
 package io.raftify.replication.timers;
 
 import io.raftify.annotation.Attempt;
+import io.raftify.annotation.CommandContext;
 import io.raftify.annotation.LeaderEffect;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
@@ -14,11 +15,10 @@ import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.model.Signatures;
 import io.raftify.replication.state.BeanState;
 import io.raftify.replication.support.Declarations;
-import io.raftify.replication.support.DeclaredDuration;
+import io.raftify.replication.wire.Schedule;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.scope.ScopedProxyUtils;
@@ -35,35 +36,40 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.util.ReflectionUtils;
+import org.springframework.util.StringValueResolver;
 
 /** Finds and checks the {@link ReplicatedTimer} and {@link LeaderEffect} methods. Filled at startup, and read-only afterwards. */
 public final class TaskHandlers {
 
     private static final int MAX_NAME_LENGTH = 256;
 
-    /** Removes the row of an effect that has run, or of a retired task. */
-    public static final ReplicatedMethod COMPLETE = Signatures.of(
-            "raftify.timers.complete",
-            1,
-            null,
-            false,
-            TimerTable.BEAN,
-            TimerTable.class,
-            Objects.requireNonNull(
-                    ReflectionUtils.findMethod(TimerTable.class, "complete", String.class, String.class, long.class)));
+    /** Removes the row of an effect that has run, or of a retired task, up to format level 2. */
+    static final ReplicatedMethod COMPLETE = tableCommand("complete", String.class, String.class, long.class);
 
-    /** An effect's method, which is called through the bean's proxy so that its advice applies. */
-    record Effect(CheckedBean owner, Object bean, Method method, Duration timeout) {
-
-        void invoke(String key, Attempt attempt) throws Throwable {
-            AopUtils.invokeJoinpointUsingReflection(
-                    bean, method, method.getParameterCount() == 1 ? new Object[] {key} : new Object[] {key, attempt});
-        }
-    }
+    /** Changes rows and series from format level 3 on. */
+    static final ReplicatedMethod UPDATE = tableCommand("update", String.class, CommandContext.class);
 
     private final Map<String, ReplicatedMethod> timers = new HashMap<>();
     private final Map<String, Effect> effects = new HashMap<>();
-    private final TimerTable table = new TimerTable();
+    private final Map<String, Schedule> schedules = new TreeMap<>();
+    private final Map<String, Long> maxPending = new HashMap<>();
+    private final TimerTable table;
+    private final TaskLimits limits;
+
+    public TaskHandlers(TimerTable table) {
+        this.table = table;
+        this.limits = new TaskLimits(table, task -> maxPending.getOrDefault(task, Long.MAX_VALUE));
+    }
+
+    private static ReplicatedMethod tableCommand(String name, Class<?>... parameters) {
+        Method method = Objects.requireNonNull(ReflectionUtils.findMethod(TimerTable.class, name, parameters));
+        return Signatures.of("raftify.timers." + name, 1, null, false, TimerTable.BEAN, TimerTable.class, method);
+    }
+
+    /** Whether the command is a timer, or one of the table's own. */
+    public boolean isTaskCommand(ReplicatedMethod command) {
+        return command.beanClass() == TimerTable.class || timers.containsKey(command.command());
+    }
 
     /** How members announce that they have a handler. */
     public static String announcedName(String task) {
@@ -81,12 +87,22 @@ public final class TaskHandlers {
         }
         found.forEach((method, declared) -> {
             checkName(bean, method, declared.value());
-            checkEffect(bean, method);
-            Effect other = effects.put(declared.value(), resolve(bean, method, declared, beanFactory));
+            TaskAttributes attributes = new TaskAttributes(bean, method, declared, beanFactory::resolveEmbeddedValue);
+            checkEffect(bean, method, attributes.isRecurring());
+            addAttributes(declared.value(), attributes);
+            Effect other = effects.put(declared.value(), resolve(bean, method, declared, attributes, beanFactory));
             if (other != null) {
                 throw nameTaken(bean, method, declared.value(), other.owner().name());
             }
         });
+    }
+
+    private void addAttributes(String task, TaskAttributes attributes) {
+        maxPending.put(task, attributes.maxPending());
+        Schedule schedule = attributes.schedule();
+        if (schedule != null) {
+            schedules.put(task, schedule);
+        }
     }
 
     private static void checkName(CheckedBean bean, Method method, String task) {
@@ -98,11 +114,12 @@ public final class TaskHandlers {
         }
     }
 
-    private static void checkEffect(CheckedBean bean, Method method) {
+    private static void checkEffect(CheckedBean bean, Method method, boolean recurring) {
         List<Class<?>> parameters = List.of(method.getParameterTypes());
-        if (method.getReturnType() != void.class
-                || !(parameters.equals(List.of(String.class))
-                        || parameters.equals(List.of(String.class, Attempt.class)))) {
+        boolean withKey =
+                parameters.equals(List.of(String.class)) || parameters.equals(List.of(String.class, Attempt.class));
+        boolean withoutKey = parameters.isEmpty() || parameters.equals(List.of(Attempt.class));
+        if (method.getReturnType() != void.class || !(withKey || (recurring && withoutKey))) {
             throw bean.refused(
                     method,
                     "The @LeaderEffect method has an unsupported signature.",
@@ -129,29 +146,35 @@ public final class TaskHandlers {
     }
 
     private static Effect resolve(
-            CheckedBean bean, Method method, LeaderEffect declared, ConfigurableListableBeanFactory beanFactory) {
+            CheckedBean bean,
+            Method method,
+            LeaderEffect declared,
+            TaskAttributes attributes,
+            ConfigurableListableBeanFactory beanFactory) {
         if (!beanFactory.isSingleton(bean.name())
                 || beanFactory.containsBeanDefinition(ScopedProxyUtils.getTargetBeanName(bean.name()))) {
             throw bean.refused(
                     method, "The bean has a @LeaderEffect, but is not a singleton.", "Remove the scope from the bean.");
         }
         Object proxy = beanFactory.getBean(bean.name());
+        Method invocable;
         try {
-            Duration timeout = Optional.ofNullable(
-                            DeclaredDuration.parse(declared.timeout(), beanFactory::resolveEmbeddedValue))
-                    .orElseThrow(() -> new IllegalArgumentException("it is empty"));
-            return new Effect(bean, proxy, AopUtils.selectInvocableMethod(method, proxy.getClass()), timeout);
-        } catch (IllegalArgumentException invalid) {
-            throw bean.refused(
-                    method,
-                    "The timeout of the effect is invalid: " + invalid.getMessage() + ".",
-                    DeclaredDuration.REMEDY);
+            invocable = AopUtils.selectInvocableMethod(method, proxy.getClass());
         } catch (IllegalStateException hidden) {
             throw bean.refused(
                     method,
                     "The bean's proxy does not expose the @LeaderEffect method.",
                     "Declare the method in an interface of the bean.");
         }
+        return new Effect(
+                declared.value(),
+                bean,
+                proxy,
+                invocable,
+                attributes.timeout(),
+                attributes.concurrency(),
+                declared.ordered(),
+                attributes.maxAttempts());
     }
 
     private static ReplicatedBeanException nameTaken(CheckedBean bean, Method method, String task, String otherBean) {
@@ -162,8 +185,9 @@ public final class TaskHandlers {
     }
 
     /** Finds the timers. Returns the table as a replicated bean, or nothing if there is no handler: such an application stores no table. */
-    public Optional<ReplicatedBean> finish(Collection<ReplicatedBean> beans, CommandCodec codec) {
-        beans.forEach(bean -> bean.commands().values().forEach(this::addIfTimer));
+    public Optional<ReplicatedBean> finish(
+            Collection<ReplicatedBean> beans, CommandCodec codec, StringValueResolver placeholders) {
+        beans.forEach(bean -> bean.commands().values().forEach(command -> addIfTimer(command, placeholders)));
         if (names().isEmpty()) {
             return Optional.empty();
         }
@@ -172,7 +196,7 @@ public final class TaskHandlers {
                 TimerTable.BEAN,
                 TimerTable.class,
                 table,
-                Map.of(COMPLETE.method(), COMPLETE),
+                Map.of(COMPLETE.method(), COMPLETE, UPDATE.method(), UPDATE),
                 Map.of(),
                 new BeanState(TimerTable.BEAN, TimerTable.class, List.of(), table)));
     }
@@ -192,19 +216,22 @@ public final class TaskHandlers {
         }
     }
 
-    private void addIfTimer(ReplicatedMethod command) {
+    private void addIfTimer(ReplicatedMethod command, StringValueResolver placeholders) {
         CheckedBean bean = new CheckedBean(command.beanName(), command.beanClass());
         Method method = command.method();
         Effect effect = effects.get(command.command());
         if (effect != null) {
             throw nameTaken(bean, method, command.command(), effect.owner().name());
         }
-        if (!AnnotatedElementUtils.hasAnnotation(method, ReplicatedTimer.class)) {
+        ReplicatedTimer declared = AnnotatedElementUtils.findMergedAnnotation(method, ReplicatedTimer.class);
+        if (declared == null) {
             return;
         }
         checkName(bean, method, command.command());
+        TaskAttributes attributes = new TaskAttributes(bean, method, declared, placeholders);
+        boolean withoutKey = attributes.isRecurring() && command.argumentTypes().isEmpty();
         if (method.getReturnType() != void.class
-                || !command.argumentTypes().equals(List.of(String.class))
+                || !(withoutKey || command.argumentTypes().equals(List.of(String.class)))
                 || command.keyArgument() >= 0) {
             throw bean.refused(
                     method,
@@ -215,6 +242,7 @@ public final class TaskHandlers {
         if (ReplicatedBean.isLibrary(bean.type())) {
             throw bean.refused(method, "A @LibraryBean cannot have a timer.", "Remove one of the two annotations.");
         }
+        addAttributes(command.command(), attributes);
         timers.put(command.command(), command);
     }
 
@@ -228,6 +256,19 @@ public final class TaskHandlers {
 
     @Nullable Effect effect(String task) {
         return effects.get(task);
+    }
+
+    Collection<Effect> effects() {
+        return effects.values();
+    }
+
+    /** The schedules that this version declares, by task. */
+    Map<String, Schedule> schedules() {
+        return schedules;
+    }
+
+    public TaskLimits limits() {
+        return limits;
     }
 
     public boolean has(String task) {

@@ -4,11 +4,20 @@ import io.raftify.replication.ReplicatedMethod;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Proposes the commands that fire timers and complete effects. */
+/** Proposes the commands that fire timers and change rows. */
 public interface TaskProposer {
 
     /** Proposes the command without waiting for its outcome. */
     CompletableFuture<?> propose(ReplicatedMethod command, @Nullable Object[] arguments);
+
+    /** Like {@link #propose}, but the exception of a listener also fails the future. */
+    default CompletableFuture<?> proposeSafely(ReplicatedMethod command, @Nullable Object[] arguments) {
+        try {
+            return propose(command, arguments);
+        } catch (RuntimeException ofAListener) {
+            return CompletableFuture.failedFuture(ofAListener);
+        }
+    }
 
     /** Why the command cannot be proposed now; null if it can. */
     @Nullable String heldBack(ReplicatedMethod command);

@@ -23,16 +23,24 @@ public record TimerAccess(TaskHandlers tasks, AppliedCommands appliedCommands, P
         if (tasks.timer(task) == null) {
             return true;
         }
-        TimerTable table = tasks.table();
-        TimerRow row = arguments[0] instanceof String key ? table.get(new TimerRow.Name(task, key)) : null;
+        TimerRow row = rowOf(task, arguments);
         if (row == null || row.due() > context.time().toEpochMilli()) {
             return false;
         }
-        table.remove(row.name());
+        tasks.table().replace(row, null);
         return true;
     }
 
-    public TimerChanges newChanges() {
-        return new TimerChanges(tasks, appliedCommands, announcedByPeer);
+    /** The entry of a recurring timer whose method takes no key stands for the task's first row. */
+    private @Nullable TimerRow rowOf(String task, @Nullable Object[] arguments) {
+        if (arguments.length == 0) {
+            return tasks.table().head(task);
+        }
+        return arguments[0] instanceof String key ? tasks.table().get(task, key) : null;
+    }
+
+    /** Starts the changes of an outermost command. */
+    public TimerChanges newChanges(ReplicatedMethod command) {
+        return new TimerChanges(this, command.command());
     }
 }

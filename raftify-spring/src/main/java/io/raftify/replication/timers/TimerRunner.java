@@ -1,82 +1,165 @@
 package io.raftify.replication.timers;
 
-import io.raftify.annotation.Attempt;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.RaftException;
 import io.raftify.node.RaftNode;
+import io.raftify.node.RaftNodeListener;
 import io.raftify.node.ReadUnavailableException;
-import io.raftify.replication.ReplicatedMethod;
+import io.raftify.node.Role;
 import io.raftify.replication.model.StateGate;
 import io.raftify.replication.support.DaemonThreads;
-import io.raftify.replication.support.FailureLog;
 import io.raftify.replication.support.Waiting;
+import io.raftify.replication.wire.Series;
+import io.raftify.replication.wire.TaskChange;
+import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * On the leader, proposes the timers that are due and starts the effects. Correctness does not depend on it: every member checks a
- * timer's entry against the table. Its own state is confined to one thread.
- */
+/** On the leader, finds the tasks that have work and hands them to their lanes. Its own state is confined to one thread. */
 final class TimerRunner implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(TimerRunner.class);
-    private static final int MAX_PROPOSALS = 256;
 
     /** Cluster time can jump and leadership can change, so pending rows are reconsidered at least this often. */
     private static final long TICK_MILLIS = 50;
 
-    private static final long FIRST_BACKOFF_MILLIS = 1_000;
-    private static final long MAX_BACKOFF_MILLIS = 300_000;
+    private static final long FOLLOWER_TICK_MILLIS = 250;
+    private static final long RETRY_MILLIS = 1_000;
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(2);
 
     private final RaftNode node;
     private final TaskHandlers tasks;
-    private final StateGate gate;
     private final TimerTable table;
-    private final TaskProposer proposer;
-    private final TaskCounts counts;
+    private final StateGate gate;
+    private final PeerTasks peers;
+    private final SeriesPlan plan;
+    private final Duration drainTimeout;
     private final ScheduledExecutorService thread = DaemonThreads.executor("raftify-timers", 1);
-    private final EffectExecutor effects = new EffectExecutor();
+    private final EffectExecutor executor = new EffectExecutor(thread);
+    private final RowUpdates updates;
+    private final TimerLane timers;
+    private final Map<String, EffectLane> effects = new TreeMap<>();
+    private final Set<String> changingSeries = new HashSet<>();
     private final AtomicBoolean passQueued = new AtomicBoolean();
-    private final Set<String> reportedHeldBack = new HashSet<>();
+    private final TaskLog unexpected = new TaskLog();
 
     private volatile boolean active;
+    private volatile boolean draining;
+
+    /** A row that is added for a time before this one requests a pass. */
+    private volatile long wakeBefore = Long.MAX_VALUE;
+
     private @Nullable Future<?> tick;
     private long term;
+    private long leadingSince;
     private long now;
-    private int proposals;
-    private int runningEffects;
+    private boolean touched;
 
-    TimerRunner(RaftNode node, TaskHandlers tasks, StateGate gate, TaskProposer proposer, TaskCounts counts) {
+    /** The tasks whose effects no former leader is known to run in this term. */
+    private final Set<String> takenOver = new HashSet<>();
+
+    private Set<String> announced = Set.of();
+
+    TimerRunner(
+            RaftNode node,
+            TaskHandlers tasks,
+            StateGate gate,
+            TaskProposer proposer,
+            TaskCounts counts,
+            PeerTasks peers,
+            SeriesPlan plan,
+            Duration drainTimeout) {
         this.node = node;
         this.tasks = tasks;
-        this.gate = gate;
         this.table = tasks.table();
-        this.proposer = proposer;
-        this.counts = counts;
+        this.gate = gate;
+        this.peers = peers;
+        this.plan = plan;
+        this.drainTimeout = drainTimeout;
+        this.updates = new RowUpdates(table, proposer, thread);
+        RunnerContext context = new RunnerContext(tasks, proposer, updates, counts, thread, this::readTime, this::wake);
+        this.timers = new TimerLane(context);
+        tasks.effects().forEach(effect -> effects.put(effect.task(), new EffectLane(effect, context, executor)));
+        plan.started(readTime());
+        node.addListener(new RaftNodeListener() {
+            @Override
+            public void leaderChanged(long newTerm, @Nullable String leaderId) {
+                thread.execute(() -> announce(node.status().leading()));
+                wake();
+            }
+        });
+        table.onNewTime(time -> {
+            if (time < wakeBefore) {
+                wake();
+            }
+        });
     }
 
     void start() {
         active = true;
-        table.onEarlierRow(this::wake);
+        thread.execute(() -> announce(node.status().leading()));
         wake();
     }
 
     /** Starts nothing new. Work in flight continues. */
     void pause() {
         active = false;
+    }
+
+    /** Starts no more effects, and waits within the drain timeout until the running ones are recorded. Timers still fire. */
+    void drain() {
+        draining = true;
+        CompletableFuture<Boolean> drained = new CompletableFuture<>();
+        thread.execute(() -> checkDrained(drained));
+        if (!drained.completeOnTimeout(false, drainTimeout.toNanos(), TimeUnit.NANOSECONDS)
+                        .join()
+                && !drainTimeout.isZero()) {
+            log.warn(
+                    "Some effects have not finished within {} ms of the shutdown, so the next leader may run them again. To wait longer, raise {}.",
+                    drainTimeout.toMillis(),
+                    TimerLifecycle.DRAIN_TIMEOUT);
+        }
+    }
+
+    private void checkDrained(CompletableFuture<Boolean> drained) {
+        Role role = node.status().role();
+        boolean canRecord = role != Role.STOPPED && role != Role.FAILED && role != Role.REMOVED;
+        if (!canRecord || working().isEmpty()) {
+            drained.complete(true);
+        } else if (!drained.isDone()) {
+            var unused = thread.schedule(() -> checkDrained(drained), TICK_MILLIS, TimeUnit.MILLISECONDS);
+        }
+        announce(role == Role.LEADER);
+    }
+
+    private Set<String> working() {
+        return effects.values().stream()
+                .filter(EffectLane::isWorking)
+                .map(EffectLane::task)
+                .collect(Collectors.toSet());
+    }
+
+    /** A leader announces all effects before it runs any, because an announcement can take a second to arrive. */
+    private void announce(boolean leading) {
+        Set<String> running = leading && active && !draining ? effects.keySet() : working();
+        if (!running.equals(announced)) {
+            announced = running;
+            peers.announce(running);
+        }
     }
 
     private void wake() {
@@ -87,27 +170,55 @@ final class TimerRunner implements AutoCloseable {
 
     private void pass() {
         passQueued.set(false);
+        wakeBefore = Long.MAX_VALUE;
         if (tick != null) {
             tick.cancel(false);
         }
-        if (!active || table.size() == 0) {
-            return;
-        }
-        long wait = TICK_MILLIS;
+        long wait = RETRY_MILLIS;
         try {
-            if (table.nextAttempt() <= readTime() && leadsWithCurrentState()) {
-                startReadyRows();
-            }
-            long next = table.nextAttempt();
-            wait = next > now ? Math.min(next - now, TICK_MILLIS) : TICK_MILLIS;
-        } catch (RaftException unavailable) {
-            log.debug("Timers wait for a quorum", unavailable);
-        } catch (RuntimeException unexpected) {
-            log.warn("Could not start the timers that are due; retrying in a second.", unexpected);
-            wait = FIRST_BACKOFF_MILLIS;
+            wait = startWork();
+        } catch (RaftException | UncheckedIOException unavailable) {
+            log.debug("Timers wait for a quorum, or for the member's tables", unavailable);
+            wait = TICK_MILLIS;
+        } catch (RuntimeException failure) {
+            unexpected.warn(() -> "Could not start the timers that are due; retrying in a second.", failure);
         } finally {
-            tick = thread.schedule(this::wake, wait, TimeUnit.MILLISECONDS);
+            if (wait != Long.MAX_VALUE) {
+                tick = thread.schedule(this::wake, wait, TimeUnit.MILLISECONDS);
+            }
         }
+    }
+
+    /** Returns the milliseconds until the next pass; {@code Long.MAX_VALUE} if only an event can bring work. */
+    private long startWork() {
+        NodeStatus status = node.status();
+        announce(status.leading());
+        if (!active || !status.leading() || gate.broken() != null) {
+            wakeBefore = Long.MIN_VALUE;
+            // The listener can be late, or blocked by one of the application.
+            return active || !announced.isEmpty() ? FOLLOWER_TICK_MILLIS : Long.MAX_VALUE;
+        }
+        if (status.term() != term) {
+            // A new leader first applies its predecessors' entries, or it would repeat effects that they have
+            // completed.
+            Waiting.await(node.readIndex(READ_TIMEOUT), READ_TIMEOUT, ReadUnavailableException::new);
+            term = status.term();
+            leadingSince = System.nanoTime();
+            takenOver.clear();
+            touched = false;
+            return 0;
+        }
+        if (table.size() > 0 && node.formatLevel() >= TimerTable.FORMAT_LEVEL) {
+            moveToDisk();
+        }
+        readTime();
+        SortedSet<String> all = table.tasks();
+        all.addAll(tasks.schedules().keySet());
+        List<String> ready = all.stream().filter(task -> nextTime(task) <= now).toList();
+        startEffects(ready, status);
+        timers.start(ready, now);
+        all.forEach(this::changeSeries);
+        return waitFor(all);
     }
 
     /** Keeps the last reading while the member is not running. */
@@ -120,138 +231,79 @@ final class TimerRunner implements AutoCloseable {
         return now;
     }
 
-    /** A new leader first applies its predecessors' entries, or it would repeat effects that they have completed. */
-    private boolean leadsWithCurrentState() {
-        NodeStatus status = node.status();
-        if (!status.leading() || gate.broken() != null) {
+    private long nextTime(String task) {
+        if (timers.isRetired(task) && table.deadLetterCount(task) > 0) {
+            return now;
+        }
+        return table.read(task, queue -> queue.nextTime(now), Long.MAX_VALUE);
+    }
+
+    private void startEffects(List<String> ready, NodeStatus status) {
+        for (String task : ready) {
+            EffectLane lane = effects.get(task);
+            if (lane != null && !draining && isTakenOver(task, status)) {
+                lane.start(now, term);
+            }
+        }
+    }
+
+    private boolean isTakenOver(String task, NodeStatus status) {
+        if (!takenOver.contains(task)
+                && System.nanoTime() - leadingSince < drainTimeout.toNanos()
+                && peers.isRunningElsewhere(task, status)) {
             return false;
         }
-        if (status.term() != term) {
-            Waiting.await(node.readIndex(READ_TIMEOUT), READ_TIMEOUT, ReadUnavailableException::new);
-            term = status.term();
-            return leadsWithCurrentState();
-        }
+        takenOver.add(task);
         return true;
     }
 
-    private void startReadyRows() {
-        List<String> effectTasks = new ArrayList<>();
-        List<String> timerTasks = new ArrayList<>();
-        for (String task : table.readyTasks(now)) {
-            if (tasks.effect(task) != null) {
-                effectTasks.add(task);
-            } else if (!isHeldBack(task)) {
-                timerTasks.add(task);
+    private void changeSeries(String task) {
+        if (changingSeries.contains(task)) {
+            return;
+        }
+        TaskChange.Recur change = plan.declaration(task, now).change();
+        if (change == null) {
+            change = plan.nextRun(task, now);
+        }
+        if (change != null && moveToDisk()) {
+            changingSeries.add(task);
+            var unused = updates.tryOnce(TaskChange.newBuilder()
+                            .setTask(task)
+                            .setRecur(change)
+                            .build())
+                    .thenRun(() -> changingSeries.remove(task));
+        }
+    }
+
+    /** Returns whether the table is on disk. If not, proposes a command, because any command at format level 3 moves it. */
+    private boolean moveToDisk() {
+        if (!table.isOnDisk() && !touched) {
+            touched = true;
+            var unused = updates.touch().thenAccept(committed -> touched = committed);
+        }
+        return table.isOnDisk();
+    }
+
+    private long waitFor(Set<String> all) {
+        long wait = Long.MAX_VALUE;
+        for (String task : all) {
+            Series series = table.series(task);
+            long nextRun = series != null ? series.getNext() : plan.differs(task) ? now : Long.MAX_VALUE;
+            for (long next : new long[] {nextTime(task), nextRun}) {
+                if (next != Long.MAX_VALUE) {
+                    wait = Math.min(wait, next > now ? Math.min(next - now, TICK_MILLIS) : TICK_MILLIS);
+                }
             }
         }
-        TimerTable.Slot slot;
-        // Effects first: a backlog of timers would leave no room for their completions.
-        while (runningEffects < EffectExecutor.THREADS
-                && proposals < MAX_PROPOSALS
-                && (slot = table.claim(effectTasks, now)) != null) {
-            perform(slot);
+        if (wait != Long.MAX_VALUE) {
+            wakeBefore = now + wait;
         }
-        while (proposals < MAX_PROPOSALS && (slot = table.claim(timerTasks, now)) != null) {
-            propose(slot);
-        }
-    }
-
-    private boolean isHeldBack(String task) {
-        ReplicatedMethod timer = tasks.timer(task);
-        String reason = timer == null ? null : proposer.heldBack(timer);
-        if (reason == null) {
-            reportedHeldBack.remove(task);
-        } else if (reportedHeldBack.add(task)) {
-            log.warn("Timers of the task '{}' are due, but have to wait. {}", task, reason);
-        }
-        return reason != null;
-    }
-
-    private void perform(TimerTable.Slot slot) {
-        if (slot.performed) {
-            propose(slot);
-            return;
-        }
-        TimerRow row = slot.row;
-        Attempt attempt = new Attempt(row.id().toString(), term);
-        runningEffects++;
-        effects.run(
-                Objects.requireNonNull(tasks.effect(row.task())),
-                row.key(),
-                attempt,
-                failure -> thread.execute(() -> attemptEnded(slot, failure)));
-    }
-
-    private void attemptEnded(TimerTable.Slot slot, @Nullable Throwable failure) {
-        runningEffects--;
-        wake();
-        if (failure == null) {
-            counts.completed(slot.row.task()).increment();
-            slot.performed = true;
-            propose(slot);
-            return;
-        }
-        int failures = slot.failures + 1;
-        slot.failures = failures;
-        counts.failures(slot.row.task()).increment();
-        table.release(slot, readTime() + backoffMillis(failures));
-        FailureLog.warn(
-                log,
-                "Attempt " + failures + " of the effect '" + slot.row.task() + "' (id " + slot.row.id()
-                        + ") failed. It is retried in " + backoffMillis(failures) / 1_000
-                        + " s, unless a command cancels it.",
-                failure);
-    }
-
-    static long backoffMillis(int failures) {
-        return Math.min(MAX_BACKOFF_MILLIS, FIRST_BACKOFF_MILLIS << Math.min(failures - 1, Integer.SIZE));
-    }
-
-    /** Fires a timer, or removes the row of a performed effect or a retired task. */
-    private void propose(TimerTable.Slot slot) {
-        TimerRow row = slot.row;
-        ReplicatedMethod timer = tasks.timer(row.task());
-        CompletableFuture<?> outcome;
-        try {
-            outcome = timer == null
-                    ? proposer.propose(TaskHandlers.COMPLETE, new Object[] {row.task(), row.key(), row.index()})
-                    : proposer.propose(timer, arguments(timer, row.key()));
-        } catch (RuntimeException ofAListener) {
-            outcome = CompletableFuture.failedFuture(ofAListener);
-        }
-        proposals++;
-        var unused = outcome.whenCompleteAsync((value, failure) -> proposalEnded(slot, failure), thread);
-    }
-
-    private static @Nullable Object[] arguments(ReplicatedMethod timer, String key) {
-        @Nullable Object[] arguments = new @Nullable Object[timer.method().getParameterCount()];
-        arguments[timer.contextParameter() == 0 ? 1 : 0] = key;
-        return arguments;
-    }
-
-    private void proposalEnded(TimerTable.Slot slot, @Nullable Throwable failure) {
-        proposals--;
-        wake();
-        // After a success, the row is still there only if the entry's time was before the estimate.
-        table.release(slot, readTime() + (failure == null ? TICK_MILLIS : FIRST_BACKOFF_MILLIS));
-        String task = slot.row.task();
-        if (failure instanceof RaftException) {
-            log.debug("An entry for the task '{}' was not committed, and is retried", task, failure);
-        } else if (failure != null) {
-            counts.failures(task).increment();
-            FailureLog.warn(
-                    log,
-                    "The timer '" + task + "' with the key '" + slot.row.key().replaceAll("\\p{Cc}", "?")
-                            + "' has failed. A handler that throws does not run again; to retry, catch the exception and schedule another timer.",
-                    failure);
-        } else if (tasks.timer(task) != null && !slot.row.equals(table.get(slot.row.name()))) {
-            counts.completed(task).increment();
-        }
+        return wait;
     }
 
     @Override
     public void close() {
         thread.shutdownNow();
-        effects.close();
+        executor.close();
     }
 }

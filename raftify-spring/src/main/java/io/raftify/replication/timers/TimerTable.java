@@ -1,238 +1,353 @@
 package io.raftify.replication.timers;
 
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
+import io.raftify.annotation.CommandContext;
+import io.raftify.node.CommittedCommand;
 import io.raftify.node.StateSnapshot;
+import io.raftify.node.StateTables;
+import io.raftify.replication.encoding.Sha256;
 import io.raftify.replication.state.StreamedPart;
 import io.raftify.replication.upgrade.AppliedCommands.Applied;
-import java.io.BufferedInputStream;
-import java.io.BufferedOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
+import io.raftify.replication.wire.Series;
+import io.raftify.replication.wire.TaskChange;
+import io.raftify.replication.wire.TaskChanges;
+import io.raftify.replication.wire.TaskState;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.util.Base64;
+import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pending timers and effects. The rows are replicated state, changed only by the apply thread. Which of them this member is working on,
- * and when it retries them, is local. The digest is maintained incrementally, so pending rows cost other commands nothing.
+ * The timers, effects and series of all tasks, as replicated state. Thread-safe. The digest is maintained incrementally, so pending rows
+ * cost other commands nothing.
+ *
+ * <p>From format level 3 on, the rows are in the member's tables on disk, and all of a row is replicated. Before, they are in the heap and
+ * in every snapshot, and a row's sequence and failures are local.
  */
 public final class TimerTable implements StreamedPart {
 
     /** The bean name in snapshots. */
     static final String BEAN = Applied.TIMER_TABLE;
 
-    static final int CAPACITY = 100_000;
+    static final int FORMAT_LEVEL = 3;
+    static final int HEAP_CAPACITY = 100_000;
 
-    private static final int FORMAT = 1;
-    private static final int BUFFER_BYTES = 64 << 10;
+    /** A restore raises the term to the time in milliseconds, and no cluster schedules this many rows in a millisecond. */
+    private static final long POSITIONS_PER_TERM = 1_000_000;
 
-    /** A row and this member's progress with it, which only the holder of the claim changes. */
-    public static final class Slot {
+    private static final Comparator<TimerRow> BY_NEXT_ATTEMPT = Comparator.comparingLong(TimerRow::nextAttempt)
+            .thenComparingLong(row -> row.state().getSequence());
 
-        public final TimerRow row;
-        public volatile int failures;
+    private final Supplier<StateTables> memberTables;
+    private final MessageDigest sha256 = Sha256.begin();
+    private final Map<String, TaskQueue> queues = new TreeMap<>();
+    private final Map<String, Series> series = new TreeMap<>();
 
-        /** Whether the effect has run here, so that only its removal is left. */
-        volatile boolean performed;
+    /** Null once the rows are on disk. */
+    private volatile @Nullable StateTables heap = StateTables.inMemory();
 
-        private long nextAttempt;
-
-        private Slot(TimerRow row) {
-            this.row = row;
-            this.nextAttempt = row.due();
-        }
-    }
-
-    private static final Comparator<Slot> BY_DUE = Comparator.comparing(slot -> slot.row, TimerRow.EARLIEST_FIRST);
-    private static final Comparator<Slot> BY_NEXT_ATTEMPT =
-            Comparator.<Slot>comparingLong(slot -> slot.nextAttempt).thenComparing(BY_DUE);
-
-    private record Task(NavigableSet<Slot> all, NavigableSet<Slot> unclaimed) {
-
-        long nextAttempt() {
-            return unclaimed.isEmpty() ? Long.MAX_VALUE : unclaimed.first().nextAttempt;
-        }
-    }
-
-    private final Map<TimerRow.Name, Slot> slots = new HashMap<>();
-    private final Map<String, Task> tasks = new TreeMap<>();
+    private long lastPosition;
     private long hashSum;
-    private Runnable listener = () -> {};
+    private LongConsumer listener = time -> {};
 
-    /** Sets a listener, which must not block, for rows that become the next of their task. */
-    synchronized void onEarlierRow(Runnable listener) {
+    /** @param memberTables the tables that the member's snapshots include */
+    public TimerTable(Supplier<StateTables> memberTables) {
+        this.memberTables = memberTables;
+    }
+
+    /** Grows with the log, also across the restore of a backup. */
+    static long positionOf(long term, long index) {
+        return term * POSITIONS_PER_TERM + index;
+    }
+
+    /** Sets a listener, which must not block, for the time of each row or series that is added. */
+    synchronized void onNewTime(LongConsumer listener) {
         this.listener = listener;
     }
 
-    public synchronized int size() {
-        return slots.size();
+    boolean isOnDisk() {
+        return heap == null;
     }
 
-    public synchronized int size(String task) {
-        Task rows = tasks.get(task);
-        return rows == null ? 0 : rows.all().size();
-    }
-
-    synchronized @Nullable TimerRow get(TimerRow.Name name) {
-        Slot slot = slots.get(name);
-        return slot == null ? null : slot.row;
-    }
-
-    synchronized void put(TimerRow row) {
-        Task task = tasks.computeIfAbsent(
-                row.task(), name -> new Task(new TreeSet<>(BY_DUE), new TreeSet<>(BY_NEXT_ATTEMPT)));
-        boolean earlier = row.due() < task.nextAttempt();
-        remove(row.name());
-        Slot slot = new Slot(row);
-        slots.put(row.name(), slot);
-        task.all().add(slot);
-        task.unclaimed().add(slot);
-        hashSum += row.id().getLeastSignificantBits();
-        if (earlier) {
-            listener.run();
+    /** Called before every command, so that all members move their rows to disk at the same entry. */
+    public void beforeCommand(int formatLevel, CommittedCommand command) {
+        if (formatLevel >= FORMAT_LEVEL && !isOnDisk()) {
+            moveToDisk(command);
         }
     }
 
-    synchronized void remove(TimerRow.Name name) {
-        Slot slot = slots.remove(name);
-        if (slot != null) {
-            taskOf(slot).all().remove(slot);
-            taskOf(slot).unclaimed().remove(slot);
-            hashSum -= slot.row.id().getLeastSignificantBits();
-        }
-    }
-
-    /** The table's one command, called by reflection: removes a row, unless a later entry has replaced it. */
-    public synchronized void complete(String task, String key, long index) {
-        TimerRow row = get(new TimerRow.Name(task, key));
-        if (row != null && row.index() == index) {
-            remove(row.name());
-        }
-    }
-
-    private Task taskOf(Slot slot) {
-        return Objects.requireNonNull(tasks.get(slot.row.task()));
-    }
-
-    /** The time of the next attempt for an unclaimed row; {@code Long.MAX_VALUE} if there is none. */
-    synchronized long nextAttempt() {
-        return tasks.values().stream().mapToLong(Task::nextAttempt).min().orElse(Long.MAX_VALUE);
-    }
-
-    /** Whether every due row is a failed effect that waits for its retry. */
-    public synchronized boolean isIdle(long now) {
-        return tasks.values().stream()
-                .allMatch(task -> task.all().stream()
-                        .takeWhile(slot -> slot.row.due() <= now)
-                        .allMatch(slot -> slot.failures > 0 && !slot.performed && slot.nextAttempt > now));
-    }
-
-    synchronized List<String> readyTasks(long now) {
-        return tasks.entrySet().stream()
-                .filter(task -> task.getValue().nextAttempt() <= now)
-                .map(Map.Entry::getKey)
+    private synchronized void moveToDisk(CommittedCommand command) {
+        List<TimerRow> rows = queues.values().stream()
+                .flatMap(queue -> queue.capture().get().stream())
+                .sorted(TimerRow.EARLIEST_FIRST)
                 .toList();
+        reset(null, TaskState.getDefaultInstance());
+        LogEntry entry = LogEntry.of(command);
+        rows.forEach(row -> schedule(TimerRow.of(row.task(), row.key(), row.due(), row.index()), entry));
     }
 
-    /** Takes the oldest ready row of these tasks, which must be {@linkplain #release released} afterwards. */
-    synchronized @Nullable Slot claim(List<String> candidates, long now) {
-        return candidates.stream()
-                .map(tasks::get)
-                .filter(task -> task != null && task.nextAttempt() <= now)
-                .map(Task::unclaimed)
-                .min(Comparator.comparing(NavigableSet::first, BY_NEXT_ATTEMPT))
-                .map(NavigableSet::pollFirst)
-                .orElse(null);
+    private void reset(@Nullable StateTables newHeap, TaskState state) {
+        heap = newHeap;
+        lastPosition = state.getLastPosition();
+        hashSum = state.getHashSum();
+        queues.clear();
+        state.getQueuesList().forEach(totals -> queues.put(totals.getTask(), newQueue(totals)));
+        series.clear();
+        series.putAll(state.getSeriesMap());
     }
 
-    /** Offers the row again at the given time, if it is still pending. */
-    synchronized void release(Slot slot, long nextAttempt) {
-        if (slot.equals(slots.get(slot.row.name()))) {
-            slot.nextAttempt = Math.max(nextAttempt, slot.row.due());
-            taskOf(slot).unclaimed().add(slot);
-        }
+    private TaskQueue newQueue(TaskState.Queue totals) {
+        StateTables inHeap = heap;
+        return new TaskQueue(totals, inHeap != null ? () -> inHeap : memberTables);
     }
 
-    public synchronized List<Slot> earliest(Predicate<String> task, int limit) {
-        return tasks.entrySet().stream()
-                .filter(each -> task.test(each.getKey()))
-                .flatMap(each -> each.getValue().all().stream().limit(limit))
-                .sorted(BY_DUE)
+    /** The pending rows of all tasks, without dead letters. */
+    public synchronized long size() {
+        return queues.values().stream().mapToLong(TaskQueue::pending).sum();
+    }
+
+    /** The names of the tasks that have had a row or have a series, including retired ones. */
+    synchronized SortedSet<String> tasks() {
+        SortedSet<String> tasks = new TreeSet<>(queues.keySet());
+        tasks.addAll(series.keySet());
+        return tasks;
+    }
+
+    /** Reads the queue of a task, which must not escape; {@code ifNone} if the task has never had a row. */
+    synchronized <T extends @Nullable Object> T read(String task, Function<TaskQueue, T> reader, T ifNone) {
+        TaskQueue queue = queues.get(task);
+        return queue == null ? ifNone : reader.apply(queue);
+    }
+
+    public long pending(String task) {
+        return read(task, TaskQueue::pending, 0L);
+    }
+
+    public long deadLetterCount(String task) {
+        return read(task, TaskQueue::deadLetters, 0L);
+    }
+
+    public synchronized @Nullable TimerRow get(String task, String key) {
+        TaskQueue queue = queues.get(task);
+        return queue == null || !TimerChanges.fits(key) ? null : queue.get(key);
+    }
+
+    /** The first pending row of the task. */
+    @Nullable TimerRow head(String task) {
+        List<TimerRow> first = read(task, queue -> queue.first(1), List.of());
+        return first.isEmpty() ? null : first.get(0);
+    }
+
+    /** The first pending rows, or the first dead letters, of one task or, for null, of all. */
+    public synchronized List<TimerRow> first(@Nullable String task, boolean dead, int limit) {
+        return queues.entrySet().stream()
+                .filter(each -> task == null || task.equals(each.getKey()))
+                .flatMap(each -> (dead
+                                ? each.getValue().firstDead(limit)
+                                : each.getValue().first(limit))
+                        .stream())
+                .sorted(TimerRow.QUEUE_ORDER)
                 .limit(limit)
                 .toList();
     }
 
+    synchronized @Nullable Series series(String task) {
+        return series.get(task);
+    }
+
+    synchronized long lastPosition() {
+        return lastPosition;
+    }
+
+    /** Takes the oldest ready rows of these tasks. A row is not taken again unless it changes or an earlier one is {@linkplain #offer offered}. */
+    synchronized List<TimerRow> take(Collection<String> tasks, long now, int limit) {
+        List<TimerRow> taken = tasks.stream()
+                .map(queues::get)
+                .filter(Objects::nonNull)
+                .flatMap(queue -> queue.ready(now, limit))
+                .sorted(BY_NEXT_ATTEMPT)
+                .limit(limit)
+                .toList();
+        taken.forEach(row -> queueOf(row.task()).take(row));
+        return taken;
+    }
+
+    /** Lets the row of this key, if there is one, be taken again. */
+    synchronized void offer(String task, String key) {
+        TimerRow row = get(task, key);
+        if (row != null) {
+            queueOf(task).offer(row);
+        }
+    }
+
+    private TaskQueue queueOf(String task) {
+        return queues.computeIfAbsent(
+                task,
+                name -> newQueue(TaskState.Queue.newBuilder().setTask(name).build()));
+    }
+
+    synchronized long nextPosition(LogEntry entry) {
+        lastPosition = Math.max(lastPosition + 1, positionOf(entry.term(), entry.index()));
+        return lastPosition;
+    }
+
+    /**
+     * Adds a row to its queue, in place of any with the same key.
+     *
+     * @return whether the task has one more row
+     */
+    synchronized boolean schedule(TimerRow row, LogEntry entry) {
+        TimerRow before = get(row.task(), row.key());
+        long sequence = nextPosition(entry);
+        replace(before, row.with(state -> state.setSequence(sequence).setOvertaken(row.queuedAt() != entry.time())));
+        return before == null;
+    }
+
+    synchronized void remove(String task, String key) {
+        TimerRow row = get(task, key);
+        if (row != null) {
+            replace(row, null);
+        }
+    }
+
+    /** Replaces the current row of a key. Null stands for none. */
+    synchronized void replace(@Nullable TimerRow before, @Nullable TimerRow after) {
+        queueOf(Objects.requireNonNull(after != null ? after : before).task()).replace(before, after);
+        hashSum += hashOf(after) - hashOf(before);
+        if (after != null) {
+            listener.accept(after.nextAttempt());
+        }
+    }
+
+    /** Sets the series of a task, or ends it for null. */
+    synchronized void replace(String task, @Nullable Series replacement) {
+        Series before = replacement == null ? series.remove(task) : series.put(task, replacement);
+        hashSum += hashOf(task, "", replacement) - hashOf(task, "", before);
+        if (replacement != null) {
+            listener.accept(replacement.getNext());
+        }
+    }
+
+    private long hashOf(@Nullable TimerRow row) {
+        if (row == null) {
+            return 0;
+        }
+        return isOnDisk()
+                ? hashOf(row.task(), row.key(), row.state())
+                : row.id().getLeastSignificantBits();
+    }
+
+    private long hashOf(String task, String key, @Nullable MessageLite state) {
+        if (state == null) {
+            return 0;
+        }
+        sha256.update((task + '\0' + key + '\0').getBytes(StandardCharsets.UTF_8));
+        return ByteBuffer.wrap(sha256.digest(state.toByteArray())).getLong();
+    }
+
+    /** A command, called by reflection: removes a row, unless a later entry has replaced it. */
+    public synchronized void complete(String task, String key, long index) {
+        StorageFailure.stopsMember(() -> new ChangeRules(this).complete(task, key, index));
+    }
+
+    /**
+     * A command, called by reflection, that changes nothing below format level 3.
+     *
+     * @param changes {@link TaskChanges} in Base64, because a codec need not support bytes
+     * @return the number of rows and series that changed
+     */
+    public synchronized long update(String changes, CommandContext context) throws InvalidProtocolBufferException {
+        TaskChanges parsed = TaskChanges.parseFrom(Base64.getDecoder().decode(changes));
+        LogEntry entry =
+                new LogEntry(context.term(), context.index(), context.time().toEpochMilli());
+        ChangeRules rules = new ChangeRules(this);
+        return isOnDisk()
+                ? StorageFailure.stopsMember(() -> parsed.getChangesList().stream()
+                        .mapToLong(change -> rules.apply(change, entry))
+                        .sum())
+                : 0;
+    }
+
+    /** Records a failed attempt on this member alone, which is all that format levels 1 and 2 allow. */
+    synchronized void failLocally(TimerRow row, TaskChange.Fail failure, long now) {
+        if (!isOnDisk()) {
+            new ChangeRules(this).fail(row.task(), row.key(), failure, now);
+        }
+    }
+
+    /** Members agree on this, although one that has restored such a table finds it in the heap until the next command. */
+    private boolean usesDisk() {
+        return isOnDisk() && (lastPosition != 0 || !series.isEmpty());
+    }
+
     @Override
     public synchronized StateSnapshot snapshot() {
-        Map<String, Slot[]> captured = new TreeMap<>();
-        tasks.forEach((name, task) -> captured.put(name, task.all().toArray(Slot[]::new)));
-        captured.values().removeIf(rows -> rows.length == 0);
-        return target -> {
-            DataOutputStream out = new DataOutputStream(new BufferedOutputStream(target, BUFFER_BYTES));
-            out.writeByte(FORMAT);
-            out.writeInt(captured.size());
-            for (Map.Entry<String, Slot[]> task : captured.entrySet()) {
-                out.writeUTF(task.getKey());
-                out.writeInt(task.getValue().length);
-                for (Slot slot : task.getValue()) {
-                    out.writeUTF(slot.row.key());
-                    out.writeLong(slot.row.due());
-                    out.writeLong(slot.row.index());
-                }
-            }
-            out.flush();
-        };
+        if (usesDisk()) {
+            TaskState state = TaskState.newBuilder()
+                    .setLastPosition(lastPosition)
+                    .setHashSum(hashSum)
+                    .addAllQueues(
+                            queues.values().stream().map(TaskQueue::totals).toList())
+                    .putAllSeries(series)
+                    .build();
+            return out -> TableFormat.writeTotals(state, out);
+        }
+        List<Supplier<List<TimerRow>>> captured = queues.values().stream()
+                .filter(queue -> queue.pending() > 0)
+                .map(TaskQueue::capture)
+                .toList();
+        return out -> TableFormat.writeRows(captured.stream().map(Supplier::get).toList(), out);
     }
 
+    /** Touches no table of the member, because the replay check restores copies that have none. */
     @Override
     public void restore(InputStream source) throws IOException {
-        DataInputStream in = new DataInputStream(new BufferedInputStream(source));
-        int format = in.readUnsignedByte();
-        if (format != FORMAT) {
-            throw new IOException(
-                    "The timer table has the unknown format " + format + ". Deploy a newer version of raftify.");
-        }
-        List<TimerRow> rows = new ArrayList<>();
-        for (int tasksLeft = count(in, CAPACITY); tasksLeft > 0; tasksLeft--) {
-            String task = in.readUTF();
-            for (int left = count(in, CAPACITY - rows.size()); left > 0; left--) {
-                rows.add(new TimerRow(task, in.readUTF(), in.readLong(), in.readLong()));
-            }
-        }
-        if (in.read() != -1) {
-            throw new IOException("The timer table is malformed: data follows its last row.");
-        }
+        TableFormat.Content content = TableFormat.read(source);
+        TaskState onDisk = content.onDisk();
         synchronized (this) {
-            slots.clear();
-            tasks.clear();
-            hashSum = 0;
-            rows.forEach(this::put);
+            if (onDisk != null) {
+                reset(null, onDisk);
+            } else {
+                reset(StateTables.inMemory(), TaskState.getDefaultInstance());
+                content.rows().stream()
+                        .sorted(TimerRow.EARLIEST_FIRST)
+                        .forEach(row -> schedule(row, new LogEntry(0, 0, 0)));
+            }
+            listener.accept(0);
         }
     }
 
-    private static int count(DataInputStream in, int limit) throws IOException {
-        int count = in.readInt();
-        if (count < 0 || count > limit) {
-            throw new IOException("The timer table is malformed: it declares " + count + " items.");
+    /** Called when a snapshot has replaced the member's tables. Deletes the rows of an application that has retired its timers. */
+    public synchronized void dropUnusedTables() {
+        StateTables tables = memberTables.get();
+        for (String name : tables.names()) {
+            if (name.startsWith(TaskQueue.TABLE_PREFIX)
+                    && queues.values().stream().noneMatch(queue -> queue.owns(name))) {
+                tables.drop(name);
+            }
         }
-        return count;
     }
 
     @Override
     public synchronized byte[] digest() {
         return ByteBuffer.allocate(Long.BYTES + Integer.BYTES)
-                .putLong(hashSum)
-                .putInt(slots.size())
+                .putLong(usesDisk() ? hashSum + lastPosition : hashSum)
+                .putInt((int) size())
                 .array();
     }
 

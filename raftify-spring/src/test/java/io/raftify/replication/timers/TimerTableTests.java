@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftify.node.StateSnapshot;
+import io.raftify.node.StateTables;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -19,9 +20,9 @@ class TimerTableTests {
 
     @Test
     void storedFormatAndIdsAreStable() throws IOException {
-        TimerTable table = new TimerTable();
-        TimerRow row = new TimerRow("t", "k", 5, 7);
-        table.put(row);
+        TimerTable table = new TimerTable(StateTables::inMemory);
+        TimerRow row = TimerRow.of("t", "k", 5, 7);
+        table.schedule(row, new LogEntry(1, row.index(), 0));
 
         assertThat(bytes(table.snapshot()))
                 .asHexString()
@@ -35,26 +36,26 @@ class TimerTableTests {
         System.out.println("TimerTableTests: -Draftify.test.seed=" + seed);
         Random random = new Random(seed);
         List<String> keys = List.of("", "a", "\0", "\ud800", "?", "日本");
-        TimerTable table = new TimerTable();
-        TimerTable copy = new TimerTable();
+        TimerTable table = new TimerTable(StateTables::inMemory);
+        TimerTable copy = new TimerTable(StateTables::inMemory);
         Map<TimerRow.Name, TimerRow> expected = new HashMap<>();
         for (int index = 1; index <= 1_000; index++) {
-            TimerRow row = new TimerRow(
+            TimerRow row = TimerRow.of(
                     "task" + random.nextInt(3), keys.get(random.nextInt(keys.size())), random.nextInt(5), index);
             StateSnapshot captured = table.snapshot();
             byte[] digest = table.digest();
-            table.put(row);
+            table.schedule(row, new LogEntry(1, row.index(), 0));
             assertThat(table.digest()).isNotEqualTo(digest);
             byte[] stored = bytes(captured);
             copy.restore(new ByteArrayInputStream(stored));
             assertThat(copy.digest()).isEqualTo(digest);
-            assertThat(copy.earliest(task -> true, 100))
-                    .map(slot -> slot.row)
+            assertThat(copy.first(null, false, 100))
+                    .map(each -> TimerRow.of(each.task(), each.key(), each.due(), each.index()))
                     .containsExactlyInAnyOrderElementsOf(expected.values());
             if (random.nextBoolean()) {
                 expected.put(row.name(), row);
             } else {
-                table.remove(row.name());
+                table.remove(row.task(), row.key());
                 expected.remove(row.name());
             }
 

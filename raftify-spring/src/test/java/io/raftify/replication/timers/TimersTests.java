@@ -204,7 +204,7 @@ class TimersTests {
                     .isPositive());
             assertThat(keys(context)).containsExactly("a");
         });
-        assertThat(IntStream.of(1, 2, 9, 10, 65).mapToLong(TimerRunner::backoffMillis))
+        assertThat(IntStream.of(1, 2, 9, 10, 65).mapToLong(EffectLane::backoffMillis))
                 .containsExactly(1_000L, 2_000L, 256_000L, 300_000L, 300_000L);
     }
 

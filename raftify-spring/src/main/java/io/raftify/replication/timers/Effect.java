@@ -1,0 +1,34 @@
+package io.raftify.replication.timers;
+
+import io.raftify.annotation.Attempt;
+import io.raftify.replication.model.CheckedBean;
+import java.lang.reflect.Method;
+import java.time.Duration;
+import java.util.Arrays;
+import org.springframework.aop.support.AopUtils;
+
+/** The method of an effect, which is called through the bean's proxy so that its advice applies, and its attributes. */
+record Effect(
+        String task,
+        CheckedBean owner,
+        Object bean,
+        Method method,
+        Duration timeout,
+        int concurrency,
+        boolean ordered,
+        int maxAttempts) {
+
+    /** The {@code maxAttempts} of an effect that is retried until it succeeds. */
+    static final int UNLIMITED = 0;
+
+    void invoke(String key, Attempt attempt) throws Throwable {
+        Object[] arguments = Arrays.stream(method.getParameterTypes())
+                .map(type -> type == String.class ? key : attempt)
+                .toArray();
+        AopUtils.invokeJoinpointUsingReflection(bean, method, arguments);
+    }
+
+    boolean needsFormatLevel() {
+        return ordered || maxAttempts != UNLIMITED;
+    }
+}

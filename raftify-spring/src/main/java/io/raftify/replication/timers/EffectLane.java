@@ -1,0 +1,201 @@
+package io.raftify.replication.timers;
+
+import io.raftify.annotation.Attempt;
+import io.raftify.replication.wire.TaskChange;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the effects of one task. A key keeps its slot until its method has ended and the result is committed. So a key never runs twice at
+ * once, and a leader that has lost its quorum starts nothing more. Used by the runner's thread.
+ */
+final class EffectLane {
+
+    private static final long FIRST_BACKOFF_MILLIS = 1_000;
+    private static final long MAX_BACKOFF_MILLIS = 300_000;
+
+    /** After this many failures in a row, the receiver is probably down, and each further failure pauses the task. */
+    private static final int OUTAGE_FAILURES = 100;
+
+    private static final long OUTAGE_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    /** The multiple of its timeout after which a retry is interrupted, if the method hides whether an interrupt stopped its work. */
+    private static final int PATIENCE = 10;
+
+    private final Effect effect;
+    private final RunnerContext context;
+    private final EffectExecutor executor;
+    private final Set<String> busy = new HashSet<>();
+    private final TaskLog failureLog = new TaskLog();
+    private final TaskLog deadLetterLog = new TaskLog();
+    private final TaskLog interruptLog = new TaskLog();
+
+    private long failuresInARow;
+    private long pausedUntil = System.nanoTime();
+    private boolean catchesInterrupts;
+
+    EffectLane(Effect effect, RunnerContext context, EffectExecutor executor) {
+        this.effect = effect;
+        this.context = context;
+        this.executor = executor;
+    }
+
+    static long backoffMillis(int failures) {
+        return Math.min(MAX_BACKOFF_MILLIS, FIRST_BACKOFF_MILLIS << Math.min(failures - 1, Integer.SIZE));
+    }
+
+    String task() {
+        return effect.task();
+    }
+
+    /** Whether an attempt is running within its timeout, or its result is not committed yet. */
+    boolean isWorking() {
+        return busy.size() > context.counts().stuck(task()).get();
+    }
+
+    /** Starts the effects that are due, as far as there are slots. */
+    void start(long now, long term) {
+        if (System.nanoTime() - pausedUntil < 0) {
+            return;
+        }
+        // Before any row is read, because a row from the heap has no position of its own.
+        boolean onDisk = context.table().isOnDisk();
+        if (effect.ordered()) {
+            startFirst(now, term, onDisk);
+            return;
+        }
+        while (busy.size() < effect.concurrency()) {
+            List<TimerRow> rows = context.table().take(List.of(task()), now, effect.concurrency() - busy.size());
+            if (rows.isEmpty()) {
+                return;
+            }
+            // The row of a busy key is offered again when the key is released.
+            rows.stream().filter(row -> busy.add(row.key())).forEach(row -> new Run(row).start(term, onDisk));
+        }
+    }
+
+    private void startFirst(long now, long term, boolean onDisk) {
+        TimerTable table = context.table();
+        TimerRow row = busy.isEmpty() ? table.head(task()) : null;
+        if (row == null || row.nextAttempt() > now) {
+            return;
+        }
+        busy.add(row.key());
+        if (onDisk && table.read(task(), queue -> queue.needsRenumbering(row), false)) {
+            TaskChange change = row.change()
+                    .setRenumber(TaskChange.Renumber.newBuilder().setIndex(row.index()))
+                    .build();
+            releaseAfter(context.updates().tryOnce(change), row.key());
+        } else {
+            new Run(row).start(term, onDisk);
+        }
+    }
+
+    private void releaseAfter(CompletableFuture<?> recorded, String key) {
+        var unused = recorded.thenRun(() -> {
+            busy.remove(key);
+            context.wake().run();
+            context.table().offer(task(), key);
+        });
+    }
+
+    /** One attempt. */
+    private final class Run implements EffectExecutor.Listener {
+
+        private final TimerRow row;
+        private final int number;
+
+        /** Set when the attempt has timed out. */
+        private @Nullable CompletableFuture<?> timeoutRecorded;
+
+        Run(TimerRow row) {
+            this.row = row;
+            this.number = row.failures() + 1;
+        }
+
+        void start(long term, boolean onDisk) {
+            long position = onDisk ? row.position() : TimerTable.positionOf(term, row.index());
+            Duration interruptAfter = effect.timeout().multipliedBy(catchesInterrupts && number > 1 ? PATIENCE : 1);
+            executor.run(
+                    effect, row.key(), new Attempt(row.id().toString(), term, position, number), interruptAfter, this);
+        }
+
+        @Override
+        public void timedOut() {
+            context.counts().stuck(task()).incrementAndGet();
+            timeoutRecorded = fail(new TimeoutException(
+                    "The attempt exceeded its timeout of " + effect.timeout().toMillis() + " ms."));
+            context.wake().run();
+        }
+
+        @Override
+        public void ended(@Nullable Throwable thrown, boolean afterInterrupt) {
+            CompletableFuture<?> recorded = timeoutRecorded;
+            if (recorded != null) {
+                context.counts().stuck(task()).decrementAndGet();
+            }
+            if (thrown == null && !afterInterrupt) {
+                failuresInARow = 0;
+                context.counts().completed(task()).increment();
+                recorded = context.updates().complete(row);
+            } else if (thrown == null) {
+                reportCaughtInterrupt();
+            } else if (recorded == null) {
+                recorded = fail(thrown);
+            }
+            releaseAfter(Objects.requireNonNull(recorded, "An interrupt follows a timeout"), row.key());
+        }
+
+        private void reportCaughtInterrupt() {
+            catchesInterrupts = true;
+            interruptLog.warn(
+                    () -> describe()
+                            + " returned after it had noticed the interrupt at its timeout, so it does not count as done. Retries of this task are now interrupted only after "
+                            + PATIENCE
+                            + " times the timeout. Raise the timeout, or let the method throw when it is interrupted.",
+                    new TimeoutException("The timeout is " + effect.timeout().toMillis() + " ms."));
+        }
+
+        private CompletableFuture<?> fail(Throwable failure) {
+            context.counts().failures(task()).increment();
+            if (++failuresInARow >= OUTAGE_FAILURES) {
+                pausedUntil = System.nanoTime() + OUTAGE_PAUSE_NANOS;
+            }
+            boolean dead = effect.maxAttempts() != Effect.UNLIMITED
+                    && number >= effect.maxAttempts()
+                    && context.table().isOnDisk();
+            long backoff = backoffMillis(number);
+            if (dead) {
+                deadLetterLog.warn(
+                        () -> describe()
+                                + " failed, and the effect is now a dead letter. Fix the cause, then run 'raftify timers retry'.",
+                        failure);
+            } else {
+                failureLog.warn(
+                        () -> describe() + " failed. It is retried in " + backoff / 1_000
+                                + " s, unless it is cancelled.",
+                        failure);
+            }
+            TaskChange.Fail change = TaskChange.Fail.newBuilder()
+                    .setIndex(row.index())
+                    .setAttempt(number)
+                    .setBackoffMillis(backoff)
+                    .setDead(dead)
+                    .setError(TaskLog.summary(failure))
+                    .build();
+            return context.updates().fail(row, change, context.time().getAsLong());
+        }
+
+        private String describe() {
+            return "Attempt " + number + " of the effect '" + task() + "' (id " + row.id() + ") with the key '"
+                    + TaskLog.printable(row.key()) + "'";
+        }
+    }
+}

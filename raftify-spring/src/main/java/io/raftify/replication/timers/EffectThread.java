@@ -1,0 +1,55 @@
+package io.raftify.replication.timers;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A thread that runs effects, and can tell whether the running code has noticed an interrupt. A method that returns after it has noticed
+ * one may have abandoned its work. Code that has not, such as a read from a socket, ran as if there had been none.
+ */
+final class EffectThread extends Thread {
+
+    /** The task whose attempt is running. Like the next field, used by this thread alone. */
+    private @Nullable String task;
+
+    private boolean noticed;
+
+    EffectThread(Runnable work, ClassLoader application) {
+        // Inheritable thread locals belong to whichever caller happened to start the thread.
+        super(null, work, "raftify-effect", 0, false);
+        setDaemon(true);
+        setContextClassLoader(application);
+    }
+
+    /** Whether the current thread runs an effect of this task. */
+    static boolean runs(String task) {
+        return currentThread() instanceof EffectThread thread && task.equals(thread.task);
+    }
+
+    void begin(String runningTask) {
+        task = runningTask;
+        noticed = false;
+    }
+
+    /** Clears the interrupt status. Returns whether it was set, and was neither read nor restored since {@link #begin}. */
+    boolean end() {
+        task = null;
+        return interrupted() && !noticed;
+    }
+
+    @Override
+    public void interrupt() {
+        if (equals(currentThread())) {
+            noticed = true;
+        }
+        super.interrupt();
+    }
+
+    @Override
+    public boolean isInterrupted() {
+        boolean interrupted = super.isInterrupted();
+        if (interrupted && equals(currentThread())) {
+            noticed = true;
+        }
+        return interrupted;
+    }
+}

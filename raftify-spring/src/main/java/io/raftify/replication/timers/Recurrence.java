@@ -1,0 +1,84 @@
+package io.raftify.replication.timers;
+
+import io.raftify.replication.wire.Schedule;
+import io.raftify.replication.wire.Series;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import org.jspecify.annotations.Nullable;
+import org.springframework.format.annotation.DurationFormat;
+import org.springframework.format.datetime.standard.DurationFormatterUtils;
+import org.springframework.scheduling.support.CronExpression;
+
+/** Computes the times of a {@link Schedule}, in milliseconds. Only the leader does so, with its own time zone data. */
+final class Recurrence {
+
+    /** The time of a run that never comes. */
+    static final long NEVER = Long.MAX_VALUE;
+
+    private Recurrence() {}
+
+    /** The series that follows a schedule from now on. A run that is overdue under the previous schedule still happens. */
+    static Series start(Schedule schedule, @Nullable Series previous, long now) {
+        long last = previous == null ? 0 : previous.getLast();
+        long next;
+        if (previous != null && previous.getNext() <= now) {
+            next = previous.getNext();
+        } else if (schedule.getRateMillis() > 0) {
+            next = last == 0 ? now : Math.max(now, after(schedule, last));
+        } else {
+            next = after(schedule, Math.max(now, last));
+        }
+        return Series.newBuilder()
+                .setSchedule(schedule)
+                .setLast(last)
+                .setNext(next)
+                .build();
+    }
+
+    /** The series after one more run, which must be due. */
+    static Series advance(Series series, long now) {
+        Schedule schedule = series.getSchedule();
+        long run = schedule.getCatchUp() ? series.getNext() : latest(schedule, series.getNext(), now);
+        return series.toBuilder().setLast(run).setNext(after(schedule, run)).build();
+    }
+
+    /** The time that follows a run. */
+    static long after(Schedule schedule, long time) {
+        if (schedule.getRateMillis() > 0) {
+            return time + schedule.getRateMillis();
+        }
+        ZonedDateTime next = CronExpression.parse(schedule.getCron())
+                .next(Instant.ofEpochMilli(time).atZone(ZoneId.of(schedule.getZone())));
+        return next == null ? NEVER : next.toInstant().toEpochMilli();
+    }
+
+    /** The latest time up to now, by bisection, because a long outage can have missed millions. */
+    private static long latest(Schedule schedule, long first, long now) {
+        if (schedule.getRateMillis() > 0) {
+            return now - (now - first) % schedule.getRateMillis();
+        }
+        long latest = first;
+        long noneAfter = now;
+        while (after(schedule, latest) <= now) {
+            long middle = latest + (noneAfter - latest) / 2;
+            long found = after(schedule, middle);
+            if (found <= now) {
+                latest = found;
+            } else {
+                noneAfter = middle;
+            }
+        }
+        return latest;
+    }
+
+    static String describe(Schedule schedule) {
+        String times = schedule.getRateMillis() > 0
+                ? "every "
+                        + DurationFormatterUtils.print(
+                                Duration.ofMillis(schedule.getRateMillis()), DurationFormat.Style.COMPOSITE)
+                : schedule.getCron() + " in " + schedule.getZone();
+        return schedule.getCatchUp() ? times + ", with catch-up" : times;
+    }
+}

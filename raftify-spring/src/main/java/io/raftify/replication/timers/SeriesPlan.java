@@ -1,0 +1,123 @@
+package io.raftify.replication.timers;
+
+import io.raftify.node.RaftNode;
+import io.raftify.replication.wire.Schedule;
+import io.raftify.replication.wire.Series;
+import io.raftify.replication.wire.TaskChange;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides the next change to the series of a recurring task. A series starts, changes or ends when all members declare so; until then it
+ * keeps the schedule in the log. Thread-safe.
+ */
+final class SeriesPlan {
+
+    /**
+     * What to do about a declaration.
+     *
+     * @param change what the leader should propose now
+     * @param obstacle why the declared schedule is not in effect
+     * @param isTransient whether the obstacle may be gone within a second
+     */
+    record Step(TaskChange.@Nullable Recur change, @Nullable String obstacle, boolean isTransient) {
+
+        private static final Step NONE = new Step(null, null, false);
+    }
+
+    private final RaftNode node;
+    private final TaskHandlers tasks;
+    private final TimerTable table;
+    private final PeerTasks peers;
+    private final BooleanSupplier isBegun;
+
+    /** Cluster time when this member started as part of a new cluster; 0 otherwise. */
+    private volatile long founded;
+
+    /** @param isBegun whether any command has been applied */
+    SeriesPlan(RaftNode node, TaskHandlers tasks, PeerTasks peers, BooleanSupplier isBegun) {
+        this.node = node;
+        this.tasks = tasks;
+        this.table = tasks.table();
+        this.peers = peers;
+        this.isBegun = isBegun;
+    }
+
+    /** The series of a new cluster count from the application's start, so that a test can advance time at once. */
+    void started(long now) {
+        founded = isBegun.getAsBoolean() ? 0 : now;
+    }
+
+    /** Whether the cluster has format level 3, or is new and can get it with its first command. */
+    boolean hasFormatLevel() {
+        return node.formatLevel() >= TimerTable.FORMAT_LEVEL
+                || (!isBegun.getAsBoolean() && node.formatStatus().supported() >= TimerTable.FORMAT_LEVEL);
+    }
+
+    /** Whether the log lacks what this version declares. */
+    boolean differs(String task) {
+        Series series = table.series(task);
+        return !Objects.equals(tasks.schedules().get(task), series == null ? null : series.getSchedule());
+    }
+
+    /** The step that brings the declaration into the log. */
+    Step declaration(String task, long now) {
+        Schedule declared = tasks.schedules().get(task);
+        Series series = table.series(task);
+        if (Objects.equals(declared, series == null ? null : series.getSchedule())) {
+            return Step.NONE;
+        }
+        if (!hasFormatLevel()) {
+            return new Step(null, "it needs format level 3. Run 'raftify upgrade'", false);
+        }
+        PeerTasks.Opinions opinions = peers.about(
+                task,
+                declared != null ? declared : Objects.requireNonNull(series).getSchedule());
+        List<String> disagreeing = declared != null ? opinions.lacking() : opinions.declaring();
+        if (!disagreeing.isEmpty()) {
+            return new Step(
+                    null,
+                    "the schedule is not the same on " + String.join(", ", disagreeing)
+                            + ". Deploy one version with the same properties on all members",
+                    false);
+        }
+        if (!opinions.unheard().isEmpty()) {
+            return new Step(
+                    null,
+                    "the schedule on " + String.join(", ", opinions.unheard())
+                            + " is not known yet. Start or remove that member",
+                    true);
+        }
+        long from = series == null && founded != 0 ? Math.min(founded, now) : now;
+        return new Step(
+                change(series, declared == null ? null : Recurrence.start(declared, series, from)), null, false);
+    }
+
+    /** The change that adds the next run; null unless that is due, and the previous run has ended or failed. */
+    TaskChange.@Nullable Recur nextRun(String task, long now) {
+        Series series = table.series(task);
+        if (series == null
+                || series.getNext() > now
+                || !tasks.has(task)
+                || tasks.limits().isFull(task)) {
+            return null;
+        }
+        TimerRow previous = table.get(task, ChangeRules.keyOfRun(series.getLast()));
+        if (previous != null && previous.failures() == 0) {
+            return null;
+        }
+        boolean wanted = tasks.schedules().containsKey(task)
+                || !peers.about(task, series.getSchedule()).declaring().isEmpty();
+        return wanted ? change(series, Recurrence.advance(series, now)) : null;
+    }
+
+    private static TaskChange.Recur change(@Nullable Series expected, @Nullable Series replacement) {
+        TaskChange.Recur.Builder change = TaskChange.Recur.newBuilder();
+        Optional.ofNullable(expected).ifPresent(change::setExpected);
+        Optional.ofNullable(replacement).ifPresent(change::setReplacement);
+        return change.build();
+    }
+}

@@ -1,0 +1,53 @@
+package io.raftify.replication.timers;
+
+import io.raftify.replication.ReplicatedMethod;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps each task within its {@code maxPending}. A command that failed in {@code schedule} would keep its other writes, so the commands
+ * that are known to add to a full task are rejected before they are proposed. That decision is local, and no part of the log format.
+ */
+public final class TaskLimits {
+
+    private final TimerTable table;
+    private final ToLongFunction<String> maxPending;
+
+    /** By command, the tasks to which this process has seen it add a row. */
+    private final Map<String, Set<String>> grownBy = new ConcurrentHashMap<>();
+
+    TaskLimits(TimerTable table, ToLongFunction<String> maxPending) {
+        this.table = table;
+        this.maxPending = maxPending;
+    }
+
+    /** A timer that schedules its own task has just consumed a row of it, and must go on to empty the task. */
+    void grew(String task, String command) {
+        if (!task.equals(command)) {
+            grownBy.computeIfAbsent(command, name -> ConcurrentHashMap.newKeySet())
+                    .add(task);
+        }
+    }
+
+    boolean isFull(String task) {
+        return table.read(task, queue -> queue.pending() + queue.deadLetters(), 0L) >= maxPending.applyAsLong(task);
+    }
+
+    String describeFull(String task) {
+        return "The task '" + task + "' has reached its limit of " + maxPending.applyAsLong(task)
+                + " pending rows and dead letters. Run 'raftify timers' to see why they remain, or raise its maxPending.";
+    }
+
+    /** Why the current thread must not propose the command now; null if it may. An effect may add to its own task, to empty it. */
+    public @Nullable String rejection(ReplicatedMethod command) {
+        for (String task : grownBy.getOrDefault(command.command(), Set.of())) {
+            if (isFull(task) && !EffectThread.runs(task)) {
+                return "Not proposed: the " + command + " schedules a task that is full. " + describeFull(task);
+            }
+        }
+        return null;
+    }
+}
