@@ -73,7 +73,8 @@ final class Claim {
         }
     }
 
-    synchronized void renewed(long sentAt, long minTtlMillis) {
+    synchronized void renewed(long sentAt, long minTtlMillis, long status) {
+        update(status);
         if (alive()) {
             renewedAt += Math.max(0, sentAt - renewedAt);
             ttlNanos = Math.max(ttlNanos, TimeUnit.MILLISECONDS.toNanos(minTtlMillis));

@@ -40,10 +40,9 @@ final class LeaseRenewal {
         long sentAt = System.nanoTime();
         Optional<List<Long>> statuses = send(Change.renew(owners(batch), minTtlMillis));
         for (int i = 0; i < batch.size(); i++) {
-            if (statuses.isPresent()) {
-                batch.get(i).update(statuses.get().get(i));
-            }
-            batch.get(i).renewed(sentAt, minTtlMillis);
+            // WAITING changes nothing in a claim, whether or not it holds the lock.
+            long status = statuses.isPresent() ? statuses.get().get(i) : LockTable.WAITING;
+            batch.get(i).renewed(sentAt, minTtlMillis, status);
         }
     }
 
