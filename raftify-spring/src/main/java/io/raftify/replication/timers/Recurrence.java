@@ -4,12 +4,9 @@ import io.raftify.replication.wire.Schedule;
 import io.raftify.replication.wire.Series;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneId;
-import java.time.ZonedDateTime;
 import org.jspecify.annotations.Nullable;
 import org.springframework.format.annotation.DurationFormat;
 import org.springframework.format.datetime.standard.DurationFormatterUtils;
-import org.springframework.scheduling.support.CronExpression;
 
 /** Computes the times of a {@link Schedule}, in milliseconds. Only the leader does so, with its own time zone data. */
 final class Recurrence {
@@ -49,9 +46,8 @@ final class Recurrence {
         if (schedule.getRateMillis() > 0) {
             return time + schedule.getRateMillis();
         }
-        ZonedDateTime next = CronExpression.parse(schedule.getCron())
-                .next(Instant.ofEpochMilli(time).atZone(ZoneId.of(schedule.getZone())));
-        return next == null ? NEVER : next.toInstant().toEpochMilli();
+        Instant next = new CronTimes(schedule.getCron(), schedule.getZone()).after(Instant.ofEpochMilli(time));
+        return next == null ? NEVER : next.toEpochMilli();
     }
 
     /** The latest time up to now, by bisection, because a long outage can have missed millions. */

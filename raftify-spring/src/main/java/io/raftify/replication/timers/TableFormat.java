@@ -9,6 +9,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * table = 1 count (task count (key due index)*)*    all rows; up to format level 2, and for a table that was never used
- *       | 2 TaskState                               the rows are in the snapshot's tables
+ *       | 2 length TaskState                        the rows are in the snapshot's tables
  * </pre>
  */
 final class TableFormat {
@@ -50,8 +51,11 @@ final class TableFormat {
     }
 
     static void writeTotals(TaskState state, OutputStream out) throws IOException {
-        out.write(TOTALS);
-        state.writeDelimitedTo(out);
+        out.write(ByteBuffer.allocate(1 + Integer.BYTES)
+                .put((byte) TOTALS)
+                .putInt(state.getSerializedSize())
+                .array());
+        state.writeTo(out);
     }
 
     static Content read(InputStream source) throws IOException {
@@ -70,12 +74,13 @@ final class TableFormat {
         return content;
     }
 
-    private static TaskState readTotals(InputStream in) throws IOException {
-        TaskState state = TaskState.parseDelimitedFrom(in);
-        if (state == null) {
-            throw new EOFException("The timer table is malformed: its totals are missing.");
+    private static TaskState readTotals(DataInputStream in) throws IOException {
+        int length = count(in, Integer.MAX_VALUE);
+        byte[] state = in.readNBytes(length);
+        if (state.length < length) {
+            throw new EOFException("The timer table is malformed: its totals are truncated.");
         }
-        return state;
+        return TaskState.parseFrom(state);
     }
 
     private static List<TimerRow> readRows(DataInputStream in) throws IOException {
