@@ -124,6 +124,10 @@ final class Claim {
         return submitted && alive() && System.nanoTime() - renewedAt >= Math.min(ttlNanos / 4, MAX_RENEWAL_INTERVAL);
     }
 
+    synchronized boolean isQueuedFor(String lock) {
+        return name.equals(lock) && submitted && alive();
+    }
+
     synchronized boolean needsRelease() {
         return submitted && !alive();
     }

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,6 +51,7 @@ final class LockClient implements AutoCloseable {
     private final LockTable table;
     private final Claims claims;
     private final RaftNode node;
+    private final BooleanSupplier mayWait;
     private final LeaseRenewal renewal;
     private final LocalQueues queues = new LocalQueues();
     private final OpenLeases leases = new OpenLeases();
@@ -59,6 +61,12 @@ final class LockClient implements AutoCloseable {
     private volatile boolean stopping;
 
     LockClient(LockTable table, Claims claims, RaftNode node) {
+        this(table, claims, node, () -> true);
+    }
+
+    /** @param mayWait false on a thread that is inside a command or query, where waiting would block the release */
+    LockClient(LockTable table, Claims claims, RaftNode node, BooleanSupplier mayWait) {
+        this.mayWait = mayWait;
         this.table = table;
         this.claims = claims;
         this.node = node;
@@ -119,36 +127,37 @@ final class LockClient implements AutoCloseable {
         }
 
         private @Nullable Claim waitIn(Place place) throws InterruptedException {
-            if (stopping || !place.awaitAdmission(0)) {
-                // The command also rejects a caller that must not wait, such as a query, or one without a quorum.
+            if (stopping || !mayWait.getAsBoolean()) {
+                // Inside a command or query, this throws.
                 Claim claim = attempt(false);
                 if (claim != null) {
                     return claim;
                 }
                 checkNotStopping();
-                if (!place.awaitAdmission(left())) {
-                    return null;
-                }
             }
-            Claim claim = attempt(true);
+            if (!place.awaitAdmission(left())) {
+                return null;
+            }
+            Claim claim = enqueue();
             while (claim == null && left() > 0) {
                 checkNotStopping();
-                claim = rejoin();
+                // A waiter whose lease has run out joins the end of the queue again.
+                claim = enqueue();
             }
             return claim;
         }
 
-        /** A waiter whose lease has run out joins the end of the queue again. */
-        private @Nullable Claim rejoin() throws InterruptedException {
+        private @Nullable Claim enqueue() throws InterruptedException {
             try {
                 return attempt(true);
             } catch (NoLeaderException | OutcomeUnknownException unreachable) {
-                // Otherwise the callers behind it would find this out a few at a time.
-                queues.fail(
-                        name,
-                        lock -> new NoLeaderException(
-                                "Lock '" + Arguments.printable(lock)
-                                        + "' was not acquired: the cluster has not answered for a whole lease. Check that it has a quorum."));
+                if (left() > 0 && claims.stream().noneMatch(claim -> claim.isQueuedFor(name))) {
+                    // Otherwise the callers that wait on this member would find this out a few at a time.
+                    queues.fail(
+                            name,
+                            lock -> new NoLeaderException("Lock '" + Arguments.printable(lock)
+                                    + "' was not acquired: the cluster does not answer. Check that it has a quorum."));
+                }
                 throw unreachable;
             }
         }

@@ -9,6 +9,8 @@ import io.raftify.autoconfigure.RaftifyMetricsAutoConfiguration;
 import io.raftify.node.ClusterClock;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.ReplicatedStateMachine;
+import io.raftify.replication.StateWatch;
+import java.time.Duration;
 import java.util.Locale;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.springframework.beans.factory.BeanFactory;
@@ -106,8 +108,18 @@ public final class RaftifyCoordinationAutoConfiguration {
     }
 
     @Bean
-    LockClient raftifyLockClient(LockTable table, Claims claims, RaftNode node) {
-        return new LockClient(table, claims, node);
+    LockClient raftifyLockClient(LockTable table, Claims claims, RaftNode node, StateWatch raftStateWatch) {
+        return new LockClient(table, claims, node, () -> mayWait(raftStateWatch));
+    }
+
+    /** The condition holds at once, so this only runs the check of the calling thread. */
+    private static boolean mayWait(StateWatch watch) {
+        try {
+            var unused = watch.until(() -> true, done -> true, Duration.ZERO);
+            return true;
+        } catch (IllegalStateException insideCommandOrQuery) {
+            return false;
+        }
     }
 
     @Bean

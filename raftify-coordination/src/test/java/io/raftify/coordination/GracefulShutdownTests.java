@@ -33,7 +33,7 @@ import org.springframework.boot.web.servlet.ServletRegistrationBean;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
 
-@Tag("extended")
+@Tag("slow")
 class GracefulShutdownTests {
 
     private static final Duration HOUR = Duration.ofHours(1);

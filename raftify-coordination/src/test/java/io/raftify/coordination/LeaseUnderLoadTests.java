@@ -190,6 +190,23 @@ class LeaseUnderLoadTests {
         leases.add(acquire(cluster.awaitLeader(), name));
     }
 
+    @Test
+    void callersThatWaitOnTheirMemberFailTogetherWithoutAQuorum() throws Exception {
+        RaftClusterNode isolated = cluster.follower();
+        cluster.cut(isolated);
+        List<Future<Lease>> callers = new ArrayList<>();
+        for (int i = 0; i < 10 * LocalQueues.MAX_ADMITTED; i++) {
+            callers.add(threads.submit(() -> acquire(isolated, name)));
+        }
+
+        for (Future<Lease> caller : callers) {
+            assertThatThrownBy(caller::get).hasCauseInstanceOf(RaftException.class);
+        }
+        assertThat(callers)
+                .anySatisfy(
+                        caller -> assertThatThrownBy(caller::get).hasMessageContaining("the cluster does not answer"));
+    }
+
     private static void flood(Workload workload, AtomicInteger rejections) {
         while (!Thread.currentThread().isInterrupted()) {
             var unused = workload.work().whenComplete((result, failure) -> {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.raftify.node.RaftException;
+import io.raftify.replication.StateWatch;
 import io.raftify.test.RaftCluster;
 import io.raftify.test.RaftClusterNode;
 import io.raftify.test.RaftClusterTest;
@@ -115,6 +116,11 @@ class LockWaitTests {
         awaitTickets(1 + 32);
         assertThat(busy.bean(RaftLocks.class).acquire(name, MINUTE, Duration.ofMillis(50)))
                 .isEmpty();
+        assertThatThrownBy(() -> busy.bean(StateWatch.class)
+                        .until(() -> takeTurn(busy, turns), turn -> true, MINUTE)
+                        .join())
+                .as("a caller that must not wait")
+                .hasCauseInstanceOf(IllegalStateException.class);
         Future<Integer> latecomer = threads.submit(() -> takeTurn(other, turns));
         awaitTickets(2 + 32);
 
