@@ -43,6 +43,7 @@ class ManyBucketsTests {
                 threads.shutdownNow();
             }
         });
+        assertThat(data.resolve("tables")).isNotEmptyDirectory();
         member.run(restarted -> {
             RaftProxyManager buckets = restarted.getBean(RaftProxyManager.class);
             for (String customer : List.of("customer-0", "customer-100000")) {
