@@ -201,13 +201,58 @@ groups:
           runbook_url: docs/troubleshooting.md#idempotency-keys-are-evicted
 
       - alert: RaftifyTimersOverdue
-        expr: min by (namespace, job, task) (raftify_timers_overdue_seconds) > 60
+        expr: min by (namespace, job, task) (raftify_timers_overdue_seconds unless raftify_timers_recurring == 1) > 60
         for: 5m
         labels:
           severity: warning
         annotations:
           summary: "The task {{ $labels.task }} of {{ $labels.job }} is over a minute late."
           runbook_url: docs/troubleshooting.md#timers-are-overdue
+
+      - alert: RaftifyRecurringTaskOverdue
+        expr: min by (namespace, job, task) (raftify_timers_overdue_seconds and raftify_timers_recurring == 1) > 60
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A run of the recurring task {{ $labels.task }} of {{ $labels.job }} is over a minute late."
+          runbook_url: docs/troubleshooting.md#a-recurring-task-is-overdue
+
+      - alert: RaftifyRecurringEffectFailing
+        expr: sum by (namespace, job, task) (increase(raftify_timers_failures_total{kind="effect"}[15m])) > 0 and sum by (namespace, job, task) (increase(raftify_timers_completed_total[15m])) == 0 and max by (namespace, job, task) (raftify_timers_recurring) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The recurring effect {{ $labels.task }} of {{ $labels.job }} fails, and has not succeeded for 15 minutes."
+          runbook_url: docs/troubleshooting.md#a-recurring-effect-keeps-failing
+
+      - alert: RaftifyTimersThrowing
+        expr: sum by (namespace, job, task) (increase(raftify_timers_failures_total{kind="timer"}[15m])) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The timer {{ $labels.task }} of {{ $labels.job }} has thrown an exception, and does not run again for that key."
+          runbook_url: docs/troubleshooting.md#timers-throw-exceptions
+
+      - alert: RaftifyDeadLetters
+        expr: max by (namespace, job, task) (raftify_timers_dead_letters) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The effect {{ $labels.task }} of {{ $labels.job }} has dead letters, which wait for an operator."
+          runbook_url: docs/troubleshooting.md#effects-became-dead-letters
+
+      - alert: RaftifyEffectsStuck
+        expr: raftify_timers_stuck > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The effect {{ $labels.task }} blocks threads of {{ $labels.instance }} beyond its timeout."
+          runbook_url: docs/troubleshooting.md#effects-are-stuck
 
       - alert: RaftifyLocksLost
         expr: sum by (namespace, job, cause) (increase(raftify_locks_lost_total{cause!="shutdown"}[15m])) > 0

@@ -371,6 +371,8 @@ tests:
     input_series:
       - series: 'raftify_timers_overdue_seconds{job="shop",instance="a",task="expire"}'
         values: 0x29 60+60x30
+      - series: 'raftify_timers_recurring{job="shop",instance="a",task="expire"}'
+        values: 0x60
     promql_expr_test:
       - expr: count_over_time(ALERTS{alertstate="firing"}[30m])
         eval_time: 29m
@@ -379,6 +381,103 @@ tests:
         eval_time: 55m
         exp_samples:
           - labels: '{alertname="RaftifyTimersOverdue",job="shop"}'
+            value: 1
+
+  - name: RaftifyRecurringTaskOverdue
+    interval: 1m
+    input_series:
+      - series: 'raftify_timers_overdue_seconds{job="shop",instance="a",task="report",kind="effect"}'
+        values: 0x29 60+60x30
+      - series: 'raftify_timers_recurring{job="shop",instance="a",task="report",kind="effect"}'
+        values: 1x60
+      - series: 'raftify_timers_overdue_seconds{job="shop",instance="b",task="report",kind="effect"}'
+        values: 0+60x60
+      - series: 'raftify_timers_recurring{job="shop",instance="b",task="report",kind="effect"}'
+        values: 1x60
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 55m
+        exp_samples:
+          - labels: '{alertname="RaftifyRecurringTaskOverdue",job="shop"}'
+            value: 1
+
+  - name: RaftifyRecurringEffectFailing
+    interval: 1m
+    input_series:
+      - series: 'raftify_timers_failures_total{job="shop",instance="a",task="report",kind="effect"}'
+        values: 0+1x60
+      - series: 'raftify_timers_completed_total{job="shop",instance="a",task="report",kind="effect"}'
+        values: 0+1x29 29x30
+      - series: 'raftify_timers_recurring{job="shop",instance="a",task="report",kind="effect"}'
+        values: 1x60
+      - series: 'raftify_timers_completed_total{job="shop",instance="b",task="report",kind="effect"}'
+        values: 0x60
+      - series: 'raftify_timers_failures_total{job="shop",instance="a",task="send",kind="effect"}'
+        values: 0+1x60
+      - series: 'raftify_timers_completed_total{job="shop",instance="a",task="send",kind="effect"}'
+        values: 0x60
+      - series: 'raftify_timers_recurring{job="shop",instance="a",task="send",kind="effect"}'
+        values: 0x60
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 55m
+        exp_samples:
+          - labels: '{alertname="RaftifyRecurringEffectFailing",job="shop"}'
+            value: 1
+
+  - name: RaftifyTimersThrowing
+    interval: 1m
+    input_series:
+      - series: 'raftify_timers_failures_total{job="shop",instance="a",task="expire",kind="timer"}'
+        values: 0x49 1x10
+      - series: 'raftify_timers_failures_total{job="shop",instance="a",task="send",kind="effect"}'
+        values: 0+1x60
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 55m
+        exp_samples:
+          - labels: '{alertname="RaftifyTimersThrowing",job="shop"}'
+            value: 1
+
+  - name: RaftifyDeadLetters
+    interval: 1m
+    input_series:
+      - series: 'raftify_timers_dead_letters{job="shop",instance="a",task="send",kind="effect"}'
+        values: 0x29 1x30
+      - series: 'raftify_timers_dead_letters{job="shop",instance="b",task="send",kind="effect"}'
+        values: 0x29 1x30
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 55m
+        exp_samples:
+          - labels: '{alertname="RaftifyDeadLetters",job="shop"}'
+            value: 1
+
+  - name: RaftifyEffectsStuck
+    interval: 1m
+    input_series:
+      - series: 'raftify_timers_stuck{job="shop",instance="a",task="send",kind="effect"}'
+        values: 0x9 1x2 0x16 2x30
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 55m
+        exp_samples:
+          - labels: '{alertname="RaftifyEffectsStuck",job="shop"}'
             value: 1
 
   - name: RaftifyLocksLost

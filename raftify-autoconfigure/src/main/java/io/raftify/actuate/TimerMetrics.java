@@ -29,7 +29,7 @@ public final class TimerMetrics {
         Tags tags = Tags.of("task", task, "kind", kind);
         gauge("raftify.timers.pending", "Timers or effects that are scheduled and not finished", tags, pending);
         TimeGauge.builder("raftify.timers.overdue", overdueMillis::getAsLong, TimeUnit.MILLISECONDS)
-                .description("How long ago the earliest pending timer or effect was due")
+                .description("How long ago the earliest pending timer or effect, or the next recurring run, was due")
                 .tags(tags)
                 .register(registry);
         counter(
@@ -42,6 +42,15 @@ public final class TimerMetrics {
                 "Timers and effect attempts that failed while this member led",
                 tags,
                 failures);
+    }
+
+    /** Registers the meters of one task's dead letters, stuck attempts and schedule. */
+    public void taskDetails(
+            String task, String kind, LongSupplier deadLetters, LongSupplier stuck, LongSupplier recurring) {
+        Tags tags = Tags.of("task", task, "kind", kind);
+        gauge("raftify.timers.dead.letters", "Effects that have used up their attempts", tags, deadLetters);
+        gauge("raftify.timers.stuck", "Attempts on this member that still run after their timeout", tags, stuck);
+        gauge("raftify.timers.recurring", "1 if the task has a schedule", tags, recurring);
     }
 
     /** Registers the meters of events and waiters. */

@@ -9,6 +9,9 @@ import io.raftify.replication.EventDelivery;
 import io.raftify.replication.PendingTimers;
 import java.util.Comparator;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -36,8 +39,8 @@ public final class RaftifyTimersAutoConfiguration {
         @Bean
         @ConditionalOnMissingBean
         @ConditionalOnAvailableEndpoint
-        TimersEndpoint raftTimersEndpoint(PendingTimers timers, ApplicationContext context) {
-            return new TimersEndpoint(timers, OperatorCheck.of(context));
+        TimersEndpoint raftTimersEndpoint(PendingTimers timers, RaftNode node, ApplicationContext context) {
+            return new TimersEndpoint(timers, OperatorCheck.of(context), new TimerActions(timers, node, context));
         }
     }
 
@@ -58,9 +61,28 @@ public final class RaftifyTimersAutoConfiguration {
                             health.withDetail("oldestTask", oldest.task())
                                     .withDetail("overdueMillis", oldest.overdueMillis());
                         }
+                        addPerTask(health, "deadLetters", timers, PendingTimers.TaskDetails::deadLetters);
+                        addPerTask(health, "stuck", timers, PendingTimers.TaskDetails::stuck);
                         return health.build();
                     })
                     .orElse(null);
+        }
+
+        private static void addPerTask(
+                Health.Builder health,
+                String name,
+                PendingTimers timers,
+                ToLongFunction<PendingTimers.TaskDetails> count) {
+            Map<String, Long> counts = new TreeMap<>();
+            for (PendingTimers.Task task : timers.tasks()) {
+                long value = count.applyAsLong(timers.details(task.task()));
+                if (value > 0) {
+                    counts.put(task.task(), value);
+                }
+            }
+            if (!counts.isEmpty()) {
+                health.withDetail(name, counts);
+            }
         }
     }
 
@@ -81,13 +103,20 @@ public final class RaftifyTimersAutoConfiguration {
                 metrics.events(events::queued, events::dropped, events::failures, events::waiters);
                 for (PendingTimers.Task task : timers.tasks()) {
                     String name = task.task();
+                    String kind = task.kind().name().toLowerCase(Locale.ROOT);
                     metrics.task(
                             name,
-                            task.kind().name().toLowerCase(Locale.ROOT),
+                            kind,
                             () -> timers.task(name).pending(),
                             () -> timers.task(name).overdueMillis(),
                             () -> timers.task(name).completed(),
                             () -> timers.task(name).failures());
+                    metrics.taskDetails(
+                            name,
+                            kind,
+                            () -> timers.details(name).deadLetters(),
+                            () -> timers.details(name).stuck(),
+                            () -> timers.details(name).schedule() == null ? 0 : 1);
                 }
             };
         }

@@ -203,9 +203,10 @@ function showTimers({tasks}) {
     action: "Search the leader's log for this task. Its handler may be failing or blocked.",
     runbook: 'Timers are overdue',
   }));
-  showFirst('timers', tasks.length, ['Task', 'Kind', 'Pending', 'Overdue by'],
+  showFirst('timers', tasks.length, ['Task', 'Kind', 'Pending', 'Dead letters', 'Overdue by', 'Next run'],
     tasks.toSorted((one, other) => other.overdueMillis - one.overdueMillis)
-      .map(task => [task.task, task.kind.toLowerCase(), whole(task.pending), task.overdueMillis > 0 ? duration(task.overdueMillis) : NONE]),
+      .map(task => [task.task, task.kind.toLowerCase(), whole(task.pending), task.deadLetters > 0 ? whole(task.deadLetters) : NONE,
+        task.overdueMillis > 0 ? duration(task.overdueMillis) : NONE, task.nextRun ? new Date(task.nextRun).toLocaleString() : NONE]),
     'The application has no timers.');
 }
 

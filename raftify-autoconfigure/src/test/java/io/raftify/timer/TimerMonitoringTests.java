@@ -10,7 +10,6 @@ import io.raftify.annotation.CommandContext;
 import io.raftify.annotation.LeaderEffect;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedState;
-import io.raftify.replication.PendingTimers;
 import io.raftify.replication.ReplicatedBeans;
 import io.raftify.replication.ReplicatedStateMachine;
 import io.raftify.replication.ReplicationConfiguration;
@@ -100,10 +99,10 @@ class TimerMonitoringTests {
                     .containsEntry("oldestTask", "send");
             TimersEndpoint endpoint = context.getBean(TimersEndpoint.class);
             assertThat(endpoint.timers(SecurityContext.NONE, null, null).timers())
-                    .map(PendingTimers.Row::key)
+                    .map(TimersEndpoint.RowDescriptor::key)
                     .containsExactly("request 1");
             assertThat(endpoint.timers(new Anonymous(), null, null).timers())
-                    .map(PendingTimers.Row::key)
+                    .map(TimersEndpoint.RowDescriptor::key)
                     .containsExactly("******");
             assertThatThrownBy(() -> endpoint.timers(SecurityContext.NONE, null, -1))
                     .isInstanceOf(InvalidEndpointRequestException.class);

@@ -28,13 +28,16 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.json.JsonWriteFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The actuator endpoint of one member. */
 final class Member {
 
-    private static final JsonMapper JSON = new JsonMapper();
+    /** Escapes, because UTF-8 would turn half of a surrogate pair into a question mark, and so name another key. */
+    private static final JsonMapper JSON =
+            JsonMapper.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build();
 
     /** Longer than the endpoint takes for one request. */
     private static final Duration PATIENCE = Duration.ofSeconds(30);

@@ -103,7 +103,7 @@ public final class Raftify {
             @Override
             public ParseResult parseArgs(String... arguments) {
                 try {
-                    return super.parseArgs(arguments);
+                    return super.parseArgs(TimerKey.withoutFileExpansion(arguments));
                 } catch (InitializationException unreadable) {
                     throw new ParameterException(this, unreadable.getMessage(), unreadable);
                 }

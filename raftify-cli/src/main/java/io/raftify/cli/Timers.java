@@ -7,22 +7,36 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 
 /** The {@code timers} subcommand. */
 @Command(
         name = "timers",
-        description = "Lists pending timers and effects, earliest first. Ask the leader to see failed attempts.")
+        description = "Lists pending timers and effects, earliest first, or dead letters.",
+        subcommands = {TimerChange.RetryRows.class, TimerChange.CancelRows.class})
 final class Timers extends Subcommand {
 
     private static final int MAX_LIMIT = 1_000;
 
+    @Spec
+    private @Nullable CommandSpec command;
+
     @Option(names = "--task", description = "Lists only this task.")
     private @Nullable String task;
+
+    @Option(names = "--dead", description = "Lists the dead letters: effects that have used up their attempts.")
+    private boolean dead;
+
+    @Mixin
+    private TimerKey keyOptions = new TimerKey();
 
     @Option(
             names = {"-n", "--limit"},
@@ -37,51 +51,107 @@ final class Timers extends Subcommand {
                     CommandLine.ExitCode.USAGE,
                     "--limit must be between 0 and " + MAX_LIMIT + ", but is " + limit + ".");
         }
-        Member endpoint = cli.member().endpoint("rafttimers");
-        JsonNode answer = endpoint.get("?limit=" + limit + filter(endpoint));
-        cli.print(answer, () -> show(answer, cli.out()));
+        String key = keyOptions.value();
+        if (dead && key != null) {
+            throw new Failure(CommandLine.ExitCode.USAGE, "Leave out --dead: --key also finds a dead letter.");
+        }
+        String view = key != null ? "/find?key=" + encode(key) : (dead ? "/dead" : "") + "?limit=" + limit;
+        JsonNode answer = checkedEndpoint(cli, task, dead || key != null)
+                .get(view + (task == null ? "" : "&task=" + encode(task)));
+        cli.print(answer, () -> show(answer, key != null, cli.out()));
     }
 
-    /** Checks the task here, because Spring Boot hides the reason for a rejected request by default. */
-    private String filter(Member endpoint) {
-        if (task == null) {
-            return "";
+    /** Whether the command line has options of this command, other than the global ones. */
+    boolean hasOptions() {
+        // Picocli does not report an option with a parameter consumer as matched.
+        return keyOptions.value() != null
+                || Objects.requireNonNull(command, "set by picocli")
+                        .commandLine()
+                        .getParseResult()
+                        .matchedOptions()
+                        .stream()
+                        .anyMatch(option -> !option.inherited());
+    }
+
+    /**
+     * Returns the endpoint. Checks the task here, because Spring Boot hides the reason for a rejected request by default.
+     *
+     * @param needsDeadLetters whether the request is unknown to preview 3
+     */
+    static Member checkedEndpoint(Raftify cli, @Nullable String task, boolean needsDeadLetters) {
+        Member endpoint = cli.member().endpoint("rafttimers");
+        if (task == null && !needsDeadLetters) {
+            return endpoint;
         }
-        List<String> known = endpoint.get("?limit=0").path("tasks").findValuesAsString("task");
-        if (!known.contains(task)) {
+        JsonNode summary = endpoint.get("?limit=0");
+        List<String> known = summary.path("tasks").findValuesAsString("task");
+        if (task != null && !known.contains(task)) {
             throw new Failure(Failure.REFUSED, "There is no task '" + task + "'. Known tasks: " + known);
         }
-        return "&task=" + URLEncoder.encode(task, StandardCharsets.UTF_8);
+        if (needsDeadLetters && !summary.has("deadLetters")) {
+            throw new Failure(
+                    Failure.REFUSED,
+                    "This member runs a version of raftify that can only list pending timers and effects. Upgrade the member.");
+        }
+        return endpoint;
     }
 
-    private static void show(JsonNode answer, PrintWriter out) {
+    private static String encode(String text) {
+        if (!StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
+            throw new Failure(
+                    CommandLine.ExitCode.USAGE,
+                    "Text with half of a surrogate pair cannot be looked up. It can be listed, retried and cancelled.");
+        }
+        return URLEncoder.encode(text, StandardCharsets.UTF_8);
+    }
+
+    private void show(JsonNode answer, boolean byKey, PrintWriter out) {
         if (answer.path("tasks").isEmpty()) {
             out.println("The application has no @ReplicatedTimer or @LeaderEffect.");
             return;
         }
-        Table tasks = new Table("TASK", "KIND", "PENDING", "OVERDUE");
-        for (JsonNode each : answer.path("tasks")) {
-            tasks.row(
+        showTasks(answer.path("tasks"), out);
+        out.println();
+        JsonNode rows = answer.path("timers");
+        if (!rows.isEmpty()) {
+            showRows(rows, out);
+        }
+        String count = byKey
+                ? "Found " + rows.size() + " with this key"
+                : "Listed " + rows.size() + " of "
+                        + (dead ? text(answer, "deadLetters") + " dead letters" : text(answer, "pending"));
+        out.println(count + ". Cluster time: " + text(answer, "time"));
+    }
+
+    private static void showTasks(JsonNode tasks, PrintWriter out) {
+        Table table = new Table("TASK", "KIND", "PENDING", "OVERDUE", "DEAD", "STUCK", "NEXT RUN", "SCHEDULE");
+        for (JsonNode each : tasks) {
+            table.row(
                     text(each, "task"),
                     text(each, "kind").toLowerCase(Locale.ROOT),
                     text(each, "pending"),
-                    text(each, "overdueMillis") + " ms");
+                    text(each, "overdueMillis") + " ms",
+                    text(each, "deadLetters"),
+                    text(each, "stuck"),
+                    text(each, "nextRun"),
+                    text(each, "schedule"));
         }
-        tasks.print(out);
-        out.println();
-        if (!answer.path("timers").isEmpty()) {
-            Table rows = new Table("DUE", "TASK", "FAILURES", "KEY");
-            for (JsonNode each : answer.path("timers")) {
-                // Quoted as JSON: a key can be empty or contain line breaks.
-                rows.row(
-                        text(each, "due"),
-                        text(each, "task"),
-                        text(each, "failures"),
-                        each.path("key").toString());
-            }
-            rows.print(out);
+        table.print(out);
+    }
+
+    private static void showRows(JsonNode rows, PrintWriter out) {
+        Table table = new Table("DUE", "TASK", "FAILURES", "KEY", "NEXT ATTEMPT", "ID", "LAST ERROR");
+        for (JsonNode each : rows) {
+            table.row(
+                    text(each, "due"),
+                    text(each, "task"),
+                    text(each, "failures"),
+                    // Quoted as JSON: a key can be empty or contain line breaks.
+                    each.path("key").toString(),
+                    each.path("dead").asBoolean(false) ? "dead letter" : text(each, "nextAttempt"),
+                    text(each, "id"),
+                    text(each, "lastError"));
         }
-        out.println("Listed " + answer.path("timers").size() + " of " + text(answer, "pending") + ". Cluster time: "
-                + text(answer, "time"));
+        table.print(out);
     }
 }

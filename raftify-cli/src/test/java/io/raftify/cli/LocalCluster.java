@@ -66,6 +66,7 @@ final class LocalCluster implements AutoCloseable {
         members.values().stream()
                 .map(member -> member.exceptionally(failed -> null).join())
                 .filter(Objects::nonNull)
+                .filter(ConfigurableApplicationContext::isActive)
                 .collect(Collectors.partitioningBy(
                         member -> member.getBean(RaftNode.class).status().leading()))
                 .values()

@@ -1,0 +1,131 @@
+package io.raftify.timer;
+
+import io.raftify.node.ProposalRejectedException;
+import io.raftify.node.RaftException;
+import io.raftify.node.RaftNode;
+import io.raftify.replication.PendingTimers;
+import java.security.Principal;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.actuate.audit.listener.AuditApplicationEvent;
+import org.springframework.boot.actuate.endpoint.Access;
+import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationEventPublisher;
+
+/** Validates, performs and audits the write operations of {@link TimersEndpoint}. */
+final class TimerActions {
+
+    private static final Logger log = LoggerFactory.getLogger(TimerActions.class);
+    private static final String ACCESS = "management.endpoint.rafttimers.access";
+    private static final int FORMAT_LEVEL = 3;
+
+    /** No row has a longer key. Bounds what a request can put into the audit trail. */
+    private static final int MAX_KEY_LENGTH = 256;
+
+    private final PendingTimers timers;
+    private final RaftNode node;
+    private final ApplicationEventPublisher events;
+    private final boolean enabled;
+
+    TimerActions(PendingTimers timers, RaftNode node, ApplicationContext context) {
+        this.timers = timers;
+        this.node = node;
+        this.events = context;
+        // The endpoint was released without writes, so 'enabled' and the settings for all endpoints are no consent to
+        // them.
+        this.enabled =
+                Binder.get(context.getEnvironment()).bind(ACCESS, Access.class).orElse(Access.READ_ONLY)
+                        == Access.UNRESTRICTED;
+    }
+
+    WebEndpointResponse<Object> perform(
+            @Nullable Principal principal,
+            String action,
+            @Nullable String task,
+            @Nullable String key,
+            boolean allDead) {
+        if (!enabled) {
+            return problem(404, "Nothing was changed: the endpoint is read-only. Set " + ACCESS + "=unrestricted.");
+        }
+        if (!List.of("retry", "cancel").contains(action) || task == null || allDead == (key != null)) {
+            return problem(
+                    400,
+                    "The request is invalid. Post a 'task', and either a 'key' or 'allDead': true, to rafttimers/retry or rafttimers/cancel.");
+        }
+        if (key != null && key.length() > MAX_KEY_LENGTH) {
+            return problem(400, "The key is too long to belong to a timer or effect. Post a listed key.");
+        }
+        List<String> known =
+                timers.tasks().stream().map(PendingTimers.Task::task).toList();
+        if (!known.contains(task)) {
+            return problem(400, "There is no task '" + task + "'. Known tasks: " + known);
+        }
+        String operator = principal == null ? "anonymous" : principal.getName();
+        Map<String, Object> audit = new TreeMap<>(Map.of("task", task));
+        audit.put("action", action.toUpperCase(Locale.ROOT) + (key == null ? "_DEAD_LETTERS" : "_TIMER"));
+        if (key != null) {
+            audit.put("key", key);
+        }
+        boolean retry = action.equals("retry");
+        WebEndpointResponse<Object> response;
+        try {
+            long changed = change(retry, task, key);
+            audit.put("changed", changed);
+            if (changed > 0) {
+                log.warn(
+                        "Operator {} {} {} of the task '{}'",
+                        printable(operator),
+                        retry ? "retried" : "cancelled",
+                        key == null ? changed + " dead letters" : "the key '" + printable(key) + "'",
+                        task);
+            }
+            response = changed > 0 || key == null
+                    ? new WebEndpointResponse<>(Map.of("changed", changed))
+                    : notFound(retry, task);
+        } catch (RaftException failure) {
+            response = failed(failure);
+        }
+        audit.put("status", response.getStatus());
+        events.publishEvent(new AuditApplicationEvent(operator, "RAFT_OPERATION", audit));
+        return response;
+    }
+
+    private long change(boolean retry, String task, @Nullable String key) {
+        if (key == null) {
+            return retry ? timers.retryDeadLetters(task) : timers.cancelDeadLetters(task);
+        }
+        return (retry ? timers.retry(task, key) : timers.cancel(task, key)) ? 1 : 0;
+    }
+
+    private static WebEndpointResponse<Object> notFound(boolean retry, String task) {
+        return problem(
+                409,
+                "Nothing was changed: the task '" + task + "' has no "
+                        + (retry ? "failed effect" : "timer, effect or dead letter")
+                        + " with this key. List the timers again.");
+    }
+
+    /** Any other rejection is no proof that nothing changed: many dead letters take several commands. */
+    private WebEndpointResponse<Object> failed(RaftException failure) {
+        return failure instanceof ProposalRejectedException && node.formatLevel() < FORMAT_LEVEL
+                ? problem(409, String.valueOf(failure.getMessage()))
+                : problem(
+                        503,
+                        "The change is not confirmed. List the timers before you repeat it. " + failure.getMessage());
+    }
+
+    private static String printable(String text) {
+        return text.replaceAll("[\\p{Cc}\\p{Cs}]", "?");
+    }
+
+    static WebEndpointResponse<Object> problem(int status, String detail) {
+        return new WebEndpointResponse<>(Map.of("detail", detail), status);
+    }
+}
