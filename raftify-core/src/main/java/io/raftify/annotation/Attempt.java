@@ -1,19 +1,44 @@
 package io.raftify.annotation;
 
 /**
- * One run of a {@link LeaderEffect}.
+ * One run of a {@link LeaderEffect}. Its {@link #position()} and {@link #number()} are not components, so {@code equals} and JSON leave them
+ * out.
  *
  * @param id a UUID that is the same for all attempts of one scheduled effect, on every member; the receiver can deduplicate by it
- * @param term the term of the leader that runs this attempt
- * @param position greater for each later effect of the same key, and of the same task if that is {@linkplain LeaderEffect#ordered
- *     ordered}. A receiver that ignores every position up to the last one that it accepted thereby fences a former leader. It needs
- *     64 bits. From format level 3 on, all attempts of an effect have the same position until an operator retries its dead letter
- * @param number 1 for the first attempt, and one more after each recorded failure
+ * @param term the term of the leader that runs this attempt, usable as a fencing token
  */
-public record Attempt(String id, long term, long position, int number) {
+public record Attempt(String id, long term) {
 
-    /** A first attempt at position 0. */
-    public Attempt(String id, long term) {
-        this(id, term, 0, 1);
+    /**
+     * Creates an attempt with a position and a number, as a unit test of an effect needs.
+     *
+     * @since 0.1.0
+     */
+    public static Attempt of(String id, long term, long position, int number) {
+        Attempt attempt = new Attempt(id, term);
+        AttemptDetails.attach(attempt, position, number);
+        return attempt;
+    }
+
+    /**
+     * Greater for each later effect of the same key, and of the same task if that is {@linkplain LeaderEffect#ordered ordered}. A receiver
+     * that ignores every position up to the last one that it accepted thereby fences a former leader. From format level 3 on, all attempts
+     * of an effect have the same position, until an operator retries its dead letter.
+     *
+     * @throws IllegalStateException if this attempt was created by the constructor
+     * @since 0.1.0
+     */
+    public long position() {
+        return AttemptDetails.of(this).position();
+    }
+
+    /**
+     * Counts the attempts of one effect: 1 for the first, and one more after each recorded failure.
+     *
+     * @throws IllegalStateException if this attempt was created by the constructor
+     * @since 0.1.0
+     */
+    public int number() {
+        return AttemptDetails.of(this).number();
     }
 }

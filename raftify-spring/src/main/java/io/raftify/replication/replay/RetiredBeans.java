@@ -6,6 +6,7 @@ import io.raftify.replication.RetiredBean;
 import io.raftify.replication.model.CheckedBean;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.outcome.BusinessExceptions;
+import io.raftify.replication.upgrade.AppliedCommands.Applied;
 import io.raftify.replication.wire.CommandEnvelope;
 import io.raftify.replication.wire.CommandOutcome;
 import java.util.Collection;
@@ -48,6 +49,10 @@ public record RetiredBeans(List<RetiredBean> all) {
     }
 
     private static boolean skips(RetiredBean retired, String command) {
+        // The leader of the previous version writes the entries of its recurring tasks until it is replaced.
+        if (retired.bean().equals(Applied.TIMER_TABLE) && command.startsWith(Applied.TIMER_COMMANDS)) {
+            return true;
+        }
         String prefix = retired.commandPrefix();
         return prefix != null && command.startsWith(prefix);
     }

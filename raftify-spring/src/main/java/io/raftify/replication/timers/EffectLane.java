@@ -124,7 +124,7 @@ final class EffectLane {
             long position = onDisk ? row.position() : TimerTable.positionOf(term, row.index());
             Duration interruptAfter = effect.timeout().multipliedBy(catchesInterrupts && number > 1 ? PATIENCE : 1);
             executor.run(
-                    effect, row.key(), new Attempt(row.id().toString(), term, position, number), interruptAfter, this);
+                    effect, row.key(), Attempt.of(row.id().toString(), term, position, number), interruptAfter, this);
         }
 
         @Override

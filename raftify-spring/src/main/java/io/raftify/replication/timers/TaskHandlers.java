@@ -15,6 +15,7 @@ import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.model.Signatures;
 import io.raftify.replication.state.BeanState;
 import io.raftify.replication.support.Declarations;
+import io.raftify.replication.upgrade.AppliedCommands.Applied;
 import io.raftify.replication.wire.Schedule;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
@@ -63,7 +64,7 @@ public final class TaskHandlers {
 
     private static ReplicatedMethod tableCommand(String name, Class<?>... parameters) {
         Method method = Objects.requireNonNull(ReflectionUtils.findMethod(TimerTable.class, name, parameters));
-        return Signatures.of("raftify.timers." + name, 1, null, false, TimerTable.BEAN, TimerTable.class, method);
+        return Signatures.of(Applied.TIMER_COMMANDS + name, 1, null, false, TimerTable.BEAN, TimerTable.class, method);
     }
 
     /** Whether the command is a timer, or one of the table's own. */

@@ -45,6 +45,9 @@ public final class AppliedCommands implements LibraryState {
         /** The name of the bean that holds timers and effects. */
         public static final String TIMER_TABLE = "raftifyTimers";
 
+        /** The prefix of that bean's commands. */
+        public static final String TIMER_COMMANDS = "raftify.timers.";
+
         private static final Comparator<Applied> ORDER = Comparator.comparing(Applied::command)
                 .thenComparing(Applied::version)
                 .thenComparing(Applied::codec)

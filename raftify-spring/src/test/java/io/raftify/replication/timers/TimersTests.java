@@ -24,6 +24,7 @@ import io.raftify.replication.admission.CommandAdmission;
 import io.raftify.testnode.SingleMemberNode;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -160,6 +161,37 @@ class TimersTests {
             });
             assertThat(context.getBean(PendingTimers.class).size()).isEqualTo(100_000);
             assertThat(context.getBean(SingleMemberNode.class).entries()).hasSize(2);
+        });
+    }
+
+    @Test
+    void atLevelThreeOnlyTheChangesOfOneCommandAreLimited() {
+        runner.run(context -> {
+            context.getBean(SingleMemberNode.class).setFormatLevel(3);
+            Script script = Script.with(
+                    context,
+                    command -> IntStream.rangeClosed(0, 200_000)
+                            .forEach(key -> command.schedule("ring", "k" + key, HOUR)));
+            assertThatThrownBy(() -> script.atomic(null)).hasMessageContaining("may change 200000");
+            assertThatThrownBy(() -> Script.run(context, command -> command.schedule("ring", "a", HOUR.negated())))
+                    .hasMessageContaining("delay of PT-1H");
+            assertThat(keys(context)).isEmpty();
+
+            Script.run(
+                    context,
+                    command -> IntStream.rangeClosed(0, 100_000)
+                            .forEach(key -> command.schedule("ring", "k" + key, HOUR)));
+            assertThat(context.getBean(PendingTimers.class).size()).isEqualTo(100_001);
+        });
+    }
+
+    @Test
+    void timersFireOldestFirstWithAnyKey() {
+        List<String> keys = List.of("z", "\ud800", "", "\0", "a");
+        runner.run(context -> {
+            context.getBean(SingleMemberNode.class).setFormatLevel(3);
+            Script.run(context, command -> keys.forEach(key -> command.scheduleAt("ring", key, Instant.EPOCH)));
+            eventually(() -> assertThat(context.getBean(Script.class).fired()).isEqualTo(keys));
         });
     }
 
