@@ -383,6 +383,26 @@ class TimerOperationsTests {
         }
     }
 
+    @Test
+    @Tag("slow")
+    void stoppedMemberAnswers503AndKeepsItsMeters() throws Exception {
+        try (WebMember member = start(List.of(), WRITABLE)) {
+            schedule(member, "send", "a", Duration.ZERO);
+            awaitDeadLetters(member, 1);
+            schedule(member, "send", "b", Duration.ofHours(1));
+
+            member.context().getBean(RaftNode.class).close();
+
+            for (String view : List.of("rafttimers", "rafttimers/dead", "rafttimers/find?key=a")) {
+                assertThat(get(member, view).statusCode()).as(view).isEqualTo(503);
+            }
+            assertThat(post(member, "retry", "{'task':'send','key':'a'}").statusCode())
+                    .isEqualTo(503);
+            assertThat(gauge(member, "raftify.timers.dead.letters", "task", "send"))
+                    .isOne();
+        }
+    }
+
     private WebMember start(List<Class<?>> more, String... arguments) {
         List<Class<?>> sources = new ArrayList<>(List.of(Outbox.class, Receiver.class));
         sources.addAll(more);
