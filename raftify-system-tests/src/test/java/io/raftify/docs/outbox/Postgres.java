@@ -1,0 +1,92 @@
+package io.raftify.docs.outbox;
+
+import static org.junit.jupiter.api.Assumptions.abort;
+
+import io.raftify.member.FreePorts;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.util.FileSystemUtils;
+
+/** A PostgreSQL server on loopback, with its data in a temporary directory. */
+final class Postgres {
+
+    /** PostgreSQL does not run as root. Its packages create this account. */
+    private static final String ACCOUNT = "postgres";
+
+    private static final boolean ROOT = "root".equals(System.getProperty("user.name"));
+
+    private final Path programs = findOrSkip();
+    private final int port = FreePorts.one();
+    private final String password = UUID.randomUUID().toString();
+    private final Path directory;
+    private final Path data;
+
+    Postgres() throws IOException {
+        directory = Files.createTempDirectory("raftify-postgres");
+        data = directory.resolve("data");
+    }
+
+    private static Path findOrSkip() {
+        // Debian keeps the server's programs outside the PATH.
+        Stream<File> debian = Stream.of(
+                        Objects.requireNonNullElse(new File("/usr/lib/postgresql").listFiles(), new File[0]))
+                .map(version -> new File(version, "bin"));
+        Stream<File> path = Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
+                .map(File::new);
+        return Stream.concat(debian, path)
+                .filter(bin -> new File(bin, "initdb").canExecute() && new File(bin, "postgres").canExecute())
+                .map(File::toPath)
+                .findFirst()
+                .orElseGet(() -> abort("The PostgreSQL server is not installed. Install the package postgresql."));
+    }
+
+    void create() throws IOException, InterruptedException {
+        Path passwordFile = Files.writeString(directory.resolve("password"), password);
+        if (ROOT) {
+            Programs.run(List.of("chown", "-R", ACCOUNT, directory.toString()));
+        }
+        run("initdb", "--no-sync", "--no-locale", "--username=shop", "--auth=password", "--pwfile=" + passwordFile);
+        start();
+    }
+
+    void start() throws IOException, InterruptedException {
+        String options = "-p " + port + " -c listen_addresses=127.0.0.1 -c unix_socket_directories=''";
+        run("pg_ctl", "start", "--wait", "--log=" + directory.resolve("log"), "-o", options);
+    }
+
+    /** Stops without a checkpoint, so the next start recovers as after a crash. */
+    void crash() throws IOException, InterruptedException {
+        run("pg_ctl", "stop", "--wait", "--mode=immediate");
+    }
+
+    void delete() throws IOException, InterruptedException {
+        if (Files.exists(data.resolve("postmaster.pid"))) {
+            crash();
+        }
+        FileSystemUtils.deleteRecursively(directory);
+    }
+
+    String url() {
+        return "jdbc:postgresql://127.0.0.1:" + port + "/postgres?user=shop&password=" + password;
+    }
+
+    JdbcClient jdbc() {
+        return JdbcClient.create(new DriverManagerDataSource(url()));
+    }
+
+    private void run(String program, String... arguments) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(ROOT ? List.of("runuser", "-u", ACCOUNT, "--") : List.of());
+        command.addAll(List.of(programs.resolve(program).toString(), "--pgdata=" + data));
+        command.addAll(List.of(arguments));
+        Programs.run(command);
+    }
+}
