@@ -19,14 +19,16 @@ final class BeanCluster implements Target, AutoCloseable {
     private final String name;
     private final Class<? extends Accounts> bean;
     private final Settings settings;
+    private final List<String> properties;
     private final List<String> addresses = new ArrayList<>();
     private final List<HostProcess> members = new ArrayList<>();
     private int entries;
 
-    BeanCluster(String name, Class<? extends Accounts> bean, Settings settings) {
+    BeanCluster(String name, Class<? extends Accounts> bean, Settings settings, String... properties) {
         this.name = name;
         this.bean = bean;
         this.settings = settings;
+        this.properties = List.of(properties);
     }
 
     void start(int size) throws Exception {
@@ -67,10 +69,15 @@ final class BeanCluster implements Target, AutoCloseable {
                 "--raftify.node-id=n" + index,
                 "--raftify.data-dir=" + directory(index),
                 "--raftify.cluster.join=" + join));
+        arguments.addAll(properties);
         for (int peer = 0; peer < addresses.size(); peer++) {
             arguments.add("--raftify.cluster.peers.n" + peer + "=" + addresses.get(peer));
         }
         return new HostProcess(settings.jvmOptions(), arguments, Path.of(directory(index) + ".log"));
+    }
+
+    List<HostProcess> members() {
+        return List.copyOf(members);
     }
 
     Path directory(int index) {

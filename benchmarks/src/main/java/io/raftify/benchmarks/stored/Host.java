@@ -91,6 +91,10 @@ public final class Host {
         return accounts;
     }
 
+    <T> T bean(Class<T> type) {
+        return context.getBean(type);
+    }
+
     RaftNode node() {
         return context.getBean(RaftNode.class);
     }
@@ -109,12 +113,21 @@ public final class Host {
         }
     }
 
+    /** A command for the ids from {@code from} to before {@code to}, which may be applied twice. */
+    interface Batch {
+        void apply(long from, long to);
+    }
+
     void fill(int from, int to) throws Exception {
+        inBatches(from, to, accounts::fill);
+    }
+
+    void inBatches(long from, long to, Batch batch) throws Exception {
         for (long next = from; next < to; next += BATCH) {
             long first = next;
             Await.until("a batch to be applied", () -> {
                 try {
-                    accounts.fill(first, Math.min(to, first + BATCH));
+                    batch.apply(first, Math.min(to, first + BATCH));
                     return true;
                 } catch (ProposalRejectedException | OutcomeUnknownException failure) {
                     System.err.println("Retrying a batch: " + failure);
@@ -125,7 +138,7 @@ public final class Host {
     }
 
     void startCallers(Workload workload, int entries) {
-        callers = Callers.start(workload.callers(), () -> {
+        startCallers(workload.callers(), () -> {
             long id = workload.nextKey(entries);
             switch (workload.write()) {
                 case PUT -> accounts.put(id, Accounts.Account.changed(id));
@@ -133,6 +146,10 @@ public final class Host {
                 case ATOMIC -> accounts.depositAtomically(id);
             }
         });
+    }
+
+    void startCallers(int count, Runnable call) {
+        callers = Callers.start(count, call);
     }
 
     Measurement stopCallersAfter(Duration time) throws InterruptedException {

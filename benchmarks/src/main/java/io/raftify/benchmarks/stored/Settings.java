@@ -106,7 +106,11 @@ record Settings(
     }
 
     private static int number(Map<String, String> values, String option) {
-        String digits = text(values, option).replace("_", "");
+        return number(option, text(values, option));
+    }
+
+    static int number(String option, String value) {
+        String digits = value.replace("_", "");
         if (!digits.matches("[1-9][0-9]{0,8}")) {
             throw new IllegalArgumentException(option + " needs a whole number from 1 to 999999999.");
         }
