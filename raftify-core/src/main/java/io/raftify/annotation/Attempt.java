@@ -12,6 +12,7 @@ public record Attempt(String id, long term) {
     /**
      * Creates an attempt with a position and a number, as a unit test of an effect needs.
      *
+     * @param position negative for none
      * @since 0.1.0
      */
     public static Attempt of(String id, long term, long position, int number) {
@@ -25,11 +26,16 @@ public record Attempt(String id, long term) {
      * that ignores every position up to the last one that it accepted thereby fences a former leader. From format level 3 on, all attempts
      * of an effect have the same position, until an operator retries its dead letter.
      *
-     * @throws IllegalStateException if this attempt was created by the constructor
+     * @throws IllegalStateException if this attempt was created by the constructor, or its task is ordered and the format level is below 3
      * @since 0.1.0
      */
     public long position() {
-        return AttemptDetails.of(this).position();
+        long position = AttemptDetails.of(this).position();
+        if (position < 0) {
+            throw new IllegalStateException(
+                    "This attempt has no position: an ordered task has positions from format level 3 on. Run 'raftify upgrade'.");
+        }
+        return position;
     }
 
     /**

@@ -337,6 +337,10 @@ public final class Calls {
             synchronized (this) {
                 unanswered--;
                 if (over) {
+                    // A call with priority can end at its commit. The next ones must not be rejected unnoticed as well.
+                    if (priority && outcome.kind() == Outcome.Kind.FORGOTTEN) {
+                        session.retire();
+                    }
                     return;
                 }
                 maybeInLog |= outcome.kind() == Outcome.Kind.UNKNOWN;

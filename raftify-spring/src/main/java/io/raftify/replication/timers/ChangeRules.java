@@ -35,7 +35,7 @@ final class ChangeRules {
         return switch (change.getKindCase()) {
             case COMPLETE -> complete(task, key, change.getComplete().getIndex());
             case FAIL -> fail(task, key, change.getFail(), entry.time());
-            case RENUMBER -> renumber(task, key, change.getRenumber().getIndex(), entry);
+            case RENUMBER -> renumber(task, entry);
             case DECIDE -> decide(task, key, change.getDecide(), entry);
             case RECUR -> recur(task, change.getRecur(), entry);
             case KIND_NOT_SET ->
@@ -72,8 +72,8 @@ final class ChangeRules {
         return 1;
     }
 
-    private int renumber(String task, String key, long index, LogEntry entry) {
-        TimerRow row = scheduledBy(task, key, index);
+    private int renumber(String task, LogEntry entry) {
+        TimerRow row = table.head(task);
         // Once the row is due in the log, no later entry can put another one ahead of it.
         if (row == null
                 || row.queuedAt() > entry.time()

@@ -29,6 +29,9 @@ final class EffectLane {
     /** The multiple of its timeout after which a retry is interrupted, if the method hides whether an interrupt stopped its work. */
     private static final int PATIENCE = 10;
 
+    /** Makes {@link Attempt#position()} throw. */
+    private static final long NO_POSITION = -1;
+
     private final Effect effect;
     private final RunnerContext context;
     private final EffectExecutor executor;
@@ -55,9 +58,9 @@ final class EffectLane {
         return effect.task();
     }
 
-    /** Whether an attempt is running within its timeout, or its result is not committed yet. */
+    /** Whether an attempt is running, even past its timeout, or its result is not committed yet. */
     boolean isWorking() {
-        return busy.size() > context.counts().stuck(task()).get();
+        return !busy.isEmpty();
     }
 
     /** Starts the effects that are due, as far as there are slots. */
@@ -89,13 +92,18 @@ final class EffectLane {
         }
         busy.add(row.key());
         if (onDisk && table.read(task(), queue -> queue.needsRenumbering(row), false)) {
-            TaskChange change = row.change()
-                    .setRenumber(TaskChange.Renumber.newBuilder().setIndex(row.index()))
-                    .build();
-            releaseAfter(context.updates().tryOnce(change), row.key());
+            releaseAfter(renumberFirst(), row.key());
         } else {
             new Run(row).start(term, onDisk);
         }
+    }
+
+    private CompletableFuture<Boolean> renumberFirst() {
+        return context.updates()
+                .tryOnce(TaskChange.newBuilder()
+                        .setTask(task())
+                        .setRenumber(TaskChange.Renumber.getDefaultInstance())
+                        .build());
     }
 
     private void releaseAfter(CompletableFuture<?> recorded, String key) {
@@ -121,10 +129,14 @@ final class EffectLane {
         }
 
         void start(long term, boolean onDisk) {
-            long position = onDisk ? row.position() : TimerTable.positionOf(term, row.index());
+            String id = row.id().toString();
+            // Rows in the heap have no position that follows their order, and a wrong one would make a receiver drop
+            // effects.
+            Attempt attempt = !onDisk && effect.ordered()
+                    ? Attempt.of(id, term, NO_POSITION, number)
+                    : Attempt.of(id, term, onDisk ? row.position() : TimerTable.positionOf(term, row.index()), number);
             Duration interruptAfter = effect.timeout().multipliedBy(catchesInterrupts && number > 1 ? PATIENCE : 1);
-            executor.run(
-                    effect, row.key(), Attempt.of(row.id().toString(), term, position, number), interruptAfter, this);
+            executor.run(effect, row.key(), attempt, interruptAfter, this);
         }
 
         @Override
@@ -145,6 +157,10 @@ final class EffectLane {
                 failuresInARow = 0;
                 context.counts().completed(task()).increment();
                 recorded = context.updates().complete(row);
+                if (effect.ordered() && context.table().isOnDisk()) {
+                    // In the same entry, because one renumbered row makes all that wait behind it need a new position.
+                    var unused = renumberFirst();
+                }
             } else if (thrown == null) {
                 reportCaughtInterrupt();
             } else if (recorded == null) {

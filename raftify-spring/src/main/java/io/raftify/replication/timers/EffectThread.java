@@ -1,5 +1,6 @@
 package io.raftify.replication.timers;
 
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -7,6 +8,10 @@ import org.jspecify.annotations.Nullable;
  * one may have abandoned its work. Code that has not, such as a read from a socket, ran as if there had been none.
  */
 final class EffectThread extends Thread {
+
+    /** These restore an interrupt only after a wait that it did not end, such as {@code join()} or {@code lock()}. */
+    private static final Pattern UNINTERRUPTIBLE =
+            Pattern.compile("^java\\.util\\.concurrent\\.(CompletableFuture|ForkJoinTask|locks\\.)");
 
     /** The task whose attempt is running. Like the next field, used by this thread alone. */
     private @Nullable String task;
@@ -20,9 +25,9 @@ final class EffectThread extends Thread {
         setContextClassLoader(application);
     }
 
-    /** Whether the current thread runs an effect of this task. */
-    static boolean runs(String task) {
-        return currentThread() instanceof EffectThread thread && task.equals(thread.task);
+    /** The task whose effect the current thread runs; null if there is none. */
+    static @Nullable String currentTask() {
+        return currentThread() instanceof EffectThread thread ? thread.task : null;
     }
 
     void begin(String runningTask) {
@@ -38,10 +43,18 @@ final class EffectThread extends Thread {
 
     @Override
     public void interrupt() {
-        if (equals(currentThread())) {
+        if (equals(currentThread()) && !isRestoredByUninterruptibleWait()) {
             noticed = true;
         }
         super.interrupt();
+    }
+
+    private static boolean isRestoredByUninterruptibleWait() {
+        return StackWalker.getInstance()
+                .walk(frames -> frames.map(StackWalker.StackFrame::getClassName)
+                        .dropWhile(EffectThread.class.getName()::equals)
+                        .limit(1)
+                        .anyMatch(UNINTERRUPTIBLE.asPredicate()));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.raftify.replication.timers;
 
+import io.raftify.node.FormatStatus;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.wire.Schedule;
 import io.raftify.replication.wire.Series;
@@ -7,6 +8,7 @@ import io.raftify.replication.wire.TaskChange;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -28,13 +30,16 @@ final class SeriesPlan {
         private static final Step NONE = new Step(null, null, false);
     }
 
+    private static final long FOUNDING_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private final long createdAt = System.nanoTime();
     private final RaftNode node;
     private final TaskHandlers tasks;
     private final TimerTable table;
     private final PeerTasks peers;
     private final BooleanSupplier isBegun;
 
-    /** Cluster time when this member started as part of a new cluster; 0 otherwise. */
+    /** Cluster time when this member started as part of a new cluster; 0 otherwise, and once a series had to wait. */
     private volatile long founded;
 
     /** @param isBegun whether any command has been applied */
@@ -53,8 +58,14 @@ final class SeriesPlan {
 
     /** Whether the cluster has format level 3, or is new and can get it with its first command. */
     boolean hasFormatLevel() {
-        return node.formatLevel() >= TimerTable.FORMAT_LEVEL
-                || (!isBegun.getAsBoolean() && node.formatStatus().supported() >= TimerTable.FORMAT_LEVEL);
+        if (node.formatLevel() >= TimerTable.FORMAT_LEVEL) {
+            return true;
+        }
+        FormatStatus format = node.formatStatus();
+        return !isBegun.getAsBoolean()
+                && format.level() == 1
+                && !format.upgradePending()
+                && format.supported() >= TimerTable.FORMAT_LEVEL;
     }
 
     /** Whether the log lacks what this version declares. */
@@ -71,6 +82,7 @@ final class SeriesPlan {
             return Step.NONE;
         }
         if (!hasFormatLevel()) {
+            founded = 0;
             return new Step(null, "it needs format level 3. Run 'raftify upgrade'", false);
         }
         PeerTasks.Opinions opinions = peers.about(
@@ -78,6 +90,7 @@ final class SeriesPlan {
                 declared != null ? declared : Objects.requireNonNull(series).getSchedule());
         List<String> disagreeing = declared != null ? opinions.lacking() : opinions.declaring();
         if (!disagreeing.isEmpty()) {
+            founded = 0;
             return new Step(
                     null,
                     "the schedule is not the same on " + String.join(", ", disagreeing)
@@ -91,7 +104,10 @@ final class SeriesPlan {
                             + " is not known yet. Start or remove that member",
                     true);
         }
-        long from = series == null && founded != 0 ? Math.min(founded, now) : now;
+        long start = founded;
+        long from = series == null && start != 0 && System.nanoTime() - createdAt < FOUNDING_NANOS
+                ? Math.min(start, now)
+                : now;
         return new Step(
                 change(series, declared == null ? null : Recurrence.start(declared, series, from)), null, false);
     }
@@ -99,10 +115,13 @@ final class SeriesPlan {
     /** The change that adds the next run; null unless that is due, and the previous run has ended or failed. */
     TaskChange.@Nullable Recur nextRun(String task, long now) {
         Series series = table.series(task);
-        if (series == null
-                || series.getNext() > now
-                || !tasks.has(task)
-                || tasks.limits().isFull(task)) {
+        if (series == null || series.getNext() > now || !tasks.has(task)) {
+            return null;
+        }
+        // Runs that are made up for can wait. Dead letters do not count, because they would stop the series until an
+        // operator acts.
+        if (series.getSchedule().getCatchUp()
+                && table.pending(task) >= tasks.limits().maxPending(task)) {
             return null;
         }
         TimerRow previous = table.get(task, ChangeRules.keyOfRun(series.getLast()));

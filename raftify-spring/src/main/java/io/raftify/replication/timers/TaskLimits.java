@@ -24,16 +24,16 @@ public final class TaskLimits {
         this.maxPending = maxPending;
     }
 
-    /** A timer that schedules its own task has just consumed a row of it, and must go on to empty the task. */
     void grew(String task, String command) {
-        if (!task.equals(command)) {
-            grownBy.computeIfAbsent(command, name -> ConcurrentHashMap.newKeySet())
-                    .add(task);
-        }
+        grownBy.computeIfAbsent(command, name -> ConcurrentHashMap.newKeySet()).add(task);
+    }
+
+    long maxPending(String task) {
+        return maxPending.applyAsLong(task);
     }
 
     boolean isFull(String task) {
-        return table.read(task, queue -> queue.pending() + queue.deadLetters(), 0L) >= maxPending.applyAsLong(task);
+        return table.read(task, queue -> queue.pending() + queue.deadLetters(), 0L) >= maxPending(task);
     }
 
     String describeFull(String task) {
@@ -41,13 +41,19 @@ public final class TaskLimits {
                 + " pending rows and dead letters. Run 'raftify timers' to see why they remain, or raise its maxPending.";
     }
 
-    /** Why the current thread must not propose the command now; null if it may. An effect may add to its own task, to empty it. */
+    /** Why the current thread must not propose the command now; null if it may. */
     public @Nullable String rejection(ReplicatedMethod command) {
         for (String task : grownBy.getOrDefault(command.command(), Set.of())) {
-            if (isFull(task) && !EffectThread.runs(task)) {
+            if (isFull(task) && !emptiesFullTask(command)) {
                 return "Not proposed: the " + command + " schedules a task that is full. " + describeFull(task);
             }
         }
         return null;
+    }
+
+    /** The timers and effects of a full task must go on, or tasks that schedule themselves or each other would wait forever. */
+    private boolean emptiesFullTask(ReplicatedMethod command) {
+        String effect = EffectThread.currentTask();
+        return isFull(command.command()) || (effect != null && isFull(effect));
     }
 }

@@ -54,12 +54,20 @@ public final class TaskOperations {
     private void catchUp() {
         Waiting.await(node.readIndex(timeout), timeout, ReadUnavailableException::new);
         if (node.formatLevel() < TimerTable.FORMAT_LEVEL && table.size() > 0) {
-            throw new ProposalRejectedException(
-                    "Nothing was changed: retrying and cancelling by an operator need format level 3. Run 'raftify upgrade'.");
+            throw needsUpgrade();
         }
     }
 
+    private static ProposalRejectedException needsUpgrade() {
+        return new ProposalRejectedException(
+                "Nothing was changed: retrying and cancelling by an operator need format level 3. Run 'raftify upgrade'.");
+    }
+
     private long propose(TaskChange.Builder change) {
+        if (node.formatLevel() < TimerTable.FORMAT_LEVEL) {
+            throw needsUpgrade();
+        }
+
         Object changed = Waiting.await(
                 proposer.get().propose(TaskHandlers.UPDATE, RowUpdates.arguments(List.of(change.build()))),
                 timeout,

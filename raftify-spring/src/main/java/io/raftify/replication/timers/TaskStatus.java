@@ -99,7 +99,9 @@ public final class TaskStatus {
     }
 
     private @Nullable String forEachTask(Function<String, @Nullable String> warning) {
-        return join(tasks.names().stream().map(warning));
+        return join(Stream.concat(tasks.names().stream(), table.tasks().stream())
+                .distinct()
+                .map(warning));
     }
 
     private static @Nullable String join(Stream<@Nullable String> warnings) {
@@ -144,6 +146,6 @@ public final class TaskStatus {
         return effect == null || !effect.needsFormatLevel() || plan.hasFormatLevel()
                 ? null
                 : "The effect '" + task
-                        + "' has no dead letters, and no order within one command: maxAttempts and ordered need format level 3. Run 'raftify upgrade'.";
+                        + "' does not work as declared: dead letters, the order within one command and the positions of an ordered task need format level 3. Run 'raftify upgrade'.";
     }
 }

@@ -28,6 +28,7 @@ final class TimerLane {
     private final TimerTable table;
     private final Set<TimerRow.Name> busy = new HashSet<>();
     private final Set<String> reportedHeldBack = new HashSet<>();
+    private final Set<String> reportedRetired = new HashSet<>();
     private final Map<String, TaskLog> logs = new HashMap<>();
 
     TimerLane(RunnerContext context) {
@@ -78,6 +79,11 @@ final class TimerLane {
             return;
         }
         ReplicatedMethod timer = tasks.timer(row.task());
+        if (timer == null && reportedRetired.add(row.task())) {
+            log.warn(
+                    "The task '{}' has no handler in this version, so its dead letters and due rows are deleted. To keep the remaining ones, deploy the handler again.",
+                    row.task());
+        }
         var unused = timer == null
                 ? context.updates().complete(row).thenRun(() -> release(row))
                 : context.proposer()

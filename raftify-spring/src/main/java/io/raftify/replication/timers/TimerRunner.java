@@ -67,7 +67,9 @@ final class TimerRunner implements AutoCloseable {
     private long term;
     private long leadingSince;
     private long now;
-    private boolean touched;
+
+    /** The format level at which this leader has proposed a command to move the table; 0 for none. */
+    private int touchedAt;
 
     /** The tasks whose effects no former leader is known to run in this term. */
     private final Set<String> takenOver = new HashSet<>();
@@ -205,7 +207,7 @@ final class TimerRunner implements AutoCloseable {
             term = status.term();
             leadingSince = System.nanoTime();
             takenOver.clear();
-            touched = false;
+            touchedAt = 0;
             return 0;
         }
         if (table.size() > 0 && node.formatLevel() >= TimerTable.FORMAT_LEVEL) {
@@ -277,9 +279,10 @@ final class TimerRunner implements AutoCloseable {
 
     /** Returns whether the table is on disk. If not, proposes a command, because any command at format level 3 moves it. */
     private boolean moveToDisk() {
-        if (!table.isOnDisk() && !touched) {
-            touched = true;
-            var unused = updates.touch().thenAccept(committed -> touched = committed);
+        int level = node.formatLevel();
+        if (!table.isOnDisk() && touchedAt != level) {
+            touchedAt = level;
+            var unused = updates.touch().thenAccept(committed -> touchedAt = committed ? level : 0);
         }
         return table.isOnDisk();
     }

@@ -11,6 +11,7 @@ import io.raftify.annotation.LeaderEffect;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
+import io.raftify.annotation.ReplicatedTimer;
 import io.raftify.node.OverloadedException;
 import io.raftify.node.ProposalRejectedException;
 import io.raftify.node.RaftNode;
@@ -31,9 +32,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -273,6 +276,121 @@ class EffectsTests {
     }
 
     @Test
+    void lateSuccessCountsAfterAnUninterruptibleWait() {
+        CompletableFuture<String> response = new CompletableFuture<>();
+        receiver = (key, attempt) -> {
+            if (key.equals("joins")) {
+                response.join();
+            } else {
+                mayReturn.acquireUninterruptibly();
+            }
+        };
+        atLevel(
+                3,
+                context -> {
+                    schedule(context, "send", "joins", "acquires");
+                    eventually(() -> assertThat(timers(context).details("send").deadLetters())
+                            .isEqualTo(2));
+                    response.complete("sent");
+                    mayReturn.release();
+                    eventually(() ->
+                            assertThat(timers(context).deadLetters("send", 10)).isEmpty());
+                    assertThat(calls).hasSize(2);
+                },
+                "timeout=20ms",
+                "attempts=1");
+    }
+
+    @Test
+    void shutdownWaitsForAnAttemptThatIsPastItsTimeout() {
+        receiver = (key, attempt) -> mayReturn.acquireUninterruptibly();
+        context(Script.class)
+                .withBean(Effects.class, () -> new Effects())
+                .withPropertyValues("timeout=20ms", "raftify.effects.drain-timeout=1m")
+                .run(context -> {
+                    PendingTimers timers = timers(context);
+                    schedule(context, "send", "a");
+                    eventually(() -> assertThat(timers.details("send").stuck()).isOne());
+                    Thread closing = new Thread(context::close);
+                    closing.start();
+                    eventually(
+                            () -> assertThat(closing.getState()).isIn(Thread.State.WAITING, Thread.State.TERMINATED));
+
+                    mayReturn.release();
+                    closing.join();
+                    assertThat(timers.size()).isZero();
+                });
+    }
+
+    @Test
+    void orderedTaskHasNoPositionsBelowLevelThreeAndLosesNothing() {
+        List<Long> positions = new CopyOnWriteArrayList<>();
+        receiver = (key, attempt) -> positions.add(attempt.position());
+        atLevel(2, context -> {
+            schedule(context, "event", keys(30));
+            eventually(() -> assertThat(
+                            timers(context).find("event", "0").orElseThrow().lastError())
+                    .contains("raftify upgrade"));
+
+            SingleMemberNode node = context.getBean(SingleMemberNode.class);
+            node.setFormatLevel(3);
+            awaitNonePending(context);
+            assertThat(positions).hasSize(30).isSorted().doesNotHaveDuplicates();
+            assertThat(node.entries())
+                    .as("one entry per effect, although each needs a new position")
+                    .hasSizeLessThan(45);
+        });
+    }
+
+    static class Relay extends Script {
+        @ReplicatedTimer(value = "ping", maxPending = "2")
+        void ping(String key, CommandContext context) {
+            pass("pong", key, context);
+        }
+
+        @ReplicatedTimer(value = "pong", maxPending = "2")
+        void pong(String key, CommandContext context) {
+            pass("ping", key, context);
+        }
+
+        private static void pass(String task, String key, CommandContext context) {
+            if (key.length() < 10) {
+                context.schedule(task, key + "+", Duration.ZERO);
+            }
+        }
+    }
+
+    @Test
+    void fullTasksThatScheduleEachOtherGoOn() {
+        context(Relay.class).run(context -> {
+            Script.run(
+                    context,
+                    command -> List.of("a", "b", "c", "d")
+                            .forEach(key ->
+                                    command.schedule(key.compareTo("c") < 0 ? "ping" : "pong", key, Duration.ZERO)));
+            eventually(() -> assertThat(timers(context).task("ping").completed()
+                            + timers(context).task("pong").completed())
+                    .isEqualTo(40));
+        });
+    }
+
+    static class Recurring {
+        @LeaderEffect(value = "report", fixedRate = "10ms", maxAttempts = "1", maxPending = "2")
+        void report() {
+            throw new IllegalStateException("down");
+        }
+    }
+
+    @Test
+    void deadLettersStopNoSeries() {
+        context(Script.class, Recurring.class).run(context -> {
+            context.getBean(SingleMemberNode.class).setFormatLevel(3);
+            eventually(() ->
+                    assertThat(timers(context).details("report").deadLetters()).isGreaterThan(3));
+        });
+    }
+
+    @Test
     void returnAfterANoticedInterruptIsNoSuccess(CapturedOutput output) {
         receiver = (key, attempt) -> {
             switch (key) {
@@ -313,7 +431,15 @@ class EffectsTests {
 
     @Test
     void methodThatOutlastsItsInterruptSucceedsOnTheRetry() {
-        receiver = (key, attempt) -> mayReturn.acquireUninterruptibly();
+        AtomicInteger interrupts = new AtomicInteger();
+        receiver = (key, attempt) -> {
+            try {
+                mayReturn.acquire();
+            } catch (InterruptedException ignored) {
+                interrupts.incrementAndGet();
+                mayReturn.acquire();
+            }
+        };
         atLevel(
                 3,
                 context -> {
@@ -326,6 +452,7 @@ class EffectsTests {
                                         .row()
                                         .failures())
                                 .isEqualTo(failures));
+                        eventually(() -> assertThat(interrupts).hasValue(1));
                         mayReturn.release();
                         timers(context).retry("send", "a");
                     }

@@ -12,7 +12,9 @@ import io.raftify.replication.PendingTimers;
 import io.raftify.replication.RetiredBean;
 import io.raftify.replication.Script;
 import io.raftify.testnode.SingleMemberNode;
+import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -24,12 +26,16 @@ import org.springframework.context.ApplicationContext;
 @NullMarked
 class ScheduleDeploymentTests {
 
-    private static final String YEARLY = "@yearly in UTC";
-    private static final String MONTHLY = "@monthly in UTC";
+    private static final String YEARLY = "@yearly in UTC, with catch-up";
+    private static final String MONTHLY = "@monthly in UTC, with catch-up";
 
     static class Reports {
-        @LeaderEffect(value = "report", cron = "${cron}")
-        void report() {}
+        final List<Instant> runs = new CopyOnWriteArrayList<>();
+
+        @LeaderEffect(value = "report", cron = "${cron}", catchUp = true)
+        void report(String time) {
+            runs.add(Instant.parse(time));
+        }
     }
 
     private List<CommittedCommand> log = List.of();
@@ -114,13 +120,20 @@ class ScheduleDeploymentTests {
     }
 
     @Test
-    void olderFormatLevelWritesNothingAndNamesTheUpgrade() {
+    void seriesWaitsForTheUpgradeAndCountsFromIt() {
         version("* * * * * *").run(context -> {
             Script.run(context, command -> {});
             awaitIdle(context);
 
             assertThat(warning(context)).contains("'report'", "raftify upgrade");
             assertThat(context.getBean(SingleMemberNode.class).entries()).hasSize(1);
+
+            Instant upgrade = Instant.now().plusSeconds(1);
+            eventually(() -> assertThat(Instant.now()).isAfter(upgrade));
+            context.getBean(SingleMemberNode.class).setFormatLevel(3);
+            List<Instant> runs = context.getBean(Reports.class).runs;
+            eventually(() -> assertThat(runs).isNotEmpty());
+            assertThat(runs.get(0)).isAfter(upgrade);
         });
     }
 

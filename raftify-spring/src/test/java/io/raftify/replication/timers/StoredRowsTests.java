@@ -141,7 +141,7 @@ class StoredRowsTests {
         TaskChange.Builder change = row.change();
         switch (random.nextInt(5)) {
             case 0 -> change.setComplete(TaskChange.Complete.newBuilder().setIndex(index));
-            case 1 -> change.setRenumber(TaskChange.Renumber.newBuilder().setIndex(index));
+            case 1 -> change.setRenumber(TaskChange.Renumber.getDefaultInstance());
             case 2 ->
                 change.setDecide(TaskChange.Decide.newBuilder()
                         .setRetry(row.state().getDead() && random.nextBoolean())
