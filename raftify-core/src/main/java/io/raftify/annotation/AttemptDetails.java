@@ -24,8 +24,12 @@ record AttemptDetails(long position, int number) {
     }
 
     static AttemptDetails of(Attempt attempt) {
-        AttemptDetails details = BY_ATTEMPT.get(new Identity(attempt, null));
-        Reference.reachabilityFence(attempt);
+        AttemptDetails details;
+        try {
+            details = BY_ATTEMPT.get(new Identity(attempt, null));
+        } finally {
+            Reference.reachabilityFence(attempt);
+        }
         if (details == null) {
             throw new IllegalStateException(
                     "This Attempt has no position or number, because it was created by its constructor. Use Attempt.of, or the object that the effect received.");

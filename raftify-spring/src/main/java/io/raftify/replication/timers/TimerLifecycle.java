@@ -93,7 +93,7 @@ public final class TimerLifecycle
         return known == null ? null : known.status();
     }
 
-    /** @throws NodeStoppedException if the application has no member */
+    /** The operator's actions. Throws {@link NodeStoppedException} if the application has no member. */
     public TaskOperations operations() {
         Parts known = parts;
         if (known == null) {

@@ -163,10 +163,12 @@ class StoredRowsTests {
         assertThat(table.first(null, false, 100)).isEqualTo(byDead.get(false)).hasSize((int) table.size());
         assertThat(table.first(null, true, 100)).isEqualTo(byDead.get(true)).hasSize((int)
                 TASKS.stream().mapToLong(table::deadLetterCount).sum());
-        for (List<TimerRow> taken; !(taken = table.take(TASKS, now, 1 + random.nextInt(3))).isEmpty(); ) {
+        List<TimerRow> taken;
+        do {
+            taken = table.take(TASKS, now, 1 + random.nextInt(3));
             assertThat(taken).allMatch(row -> row.nextAttempt() <= now).isSubsetOf(byDead.get(false));
             taken.forEach(row -> busy.add(row.name()));
-        }
+        } while (!taken.isEmpty());
         assertThat(byDead.get(false)).allMatch(row -> row.nextAttempt() > now || busy.contains(row.name()));
     }
 
