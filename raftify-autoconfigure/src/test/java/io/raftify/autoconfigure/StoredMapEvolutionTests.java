@@ -40,7 +40,7 @@ class StoredMapEvolutionTests {
 
     @Tag("slow")
     @ParameterizedTest
-    @ValueSource(ints = {1, 2})
+    @ValueSource(ints = {1, 2, 3})
     void changeThatWouldLoseDataIsRejected(int level) {
         try (Members members = new Members(1, directory, Banks.App.class, "raftify.format.max-level=" + level)) {
             openInEach(members, List.of(Banks.InHeap.class, Banks.Widened.class, Banks.Stored.class));
@@ -61,7 +61,7 @@ class StoredMapEvolutionTests {
 
     @Tag("slow")
     @ParameterizedTest
-    @ValueSource(ints = {1, 2})
+    @ValueSource(ints = {1, 2, 3})
     void valueGainsACollection(int level) {
         try (Members members = new Members(1, directory, Banks.App.class, "raftify.format.max-level=" + level)) {
             openInEach(

@@ -17,8 +17,11 @@ final class CliFacts {
     private CliFacts() {}
 
     static void collect(Set<String> facts) {
-        CommandLine root = requireNonNull(ReflectionTestUtils.invokeMethod(Raftify.class, "commandLine"));
-        command("cli raftify", root.getCommandSpec(), facts);
+        command("cli raftify", commandLine().getCommandSpec(), facts);
+    }
+
+    static CommandLine commandLine() {
+        return requireNonNull(ReflectionTestUtils.invokeMethod(Raftify.class, "commandLine"));
     }
 
     private static void command(String subject, CommandSpec command, Set<String> facts) {

@@ -141,7 +141,7 @@ final class DataRecorder {
                 .collect(Collectors.joining());
     }
 
-    private static List<String> awaitAttempts(LocalCluster cluster) {
+    static List<String> awaitAttempts(LocalCluster cluster) {
         return await().atMost(LocalCluster.TIMEOUT)
                 .until(
                         () -> LocalCluster.MEMBERS.stream()
@@ -152,7 +152,7 @@ final class DataRecorder {
                         attempts -> attempts.size() == FEATURE_KEYS.size());
     }
 
-    private static void snapshot(RaftNode node) {
+    static void snapshot(RaftNode node) {
         node.readIndex(LocalCluster.TIMEOUT).join();
         node.snapshot().join();
     }

@@ -4,8 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.raftify.coordination.Lease;
+import io.raftify.node.RaftNode;
+import io.raftify.replication.PendingTimers;
 import io.raftify.replication.UnsupportedCommandException;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -52,6 +57,63 @@ class StoredTablesDataTests {
         DataRecorder.recordTables("file", work.resolve("recording"), baseline);
 
         assertOpensWhole(baseline, "file", work);
+    }
+
+    /** The effects fail until the end, so that they are in the snapshots and the backup of the new level. */
+    @Tag("slow")
+    @ParameterizedTest
+    @MethodSource("releases")
+    void tablesStayWholeAtTheHighestLevel(Release release, @TempDir Path work) throws Exception {
+        Path baseline = release.file(DataRecorder.tablesDirectory("file"));
+        List<String> effects = Files.readAllLines(baseline.resolve("effects.txt"));
+        Path members = work.resolve("members");
+        Path backup = work.resolve("backup.zip");
+        Archives.extract(baseline.resolve("members.zip"), members);
+        try (LocalCluster cluster = new LocalCluster(members)) {
+            LocalCluster.MEMBERS.forEach(
+                    id -> cluster.start(id, LocalCluster.MEMBERS, Features.OPTION, Courier.UNAVAILABLE));
+            assertThat(DataRecorder.awaitAttempts(cluster)).isEqualTo(effects);
+            RaftNode node = cluster.node("n1");
+            PendingTimers timers = cluster.context("n1").getBean(PendingTimers.class);
+            await().atMost(LocalCluster.TIMEOUT).ignoreExceptions().untilAsserted(() -> {
+                node.upgradeFormat(LocalCluster.TIMEOUT).join();
+                // Only rows on disk can be retried, and only once they have failed there.
+                assertThat(timers.retry("orders.deliver", "logged")).isTrue();
+            });
+            assertThat(DataRecorder.awaitAttempts(cluster)).isEqualTo(effects);
+            DataRecorder.snapshot(node);
+            try (OutputStream out = Files.newOutputStream(backup)) {
+                node.backUp(out);
+            }
+        }
+
+        try (LocalCluster cluster = new LocalCluster(members)) {
+            LocalCluster.MEMBERS.forEach(id -> cluster.start(id, LocalCluster.MEMBERS, Features.OPTION));
+            assertWhole(cluster, LocalCluster.MEMBERS, baseline);
+            assertThat(cluster.node("n3").formatLevel()).isEqualTo(3);
+        }
+
+        Path restored = work.resolve("restored/n1");
+        assertThat(raftify("restore", backup.toString(), restored.toString())).contains("raftify recover");
+        assertThat(raftify("describe", "snapshot", members.resolve("n1").toString()))
+                .contains("n1");
+        raftify("describe", "log", members.resolve("n1").toString());
+        raftify("verify", members.resolve("n1").toString());
+        try (LocalCluster cluster = new LocalCluster(work.resolve("restored"))) {
+            cluster.start("n1", LocalCluster.MEMBERS, Features.OPTION);
+            cluster.node("n1").recover().get(LocalCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            assertWhole(cluster, List.of("n1"), baseline);
+            assertThat(cluster.node("n1").formatLevel()).isEqualTo(3);
+        }
+    }
+
+    /** Returns the output of a CLI command, which must succeed. */
+    private static String raftify(String... arguments) {
+        StringWriter output = new StringWriter();
+        PrintWriter writer = new PrintWriter(output, true);
+        int exit = CliFacts.commandLine().setOut(writer).setErr(writer).execute(arguments);
+        assertThat(exit).as("%s", output).isZero();
+        return output.toString();
     }
 
     private static void assertOpensWhole(Path baseline, String store, Path work) throws Exception {

@@ -211,14 +211,14 @@ class OperatorMistakesTests {
             cluster.leader().write("first");
             cluster.leader().node.upgradeFormat(DEADLINE).join();
             cluster.list("n2");
-            cluster.beforeStart(member -> member.node.limitFormatLevel(1)).start("n2");
+            cluster.beforeStart(member -> member.node.limitFormatLevel(2)).start("n2");
             await().atMost(DEADLINE)
                     .until(() ->
                             !identity.lines().isEmpty() && !transport.lines().isEmpty());
             assertThat(identity.lines()).anyMatch(line -> line.contains("raftify add n2"));
             assertThat(transport.lines()).anyMatch(line -> line.contains("raftify add"));
 
-            assertRejected(add(cluster, "n2"), "format level 2");
+            assertRejected(add(cluster, "n2"), "format level 3");
             assertThat(cluster.leader().status().peers()).isEmpty();
         }
     }

@@ -35,7 +35,7 @@ class FormatLevelTests {
             cluster.follower().write("first");
             cluster.awaitAgreement("first");
             for (TestCluster.Member member : cluster.running()) {
-                assertThat(member.node.formatStatus()).isEqualTo(new FormatStatus(2, 2, false, List.of()));
+                assertThat(member.node.formatStatus()).isEqualTo(new FormatStatus(3, 3, false, List.of()));
                 assertThat(member.logged()).allMatch(entry -> entry.isEmpty() || entry.contains("first"));
             }
             assertThat(cluster.follower().node.upgradeFormat(DEADLINE).join()).isFalse();
@@ -46,17 +46,17 @@ class FormatLevelTests {
     @Tag("slow")
     void upgradeNeedsEveryMemberAndSurvivesRestarts(@TempDir Path directory) {
         try (TestCluster cluster = TestCluster.of(3, directory)
-                .beforeStart(member -> member.node.limitFormatLevel(member.name.equals("n3") ? 1 : 2))
+                .beforeStart(member -> member.node.limitFormatLevel(member.name.equals("n3") ? 1 : 3))
                 .startAll()) {
             TestCluster.Member n2 = cluster.member("n2");
             n2.write("mixed");
-            await().atMost(DEADLINE).until(n2.node::formatStatus, new FormatStatus(1, 2, true, List.of("n3"))::equals);
+            await().atMost(DEADLINE).until(n2.node::formatStatus, new FormatStatus(1, 3, true, List.of("n3"))::equals);
             await().atMost(DEADLINE).untilAsserted(() -> assertRejected(n2, "n3 supports only level 1"));
             cluster.stop("n3");
             assertRejected(n2, "n3 does not answer");
 
             cluster.beforeStart(member -> {}).start("n3");
-            await().atMost(DEADLINE).until(n2.node::formatStatus, new FormatStatus(1, 2, true, List.of())::equals);
+            await().atMost(DEADLINE).until(n2.node::formatStatus, new FormatStatus(1, 3, true, List.of())::equals);
             n2.write("deployed");
             restartAll(cluster);
             cluster.follower().write("restarted");
@@ -70,8 +70,31 @@ class FormatLevelTests {
             restartAll(cluster);
             for (TestCluster.Member member : cluster.running()) {
                 assertThat(member.read()).containsExactly("mixed", "deployed", "restarted");
-                assertThat(member.node.formatLevel()).isEqualTo(2);
+                assertThat(member.node.formatLevel()).isEqualTo(3);
             }
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void memberLimitedToLevel2HoldsTheClusterThere(@TempDir Path directory) {
+        try (TestCluster cluster = TestCluster.of(3, directory)
+                .beforeStart(member -> member.node.limitFormatLevel(member.name.equals("n3") ? 2 : 3))
+                .startAll()) {
+            TestCluster.Member n2 = cluster.member("n2");
+            n2.write("mixed");
+            // If a report was late, the cluster started at level 1, and the first request raises it to 2.
+            await().atMost(DEADLINE).untilAsserted(() -> assertRejected(n2, "n3 supports only level 2"));
+            await().atMost(DEADLINE).until(n2.node::formatStatus, new FormatStatus(2, 3, true, List.of("n3"))::equals);
+            await().atMost(DEADLINE)
+                    .until(cluster.member("n3").node::formatStatus, new FormatStatus(2, 2, false, List.of())::equals);
+
+            cluster.stop("n3");
+            cluster.beforeStart(member -> {}).start("n3");
+            await().atMost(DEADLINE).ignoreExceptions().untilAsserted(() -> {
+                n2.node.upgradeFormat(DEADLINE).join();
+                assertThat(cluster.running()).allMatch(member -> member.node.formatLevel() == 3);
+            });
         }
     }
 
@@ -89,9 +112,9 @@ class FormatLevelTests {
             TestCluster.Member leader = cluster.leader();
             assertThat(leader.node.formatLevel()).isEqualTo(1);
             cluster.start("n3");
-            await().atMost(DEADLINE).until(leader.node::formatStatus, new FormatStatus(1, 2, true, List.of())::equals);
+            await().atMost(DEADLINE).until(leader.node::formatStatus, new FormatStatus(1, 3, true, List.of())::equals);
             leader.write("complete");
-            assertThat(leader.node.formatLevel()).isEqualTo(2);
+            assertThat(leader.node.formatLevel()).isEqualTo(3);
         }
     }
 
@@ -99,9 +122,9 @@ class FormatLevelTests {
     void unsupportedLevelIsRejectedBeforeAnythingChanges() throws IOException {
         Ledger ledger = new Ledger();
         ExactlyOnce state = new ExactlyOnce(ledger);
-        assertThatThrownBy(() -> state.apply(1, 1, entry(3)))
+        assertThatThrownBy(() -> state.apply(1, 1, entry(4)))
                 .isInstanceOf(UnsupportedEntryException.class)
-                .hasMessageContaining("needs format level 3");
+                .hasMessageContaining("needs format level 4");
         assertThat(ledger.lines()).isEmpty();
         assertThat(state.logTime()).isZero();
 
