@@ -6,7 +6,6 @@ import io.github.bucket4j.distributed.proxy.ProxyManager;
 import io.raftify.actuate.LockMetrics;
 import io.raftify.autoconfigure.RaftifyAutoConfiguration;
 import io.raftify.autoconfigure.RaftifyMetricsAutoConfiguration;
-import io.raftify.node.ClusterClock;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.ReplicatedStateMachine;
 import io.raftify.replication.StateWatch;
@@ -29,6 +28,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.DependsOn;
+import org.springframework.context.annotation.Import;
 import org.springframework.core.NativeDetector;
 import org.springframework.integration.metadata.MetadataStore;
 import org.springframework.integration.support.locks.LockRegistry;
@@ -41,6 +41,7 @@ import org.springframework.util.ClassUtils;
         search = SearchStrategy.CURRENT)
 @ConditionalOnBooleanProperty(name = "raftify.coordination.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(CoordinationProperties.class)
+@Import(CoordinationState.class)
 public final class RaftifyCoordinationAutoConfiguration {
 
     RaftifyCoordinationAutoConfiguration(CoordinationProperties properties, ApplicationContext context) {
@@ -64,22 +65,6 @@ public final class RaftifyCoordinationAutoConfiguration {
             throw new IllegalStateException("raftify.coordination." + adapter
                     + ".enabled is true, but its library is missing. Add the dependency " + artifact + ".");
         }
-    }
-
-    @Bean
-    Claims raftifyLockClaims() {
-        return new Claims();
-    }
-
-    // Snapshots contain the names of the next two beans.
-    @Bean
-    LockTable raftifyLocks(Claims claims) {
-        return new LockTable(claims);
-    }
-
-    @Bean
-    ValueTable raftifyValues(ClusterClock clock, RaftNode node) {
-        return new ValueTable(clock, node::formatLevel);
     }
 
     @Bean

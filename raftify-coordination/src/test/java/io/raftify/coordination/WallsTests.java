@@ -14,7 +14,8 @@ class WallsTests {
         ArchConfiguration.get().setResolveMissingDependenciesFromClassPath(false);
         noClasses()
                 .that()
-                .doNotBelongToAnyOf(RaftifyCoordinationAutoConfiguration.class, RaftLocksEndpoint.class)
+                .doNotBelongToAnyOf(
+                        RaftifyCoordinationAutoConfiguration.class, CoordinationState.class, RaftLocksEndpoint.class)
                 .should()
                 .dependOnClassesThat()
                 .haveNameMatching("io\\.raftify\\.(?!annotation|node|coordination|replication\\.StoredMap$).*")

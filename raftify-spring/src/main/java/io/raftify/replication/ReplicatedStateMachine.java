@@ -72,7 +72,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
     /** Whether a repair has discarded the state on disk, so that every further snapshot comes from another member. */
     private boolean invalidated;
 
-    private int formatLevel = 1;
+    private volatile int formatLevel = 1;
 
     private final ApplicationState applicationState;
     private final TimerTable timers;
@@ -146,6 +146,17 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
     @Override
     public synchronized void useFormatLevel(int level) {
         formatLevel = level;
+    }
+
+    /**
+     * The format level of the command that is being applied, for library beans whose behavior depends on it. Unlike
+     * {@link io.raftify.node.RaftNode#formatLevel()}, it is also known when a log is replayed without a member. Between commands it can
+     * be out of date.
+     *
+     * @since 0.1.0
+     */
+    public int formatLevel() {
+        return formatLevel;
     }
 
     @Override

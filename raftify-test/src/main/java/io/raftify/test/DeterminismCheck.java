@@ -3,8 +3,6 @@ package io.raftify.test;
 import io.raftify.replication.ReplicatedFields;
 import io.raftify.test.Recording.Entry;
 import io.raftify.test.Recording.Query;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -62,6 +60,8 @@ final class DeterminismCheck<T> {
         try (BeanContext again = BeanContext.replica(components, properties);
                 BeanContext half = BeanContext.replica(components, properties);
                 BeanContext end = BeanContext.replica(components, properties)) {
+            CopiedTables tables = new CopiedTables();
+            again.stateMachine().attach(tables);
             List<Restored> others = List.of(
                     new Restored((count + 1) / 2, half, unmarked(again, half)),
                     new Restored(count, end, unmarked(again, end)));
@@ -72,7 +72,7 @@ final class DeterminismCheck<T> {
                     if (difference == null && applied > other.at) {
                         difference = step(entries.get(applied - 1), other.context, RESTORED, queries, applied);
                     } else if (difference == null && applied == other.at) {
-                        restore(again, other.context);
+                        other.context.stateMachine().restore(tables.snapshotOf(again.stateMachine()));
                         difference = queryDifference(queries, applied, other.context, RESTORED);
                     }
                     if (difference == null && applied >= other.at) {
@@ -94,12 +94,6 @@ final class DeterminismCheck<T> {
     private @Nullable String step(Entry entry, BeanContext replica, String where, List<Query> queries, int applied) {
         String difference = difference(entry, replica, where);
         return difference != null ? difference : queryDifference(queries, applied, replica, where);
-    }
-
-    private static void restore(BeanContext from, BeanContext to) throws IOException {
-        ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
-        from.stateMachine().snapshot().writeTo(snapshot);
-        to.stateMachine().restore(() -> new ByteArrayInputStream(snapshot.toByteArray()));
     }
 
     private Object target(BeanContext context) {

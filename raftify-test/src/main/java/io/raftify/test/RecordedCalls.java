@@ -9,12 +9,16 @@ import java.util.stream.Collectors;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 
 /** Notes what is called on a bean, so that entries of the log can be named, and queries asked again. */
 final class RecordedCalls implements MethodInterceptor {
+
+    /** A query that overlaps an entry is repeated. If every attempt does, its answer is not compared. */
+    private static final int QUERY_ATTEMPTS = 20;
 
     private final Recording recording;
     private final Class<?> type;
@@ -44,13 +48,20 @@ final class RecordedCalls implements MethodInterceptor {
         if (!AnnotatedElementUtils.hasAnnotation(method, ReplicatedQuery.class)) {
             return invocation.proceed();
         }
-        try {
-            Object answer = invocation.proceed();
-            recording.answered(method, invocation.getArguments(), answer, null);
-            return answer;
-        } catch (Exception thrown) {
-            recording.answered(method, invocation.getArguments(), null, thrown.toString());
-            throw thrown;
+        for (int attempt = 1; ; attempt++) {
+            int before = recording.entryCount();
+            boolean last = attempt == QUERY_ATTEMPTS;
+            try {
+                Object answer =
+                        ((ProxyMethodInvocation) invocation).invocableClone().proceed();
+                if (recording.answered(before, method, invocation.getArguments(), answer, null) || last) {
+                    return answer;
+                }
+            } catch (Exception thrown) {
+                if (recording.answered(before, method, invocation.getArguments(), null, thrown.toString()) || last) {
+                    throw thrown;
+                }
+            }
         }
     }
 

@@ -3,6 +3,7 @@ package io.raftify.test;
 import io.raftify.node.CommittedCommand;
 import io.raftify.node.StateMachine;
 import io.raftify.node.StateSnapshot;
+import io.raftify.node.StateTables;
 import io.raftify.node.StoredSnapshot;
 import io.raftify.replication.ReplicatedBeans;
 import io.raftify.replication.ReplicatedFields;
@@ -24,6 +25,10 @@ final class Recording implements StateMachine {
     private final List<Entry> entries = new ArrayList<>();
     private final List<Query> queries = new ArrayList<>();
     private String call = "the start";
+    private int formatLevel = 1;
+
+    /** The number of entries, including one that is being applied. */
+    private int started;
 
     /**
      * An entry that was applied.
@@ -32,13 +37,14 @@ final class Recording implements StateMachine {
      * @param call what was being called then, for people
      */
     @SuppressWarnings("ArrayRecordComponent")
-    record Entry(CommittedCommand command, byte[] result, List<FieldSight> fields, String call) {
+    record Entry(CommittedCommand command, int formatLevel, byte[] result, List<FieldSight> fields, String call) {
 
         /**
          * Gives the entry to another state machine, which drives other beans; whether the result is what it was, but for orders
          * that nobody promises.
          */
         boolean hasSameResultOn(ReplicatedStateMachine other, ReplicatedBeans beans) {
+            other.useFormatLevel(formatLevel);
             byte[] theirs = other.apply(command);
             return Arrays.equals(theirs, result)
                     || Likeness.alikeInAnyOrder(value(beans, theirs), value(beans, result));
@@ -76,12 +82,26 @@ final class Recording implements StateMachine {
         call = next;
     }
 
-    synchronized void answered(
-            Method method, @Nullable Object[] arguments, @Nullable Object answer, @Nullable String thrown) {
+    synchronized int entryCount() {
+        return entries.size();
+    }
+
+    /**
+     * Keeps an answer, unless it is unknown which state it is from.
+     *
+     * @param before the {@link #entryCount} when the query was called
+     * @return false if an entry, such as that of a timer, was applied during the query
+     */
+    synchronized boolean answered(
+            int before, Method method, @Nullable Object[] arguments, @Nullable Object answer, @Nullable String thrown) {
         if (answer instanceof Future<?> || answer instanceof CompletionStage<?>) {
-            return; // two promises cannot be compared
+            return true; // two promises cannot be compared
+        }
+        if (started != before) {
+            return false;
         }
         queries.add(new Query(entries.size(), method, Arrays.asList(arguments), answer, thrown, call));
+        return true;
     }
 
     synchronized List<Entry> entries() {
@@ -94,12 +114,28 @@ final class Recording implements StateMachine {
 
     @Override
     public byte[] apply(CommittedCommand command) {
+        synchronized (this) {
+            started++;
+        }
         byte[] result = applied.apply(command);
         List<FieldSight> fields = FieldSight.of(beans);
         synchronized (this) {
-            entries.add(new Entry(command, result, fields, call));
+            entries.add(new Entry(command, formatLevel, result, fields, call));
         }
         return result;
+    }
+
+    @Override
+    public void attach(StateTables tables) {
+        applied.attach(tables);
+    }
+
+    @Override
+    public void useFormatLevel(int level) {
+        synchronized (this) {
+            formatLevel = level;
+        }
+        applied.useFormatLevel(level);
     }
 
     @Override
