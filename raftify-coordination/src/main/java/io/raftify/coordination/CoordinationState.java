@@ -5,12 +5,12 @@ import io.raftify.replication.ReplicatedStateMachine;
 import org.springframework.context.annotation.Bean;
 
 /**
- * Declares the replicated beans of this module, which need no member. The auto-configuration imports it. A test adds it to replay data
+ * Declares the replicated beans of this module, which need no member. The auto-configuration inherits them. A test adds it to replay data
  * that holds locks, buckets or metadata: {@code assertThatBean(Inventory.class).with(CoordinationState.class).replays(directory)}.
  *
  * @since 0.1.0
  */
-public final class CoordinationState {
+public class CoordinationState {
 
     CoordinationState() {}
 

@@ -28,7 +28,6 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.DependsOn;
-import org.springframework.context.annotation.Import;
 import org.springframework.core.NativeDetector;
 import org.springframework.integration.metadata.MetadataStore;
 import org.springframework.integration.support.locks.LockRegistry;
@@ -41,8 +40,7 @@ import org.springframework.util.ClassUtils;
         search = SearchStrategy.CURRENT)
 @ConditionalOnBooleanProperty(name = "raftify.coordination.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(CoordinationProperties.class)
-@Import(CoordinationState.class)
-public final class RaftifyCoordinationAutoConfiguration {
+public final class RaftifyCoordinationAutoConfiguration extends CoordinationState {
 
     RaftifyCoordinationAutoConfiguration(CoordinationProperties properties, ApplicationContext context) {
         String integration = "org.springframework.integration.support.locks.DistributedLock";
