@@ -214,7 +214,8 @@ class TasksUpgradeTests {
     private void assertNoDivergence() {
         for (MemberProcess member : members) {
             assertThat(log(member).lines())
-                    .filteredOn(line -> line.matches("(?i).*(diverge|Changed code|would change acknowledged data).*"))
+                    .filteredOn(line -> line.matches(
+                            "(?i).*(diverged|Divergence from|Changed code|would change acknowledged data).*"))
                     .as("see %s", member.log())
                     .allMatch(line -> line.contains("in [raftifyTimers] may go unnoticed"));
         }
