@@ -123,9 +123,12 @@ final class Timers extends Subcommand {
         out.println(count + ". Cluster time: " + text(answer, "time"));
     }
 
-    private static void showTasks(JsonNode tasks, PrintWriter out) {
-        Table table = new Table("TASK", "KIND", "PENDING", "OVERDUE", "DEAD", "STUCK", "NEXT RUN", "SCHEDULE");
+    private void showTasks(JsonNode tasks, PrintWriter out) {
+        Table table = new Table("TASK", "KIND", "PENDING", "OVERDUE", "DEAD", "STUCK HERE", "NEXT RUN", "SCHEDULE");
         for (JsonNode each : tasks) {
+            if (task != null && !task.equals(each.path("task").asString())) {
+                continue;
+            }
             table.row(
                     text(each, "task"),
                     text(each, "kind").toLowerCase(Locale.ROOT),

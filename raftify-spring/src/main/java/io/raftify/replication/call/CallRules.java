@@ -32,6 +32,7 @@ public final class CallRules {
                             + " is a @ReplicatedTimer, which only runs when it is due. Schedule it in a command with CommandContext.schedule.");
         }
         afterApply.beforeProposal(command);
+        tasks.transactions().beforeProposal(command);
     }
 
     /** Checks a call of a command or query on the target from inside a command. */

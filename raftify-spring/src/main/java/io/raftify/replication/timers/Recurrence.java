@@ -16,16 +16,24 @@ final class Recurrence {
 
     private Recurrence() {}
 
-    /** The series that follows a schedule from now on. A run that is overdue under the previous schedule still happens. */
+    /** The series that follows a schedule from now on. The times up to now remain those of the previous schedule. */
     static Series start(Schedule schedule, @Nullable Series previous, long now) {
-        long last = previous == null ? 0 : previous.getLast();
+        if (previous == null || previous.getNext() > now) {
+            return following(schedule, previous == null ? 0 : previous.getLast(), now);
+        }
+        return previous.toBuilder()
+                .setSchedule(schedule)
+                .setFormer(previous.hasFormer() ? previous.getFormer() : previous.getSchedule())
+                .setChangedAt(now)
+                .build();
+    }
+
+    private static Series following(Schedule schedule, long last, long from) {
         long next;
-        if (previous != null && previous.getNext() <= now) {
-            next = previous.getNext();
-        } else if (schedule.getRateMillis() > 0) {
-            next = last == 0 ? now : Math.max(now, after(schedule, last));
+        if (schedule.getRateMillis() > 0) {
+            next = last == 0 ? from : Math.max(from, after(schedule, last));
         } else {
-            next = after(schedule, Math.max(now, last));
+            next = after(schedule, Math.max(from, last));
         }
         return Series.newBuilder()
                 .setSchedule(schedule)
@@ -36,9 +44,13 @@ final class Recurrence {
 
     /** The series after one more run, which must be due. */
     static Series advance(Series series, long now) {
-        Schedule schedule = series.getSchedule();
-        long run = schedule.getCatchUp() ? series.getNext() : latest(schedule, series.getNext(), now);
-        return series.toBuilder().setLast(run).setNext(after(schedule, run)).build();
+        Schedule times = series.hasFormer() ? series.getFormer() : series.getSchedule();
+        long until = series.hasFormer() ? series.getChangedAt() : now;
+        long run = series.getSchedule().getCatchUp() ? series.getNext() : latest(times, series.getNext(), until);
+        long next = after(times, run);
+        return series.hasFormer() && next > until
+                ? following(series.getSchedule(), run, until)
+                : series.toBuilder().setLast(run).setNext(next).build();
     }
 
     /** The time that follows a run. */

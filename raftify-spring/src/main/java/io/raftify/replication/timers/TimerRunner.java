@@ -13,6 +13,7 @@ import io.raftify.replication.wire.Series;
 import io.raftify.replication.wire.TaskChange;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -263,17 +264,33 @@ final class TimerRunner implements AutoCloseable {
         if (changingSeries.contains(task)) {
             return;
         }
-        TaskChange.Recur change = plan.declaration(task, now).change();
-        if (change == null) {
-            change = plan.nextRun(task, now);
-        }
+        TaskChange.Recur declaration = plan.declaration(task, now).change();
+        TaskChange.Recur change = declaration != null ? declaration : plan.nextRun(task, now);
         if (change != null && moveToDisk()) {
             changingSeries.add(task);
             var unused = updates.tryOnce(TaskChange.newBuilder()
                             .setTask(task)
                             .setRecur(change)
                             .build())
-                    .thenRun(() -> changingSeries.remove(task));
+                    .thenAccept(committed -> {
+                        changingSeries.remove(task);
+                        if (committed && declaration != null) {
+                            logSchedule(task);
+                        }
+                    });
+        }
+    }
+
+    private void logSchedule(String task) {
+        Series series = table.series(task);
+        if (series == null) {
+            log.info("The task '{}' no longer recurs", task);
+        } else {
+            log.info(
+                    "The task '{}' now has the schedule '{}'; its next run is at {}",
+                    task,
+                    Recurrence.describe(series.getSchedule()),
+                    Instant.ofEpochMilli(series.getNext()));
         }
     }
 

@@ -20,6 +20,8 @@ import io.raftify.replication.ReplicatedBeanException;
 import io.raftify.replication.Script;
 import io.raftify.testnode.SingleMemberNode;
 import java.io.IOException;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -371,6 +373,40 @@ class EffectsTests {
             eventually(() -> assertThat(timers(context).task("ping").completed()
                             + timers(context).task("pong").completed())
                     .isEqualTo(40));
+        });
+    }
+
+    @Retention(RetentionPolicy.RUNTIME)
+    @interface Transactional {}
+
+    static class Sender {
+        private final Script script;
+
+        Sender(Script script) {
+            this.script = script;
+        }
+
+        @Transactional
+        @LeaderEffect("inTransaction")
+        void inTransaction(String key) {
+            script.add(key, null);
+        }
+
+        @LeaderEffect("afterCommit")
+        void afterCommit(String key) {
+            script.add(key, null);
+        }
+    }
+
+    @Test
+    void transactionalEffectThatCallsACommandIsReportedOnce(CapturedOutput output) {
+        context(Script.class, Sender.class).run(context -> {
+            schedule(context, "inTransaction", "a", "b");
+            schedule(context, "afterCommit", "c");
+            awaitNonePending(context);
+            assertThat(output.getAll())
+                    .containsOnlyOnce("The @Transactional effect")
+                    .contains("'inTransaction' calls the command 'script.add'");
         });
     }
 

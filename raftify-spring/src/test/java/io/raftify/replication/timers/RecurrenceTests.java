@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.NullMarked;
@@ -80,6 +81,27 @@ class RecurrenceTests {
         assertThat(Recurrence.start(cron("@hourly", "UTC"), daily, at("2029-12-31T23:59:59Z"))
                         .getNext())
                 .isEqualTo(at("2030-01-01T01:00:00Z"));
+    }
+
+    @Test
+    void scheduleThatChangesDuringDowntimeCatchesUpOnThePreviousTimes() {
+        Schedule previous =
+                cron("*/10 * * * * *", "UTC").toBuilder().setCatchUp(true).build();
+        Schedule changed = previous.toBuilder().setCron("5/10 * * * * *").build();
+        long minute = at("2030-01-01T00:00:00Z");
+        Series missed = Recurrence.start(previous, null, minute + 8_000);
+
+        List<Long> seconds = new ArrayList<>();
+        Series series = Recurrence.start(changed, missed, minute + 47_000);
+        while (series.getNext() <= minute + 70_000) {
+            series = Recurrence.advance(series, minute + 70_000);
+            seconds.add((series.getLast() - minute) / 1_000);
+        }
+        assertThat(seconds).containsExactly(10L, 20L, 30L, 40L, 55L, 65L);
+
+        Series once = Recurrence.advance(
+                Recurrence.start(cron("5/10 * * * * *", "UTC"), missed, minute + 47_000), minute + 47_000);
+        assertThat(List.of(once.getLast() - minute, once.getNext() - minute)).containsExactly(40_000L, 55_000L);
     }
 
     @Test
