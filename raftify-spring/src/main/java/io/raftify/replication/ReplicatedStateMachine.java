@@ -339,7 +339,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         boolean another = invalidated || applicationState.isBegun();
         gate.alone(() -> replace(state));
         applicationState.storedMaps().restored(snapshot);
-        timers.dropUnusedTables();
+        timers.tablesRestored();
         restored = true;
         if (history != null) {
             history.restored();

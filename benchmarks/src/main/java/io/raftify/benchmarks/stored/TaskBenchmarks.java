@@ -17,7 +17,7 @@ public final class TaskBenchmarks {
               --concurrency A,B  effects: the configured concurrencies (16,64,256,512)
               --rounds N         measurements of each workload (3)
               --seconds N        length of a measurement (timers 8, effects 3)
-              --warm-up N        seconds of unmeasured load on each cluster (timers 30, effects 5)
+              --warm-up N        seconds of unmeasured load on each cluster (timers 130, effects 5)
               --jvm OPTION       for the members, after -Xmx256m; repeatable, and -D sets a property
               --work DIR         parent of the run's directory (benchmarks/target/tasks)
             """;
@@ -67,7 +67,7 @@ public final class TaskBenchmarks {
         }
         boolean timers = arguments[0].equals("timers");
         List<String> shared = new ArrayList<>(List.of("--rounds", "3", "--work", "benchmarks/target/tasks"));
-        shared.addAll(List.of("--seconds", timers ? "8" : "3", "--warm-up", timers ? "30" : "5"));
+        shared.addAll(List.of("--seconds", timers ? "8" : "3", "--warm-up", timers ? "130" : "5"));
         int expiring = 200_000;
         List<Integer> concurrencies = List.of(16, 64, 256, 512);
         for (int i = 1; i < arguments.length; i += 2) {

@@ -63,6 +63,11 @@ final class TaskQueue {
         return tableNames.contains(table);
     }
 
+    boolean lacksRows() {
+        return pending + deadLetters > 0
+                && rows.get().scan(null, true, false, 1).isEmpty();
+    }
+
     TaskState.Queue totals() {
         return TaskState.Queue.newBuilder()
                 .setTask(task)

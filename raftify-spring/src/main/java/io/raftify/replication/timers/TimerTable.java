@@ -332,8 +332,18 @@ public final class TimerTable implements StreamedPart {
         }
     }
 
-    /** Called when a snapshot has replaced the member's tables. Deletes the rows of an application that has retired its timers. */
-    public synchronized void dropUnusedTables() {
+    /**
+     * Called when a snapshot has replaced the member's tables. Deletes the rows of an application that has retired its timers.
+     *
+     * @throws IOException if the snapshot came without the rows that it counts
+     */
+    public synchronized void tablesRestored() throws IOException {
+        for (Map.Entry<String, TaskQueue> queue : queues.entrySet()) {
+            if (queue.getValue().lacksRows()) {
+                throw new IOException("The snapshot lacks the table of the task '" + queue.getKey()
+                        + "'. Repair this member, or restore a backup.");
+            }
+        }
         StateTables tables = memberTables.get();
         for (String name : tables.names()) {
             if (name.startsWith(TaskQueue.TABLE_PREFIX)

@@ -101,11 +101,21 @@ class StoredRowsTests {
 
         table.schedule(TimerRow.of("t", "k", 5, 7), new LogEntry(1, 7, 5));
         tables.table("map.other").put(new byte[1], new byte[1]);
-        table.dropUnusedTables();
+        table.tablesRestored();
         assertThat(table.get("t", "k")).isNotNull();
         table.restore(new ByteArrayInputStream(unused));
-        table.dropUnusedTables();
+        table.tablesRestored();
         assertThat(tables.names()).containsExactly("map.other");
+    }
+
+    @Test
+    void snapshotWithoutItsTablesIsRejected() throws IOException {
+        table.beforeCommand(3, command(1, 1, 1));
+        table.schedule(TimerRow.of("t", "k", 5, 7), new LogEntry(1, 7, 5));
+        TimerTable other = new TimerTable(StateTables::inMemory);
+        other.restore(new ByteArrayInputStream(snapshot(table)));
+
+        assertThatThrownBy(other::tablesRestored).hasMessageContaining("lacks the table of the task 't'");
     }
 
     @Test
