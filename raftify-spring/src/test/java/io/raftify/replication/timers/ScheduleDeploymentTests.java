@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftify.annotation.LeaderEffect;
 import io.raftify.node.CommittedCommand;
 import io.raftify.node.RaftNode;
+import io.raftify.node.ReadUnavailableException;
 import io.raftify.replication.HoldBackTests;
 import io.raftify.replication.PendingTimers;
 import io.raftify.replication.RetiredBean;
@@ -14,10 +15,12 @@ import io.raftify.replication.Script;
 import io.raftify.testnode.SingleMemberNode;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.context.runner.ContextConsumer;
 import org.springframework.context.ApplicationContext;
@@ -38,14 +41,23 @@ class ScheduleDeploymentTests {
         }
     }
 
+    /** A leader runs no task until a read shows that it has caught up. */
+    static class NotCaughtUp implements BeanPostProcessor {
+        @Override
+        public Object postProcessAfterInitialization(Object bean, String name) {
+            if (bean instanceof SingleMemberNode node) {
+                node.failReads(CompletableFuture.failedFuture(new ReadUnavailableException("not caught up")));
+            }
+            return bean;
+        }
+    }
+
     private List<CommittedCommand> log = List.of();
 
     /** Starts a version that has applied the log so far, and runs no task until it leads. */
     private void deploy(ApplicationContextRunner version, ContextConsumer<ApplicationContext> test) {
-        version.run(context -> {
+        version.withBean(NotCaughtUp.class).run(context -> {
             SingleMemberNode node = context.getBean(SingleMemberNode.class);
-            TimerLifecycle timers = context.getBean(TimerLifecycle.class);
-            timers.stop();
             node.setFormatLevel(3);
             log.forEach(entry -> node.arrives(entry).join());
             test.accept(context);
@@ -58,7 +70,7 @@ class ScheduleDeploymentTests {
     }
 
     private static void lead(ApplicationContext context) {
-        context.getBean(TimerLifecycle.class).start();
+        context.getBean(SingleMemberNode.class).failReads(null);
     }
 
     private static void peerRuns(ApplicationContext context, String cron) {
@@ -134,6 +146,30 @@ class ScheduleDeploymentTests {
             List<Instant> runs = context.getBean(Reports.class).runs;
             eventually(() -> assertThat(runs).isNotEmpty());
             assertThat(runs.get(0)).isAfter(upgrade);
+        });
+    }
+
+    static class Failing {
+        @LeaderEffect(value = "failing", fixedRate = "1d", maxAttempts = "1")
+        void fail() {
+            throw new IllegalStateException("down");
+        }
+    }
+
+    @Test
+    void removingARecurringEffectEndsItsSeriesAndDeletesItsDeadLetters() {
+        deploy(version("-").withBean(Failing.class), context -> {
+            lead(context);
+            eventually(() -> assertThat(context.getBean(PendingTimers.class).deadLetters(null, 10))
+                    .hasSize(1));
+        });
+        deploy(version("-"), context -> {
+            PendingTimers timers = context.getBean(PendingTimers.class);
+            assertThat(timers.deadLetters(null, 10))
+                    .map(dead -> dead.row().kind())
+                    .containsExactly(PendingTimers.Kind.RETIRED);
+            lead(context);
+            eventually(() -> assertThat(timers.deadLetters(null, 10)).isEmpty());
         });
     }
 
