@@ -24,9 +24,23 @@ public interface BlockFile extends AutoCloseable {
      */
     void write(List<byte[]> removed, SortedMap<byte[], byte[]> added) throws IOException;
 
+    /** The size as of the last commit; {@link Space#NONE} unless this is a file that is open for writing. Never blocks. */
+    default Space space() {
+        return Space.NONE;
+    }
+
     /** Waits for operations in progress; later ones throw. Idempotent. */
     @Override
     void close();
+
+    /**
+     * The disk space of a block file.
+     *
+     * @param freeBytes approximately the part of {@code fileBytes} in free pages, which later writes reuse
+     */
+    record Space(long fileBytes, long freeBytes) {
+        public static final Space NONE = new Space(0, 0);
+    }
 
     /** The disk is full. */
     final class NoSpaceException extends IOException {

@@ -19,9 +19,11 @@ import org.lmdbjava.Cursor;
 import org.lmdbjava.Dbi;
 import org.lmdbjava.Env;
 import org.lmdbjava.EnvFlags;
+import org.lmdbjava.EnvInfo;
 import org.lmdbjava.GetOp;
 import org.lmdbjava.LmdbException;
 import org.lmdbjava.LmdbNativeException;
+import org.lmdbjava.Stat;
 import org.lmdbjava.Txn;
 
 /**
@@ -37,6 +39,7 @@ final class LmdbBlockFile implements BlockFile {
     private static final long MIN_GROWTH = 16 * MIB;
     private static final long MAX_GROWTH = 4_096 * MIB;
     private static final long MAX_ALLOCATED_GROWTH = 256 * MIB;
+    private static final int META_PAGES = 2;
     private static final int OWNER_ONLY = 0600;
     private static final int READERS = Math.min(64, 2 * Runtime.getRuntime().availableProcessors());
 
@@ -53,6 +56,7 @@ final class LmdbBlockFile implements BlockFile {
     /** Where the file is mapped, as derived from the first block read; 0 before that. */
     private volatile long mapAddress;
 
+    private volatile Space space = Space.NONE;
     private @Nullable IOException writeFailure;
     private boolean closed;
 
@@ -93,6 +97,7 @@ final class LmdbBlockFile implements BlockFile {
             readers.add(new Reader());
         }
         readers.forEach(Reader::renew);
+        measure();
     }
 
     /** Follows the pages in use, because the length of the file can be that of the previous map. */
@@ -118,6 +123,19 @@ final class LmdbBlockFile implements BlockFile {
 
     synchronized long mapSize() {
         return env.info().mapSize;
+    }
+
+    @Override
+    public Space space() {
+        return space;
+    }
+
+    private void measure() {
+        Stat stat = env.stat();
+        EnvInfo info = env.info();
+        long size = platform.allocatesMap() ? info.mapSize : (info.lastPageNumber + 1) * pageSize;
+        long used = (META_PAGES + stat.branchPages + stat.leafPages + stat.overflowPages) * pageSize;
+        space = new Space(size, size - used);
     }
 
     @Override
@@ -161,6 +179,7 @@ final class LmdbBlockFile implements BlockFile {
                 grow();
             }
             readers.forEach(Reader::renew);
+            measure();
         } catch (LmdbException failed) {
             if (platform.isDiskFull(failed, file)) {
                 throw new NoSpaceException("The disk of " + file + " is full. Free or add space.", failed);
