@@ -79,6 +79,10 @@ final class Generation implements AutoCloseable {
         return header;
     }
 
+    BlockFile.Space space() {
+        return file.space();
+    }
+
     Block covering(byte[] key) throws IOException {
         return Block.read(file, path, id, key);
     }

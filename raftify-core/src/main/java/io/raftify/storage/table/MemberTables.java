@@ -225,6 +225,12 @@ public final class MemberTables implements AutoCloseable {
         return generation == null ? 0 : generation.header().bytes();
     }
 
+    /** The size of the block file and of its free pages. Never blocks. */
+    public BlockFile.Space space() {
+        Generation generation = current.existingGeneration();
+        return generation == null ? BlockFile.Space.NONE : generation.space();
+    }
+
     public boolean isMerging() {
         return merger.unmerged() != null;
     }
