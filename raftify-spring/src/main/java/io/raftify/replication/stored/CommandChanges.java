@@ -61,6 +61,12 @@ final class CommandChanges {
         writes++;
     }
 
+    /** Called before a value is serialized for a put. */
+    void countValue(String field, RowFormat format, Object value) {}
+
+    /** Called once before each put or removal of an entry, whether or not it changes the row. Index rows do not count. */
+    void countWrite(String field, RowFormat format, byte[] position, @Nullable Object previous) {}
+
     void onRollback(Runnable action) {
         if (undo != null) {
             undo.push(action);

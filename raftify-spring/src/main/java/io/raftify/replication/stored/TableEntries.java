@@ -89,6 +89,7 @@ final class TableEntries implements Entries {
 
     @Override
     public @Nullable Object put(byte[] position, Object key, Object value) {
+        changes.countValue(field, format, value);
         byte[] bytes = format.encode(value);
         try {
             format.check(key, value, bytes);
@@ -108,6 +109,7 @@ final class TableEntries implements Entries {
         changes.checkWrite(field);
         TableRow row = get(position);
         Object previous = row == null ? null : row.value();
+        changes.countWrite(field, format, position, previous);
         byte[] before = row == null ? null : row.bytes;
         if (!Arrays.equals(before, after)) {
             Totals totalsBefore = table.totals();
