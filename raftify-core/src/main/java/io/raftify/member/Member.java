@@ -34,6 +34,7 @@ import io.raftify.node.RepairSettings;
 import io.raftify.node.Role;
 import io.raftify.node.StateMachine;
 import io.raftify.node.StorageStatus;
+import io.raftify.node.TableSpace;
 import io.raftify.node.TimingListener;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -298,6 +299,12 @@ final class Member implements RaftNode {
     public @Nullable String redactedFailure() {
         String damage = stoppedFor();
         return damage != null ? damage : runs.redactedFailure();
+    }
+
+    @Override
+    public TableSpace tableSpace() {
+        RunningMember member = runs.running();
+        return member == null ? TableSpace.NONE : member.tableSpace();
     }
 
     @Override

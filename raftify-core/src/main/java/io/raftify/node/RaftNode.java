@@ -208,6 +208,15 @@ public interface RaftNode extends AutoCloseable {
         return null;
     }
 
+    /**
+     * The size of this member's table file, which {@link StorageStatus#sizeBytes()} does not include. No I/O; callable in every state.
+     *
+     * @since 0.1.0
+     */
+    default TableSpace tableSpace() {
+        return TableSpace.NONE;
+    }
+
     /** The idempotency keys that this member retains. No I/O; callable in every state. */
     default KeyRetention keyRetention() {
         return KeyRetention.NONE;

@@ -44,6 +44,7 @@ import io.raftify.node.NodeStatus;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.Role;
+import io.raftify.node.TableSpace;
 import io.raftify.node.TimingListener;
 import io.raftify.storage.MemberStore;
 import io.raftify.transport.MemberTransport;
@@ -363,6 +364,11 @@ public final class RunningMember implements Replica, PeerRules {
 
     public ClusterTime time() {
         return peers.time();
+    }
+
+    public TableSpace tableSpace() {
+        var space = applier.checkpoints().tables().space();
+        return new TableSpace(space.fileBytes(), space.freeBytes());
     }
 
     public KeyBudget keyBudget() {

@@ -105,6 +105,10 @@ public final class TableReference {
         return new MapTable(tables, table, totals);
     }
 
+    Totals totals() {
+        return totals;
+    }
+
     long rows() {
         return totals.rows();
     }
