@@ -6,6 +6,7 @@ import io.raftify.replication.encoding.UnfitValueException;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -87,6 +88,11 @@ final class MapTable {
 
     String name() {
         return name;
+    }
+
+    /** The names of this table and of those that are derived from it. */
+    Set<String> names() {
+        return Set.of(name);
     }
 
     StateTable rows() {

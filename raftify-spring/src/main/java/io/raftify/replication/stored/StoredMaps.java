@@ -80,7 +80,7 @@ public final class StoredMaps {
         tables = tablesFor(snapshot);
         changes.reset();
         Set<String> unused = new HashSet<>(tables.names());
-        fields.forEach(field -> unused.remove(field.table().name()));
+        fields.forEach(field -> unused.removeAll(field.table().names()));
         unused.stream().filter(name -> name.startsWith(MapTable.PREFIX)).forEach(tables::drop);
     }
 
