@@ -64,6 +64,14 @@ public final class TableReference {
         return new TableReference(in.readUTF(), in.readLong(), Totals.read(in), KeyNames.read(in, 0));
     }
 
+    String tableName() {
+        return table;
+    }
+
+    KeyNames keyNames() {
+        return keys;
+    }
+
     /** Deserializes the entries into the given types, by the rules of heap state. */
     public Iterator<Map.Entry<Object, Object>> entries(
             StateTables tables, CborFormat cbor, ResolvableType keyType, ResolvableType valueType) {
