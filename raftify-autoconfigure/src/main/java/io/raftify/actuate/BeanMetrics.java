@@ -46,6 +46,21 @@ public final class BeanMetrics {
         }
     }
 
+    /** Registers the series of all stored maps. The suppliers return the figures by the name of their map. */
+    public void registerMaps(Supplier<Map<String, Long>> entries, Supplier<Map<String, Long>> bytes) {
+        for (String map : entries.get().keySet()) {
+            Gauge.builder("raftify.map.entries", () -> entries.get().getOrDefault(map, 0L))
+                    .description("Entries in the stored map")
+                    .tag("map", map)
+                    .register(registry);
+            Gauge.builder("raftify.map.size", () -> bytes.get().getOrDefault(map, 0L))
+                    .description("The serialized size of the stored map's keys and values")
+                    .baseUnit("bytes")
+                    .tag("map", map)
+                    .register(registry);
+        }
+    }
+
     public void recordCommand(long nanos) {
         commandLatency.record(nanos, TimeUnit.NANOSECONDS);
     }

@@ -62,6 +62,16 @@ public final class ClusterMetrics implements MeterBinder {
                 .description("The size of the local log")
                 .baseUnit("bytes")
                 .register(registry);
+        Gauge.builder("raftify.tables.size", node, each ->
+                        (double) each.tableSpace().fileBytes())
+                .description("The size of the table file")
+                .baseUnit("bytes")
+                .register(registry);
+        Gauge.builder("raftify.tables.free", node, each ->
+                        (double) each.tableSpace().freeBytes())
+                .description("The part of the table file in free pages")
+                .baseUnit("bytes")
+                .register(registry);
         Gauge.builder("raftify.commands.pending", node, RaftNode::pendingProposals)
                 .description("Commands in flight on this member, including forwarded ones")
                 .register(registry);

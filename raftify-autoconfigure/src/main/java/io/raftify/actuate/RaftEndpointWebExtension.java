@@ -3,6 +3,7 @@ package io.raftify.actuate;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.raftify.node.FormatStatus;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.web.annotation.EndpointWebExtension;
 
@@ -11,15 +12,34 @@ import org.springframework.boot.actuate.endpoint.web.annotation.EndpointWebExten
 public final class RaftEndpointWebExtension {
 
     private final RaftEndpoint endpoint;
+    private final Supplier<Map<String, Long>> mapEntries;
+    private final Supplier<Map<String, Long>> mapBytes;
 
+    /** Creates an extension that shows no stored maps. */
     public RaftEndpointWebExtension(RaftEndpoint endpoint) {
+        this(endpoint, Map::of, Map::of);
+    }
+
+    /** The suppliers return the figures of the stored maps by name. */
+    public RaftEndpointWebExtension(
+            RaftEndpoint endpoint, Supplier<Map<String, Long>> mapEntries, Supplier<Map<String, Long>> mapBytes) {
         this.endpoint = endpoint;
+        this.mapEntries = mapEntries;
+        this.mapBytes = mapBytes;
     }
 
     /** The descriptor's fields, followed by the additional ones. */
     public record Status(@JsonUnwrapped RaftDescriptor member, FormatStatus format, Map<String, String> warnings) {}
 
+    /** All fields of the response. */
+    public record FullStatus(@JsonUnwrapped Status status, TablesDescriptor tables) {}
+
     @ReadOperation
+    public FullStatus fullStatus() {
+        return new FullStatus(
+                raft(), TablesDescriptor.of(endpoint.node().tableSpace(), mapEntries.get(), mapBytes.get()));
+    }
+
     public Status raft() {
         return new Status(
                 endpoint.raft(), endpoint.node().formatStatus(), endpoint.node().warnings());

@@ -11,6 +11,7 @@ import io.raftify.replication.HoldBack;
 import io.raftify.replication.ReplicatedBeans;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.ReplicatedStateMachine;
+import io.raftify.replication.observe.BeanStatistics;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.autoconfigure.endpoint.expose.EndpointExposure;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
@@ -59,8 +60,8 @@ public final class RaftifyEndpointAutoConfiguration {
     @ConditionalOnMissingBean
     @ConditionalOnBean(RaftEndpoint.class)
     @ConditionalOnAvailableEndpoint(exposure = EndpointExposure.WEB)
-    RaftEndpointWebExtension raftEndpointWebExtension(RaftEndpoint endpoint) {
-        return new RaftEndpointWebExtension(endpoint);
+    RaftEndpointWebExtension raftEndpointWebExtension(RaftEndpoint endpoint, BeanStatistics statistics) {
+        return new RaftEndpointWebExtension(endpoint, statistics::mapEntries, statistics::mapBytes);
     }
 
     @Bean

@@ -103,7 +103,9 @@ public final class RaftifyMetricsAutoConfiguration {
                 return; // A child context can be refreshed before the beans are known.
             }
             BeanStatistics statistics = context.getBean(BeanStatistics.class);
-            new BeanMetrics(registry).register(statistics.queries(), statistics::stateSizes);
+            BeanMetrics beanMetrics = new BeanMetrics(registry);
+            beanMetrics.register(statistics.queries(), statistics::stateSizes);
+            beanMetrics.registerMaps(statistics::mapEntries, statistics::mapBytes);
             for (ReplicatedMethod command : replicated.commands()) {
                 for (CommandListener.Outcome outcome : CommandListener.Outcome.values()) {
                     metrics.register(command.command(), OutcomeTag.of(outcome));

@@ -2,6 +2,7 @@ package io.raftify.console;
 
 import io.raftify.actuate.Quorum;
 import io.raftify.actuate.Readiness;
+import io.raftify.actuate.TablesDescriptor;
 import io.raftify.node.Impairment;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.PeerStatus;
@@ -86,6 +87,7 @@ public final class RaftConsoleEndpoint {
             List<ActivityHistory.Sample> samples,
             List<RecentCommands.Row> commands,
             Map<String, Long> stateBytes,
+            TablesDescriptor tables,
             Map<String, String> links) {}
 
     public RaftConsoleEndpoint(
@@ -160,6 +162,7 @@ public final class RaftConsoleEndpoint {
                 samples,
                 commands.upTo(status.appliedIndex()),
                 statistics.stateSizes(),
+                TablesDescriptor.of(node.tableSpace(), statistics.mapEntries(), statistics.mapBytes()),
                 links());
     }
 

@@ -14,6 +14,7 @@ import io.raftify.client.wire.LogResponse;
 import io.raftify.client.wire.StatusRequest;
 import io.raftify.client.wire.StatusResponse;
 import io.raftify.replication.JsonCalls;
+import io.raftify.replication.observe.BeanStatistics;
 import java.security.Principal;
 import java.util.Arrays;
 import java.util.List;
@@ -33,13 +34,16 @@ final class ClusterService extends BeanService {
     private static final JsonMapper JSON = new JsonMapper();
 
     private final RaftEndpoint endpoint;
+    private final RaftEndpointWebExtension status;
     private final boolean open;
     private final OperatorCheck operators;
 
     /** @param access what the endpoint allows */
-    ClusterService(JsonCalls calls, RaftEndpoint endpoint, Access access, OperatorCheck operators) {
+    ClusterService(
+            JsonCalls calls, RaftEndpoint endpoint, BeanStatistics statistics, Access access, OperatorCheck operators) {
         super(calls);
         this.endpoint = endpoint;
+        this.status = new RaftEndpointWebExtension(endpoint, statistics::mapEntries, statistics::mapBytes);
         this.open = access == Access.UNRESTRICTED;
         this.operators = operators;
     }
@@ -119,8 +123,7 @@ final class ClusterService extends BeanService {
     }
 
     private StatusResponse show() throws InvalidProtocolBufferException {
-        return copy(new RaftEndpointWebExtension(endpoint).raft(), StatusResponse.newBuilder())
-                .build();
+        return copy(status.fullStatus(), StatusResponse.newBuilder()).build();
     }
 
     /** Of what is shown over HTTP, that which the message has a field for. */

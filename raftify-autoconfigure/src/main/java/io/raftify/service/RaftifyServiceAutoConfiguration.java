@@ -7,6 +7,7 @@ import io.raftify.autoconfigure.RaftifyEndpointAutoConfiguration;
 import io.raftify.node.InvalidSettingException;
 import io.raftify.replication.JsonCalls;
 import io.raftify.replication.ReplicatedBeans;
+import io.raftify.replication.observe.BeanStatistics;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.endpoint.Access;
@@ -49,10 +50,15 @@ public final class RaftifyServiceAutoConfiguration {
 
         @Bean
         ClusterService raftifyService(
-                JsonCalls calls, RaftEndpoint endpoint, EndpointAccessResolver access, ApplicationContext context) {
+                JsonCalls calls,
+                RaftEndpoint endpoint,
+                BeanStatistics statistics,
+                EndpointAccessResolver access,
+                ApplicationContext context) {
             return new ClusterService(
                     calls,
                     endpoint,
+                    statistics,
                     access.accessFor(EndpointId.of("raft"), Access.READ_ONLY),
                     OperatorCheck.of(context));
         }

@@ -110,7 +110,7 @@ function memberCard(member, data) {
       ['Applied', whole(member.applied)],
       [self ? 'Lag' : 'Lag of last report', counted(member.lag, 'entry', 'entries')],
       ...(self
-        ? [['Pending commands', whole(data.pending)], ['Log size', bytes(data.logBytes)]]
+        ? [['Pending commands', whole(data.pending)], ['Log size', bytes(data.logBytes)], ['Table file', data.tables.fileBytes > 0 ? bytes(data.tables.fileBytes) : NONE]]
         : [['Last contact', contact], ['Address', member.address]]),
     ]),
     member.error && note(member.error));
@@ -181,6 +181,14 @@ function showState({stateBytes, snapshotIndex}) {
   show('state',
     table(['Bean', 'Size'], beans.map(([name, size]) => [name, bytes(size)]), 'There are no replicated beans.'),
     note(snapshotIndex > 0 ? `The last snapshot ends at entry ${whole(snapshotIndex)}.` : 'There is no snapshot yet.'));
+}
+
+function showMaps({fileBytes, freeBytes, maps}) {
+  show('maps',
+    table(['Map', 'Entries', 'Size'],
+      maps.toSorted((one, other) => other.bytes - one.bytes).map(map => [map.name, whole(map.entries), bytes(map.bytes)]),
+      'The application has no stored maps.'),
+    note(fileBytes > 0 ? `The table file has ${bytes(fileBytes)}, of which ${bytes(freeBytes)} are free.` : 'There is no table file.'));
 }
 
 function showFirst(id, total, headings, rows, whenEmpty) {
@@ -257,6 +265,7 @@ function showData(data) {
     data.commands.map(command => [command.name, whole(command.index), moment(command.time), command.proposer, bytes(command.bytes)]),
     'The log holds no recent commands.'));
   showState(data);
+  showMaps(data.tables);
 }
 
 async function update() {

@@ -62,7 +62,8 @@ class ActuatorOverHttpTests {
             "storage",
             "commands",
             "format",
-            "warnings");
+            "warnings",
+            "tables");
     private static final List<String> PEER = List.of(
             "nodeId",
             "voter",

@@ -85,10 +85,16 @@ final class Describe {
 
     @Command(description = "Shows whose directory it is, term and vote, members, and how far log and snapshot go.")
     void metadata(@Parameters(paramLabel = "DIR") Path directory) {
+        showMetadata(raftify(), directory);
+    }
+
+    static void showMetadata(Raftify cli, Path directory) {
         JsonNode data = look(
                 directory,
-                files -> JSON.<ObjectNode>valueToTree(files.metadata()).put("storageType", files.storageType()));
-        raftify().print(data, () -> {
+                files -> JSON.<ObjectNode>valueToTree(files.metadata())
+                        .put("storageType", files.storageType())
+                        .set("tables", TableSizes.read(files)));
+        cli.print(data, () -> {
             Table table = new Table("member", text(data, "nodeId") + " of cluster " + text(data, "cluster"));
             table.row("storage", text(data, "storageType"));
             table.row("since", text(data, "created"));
@@ -96,7 +102,8 @@ final class Describe {
             table.row("log", "entries " + text(data, "firstIndex") + " to " + text(data, "lastIndex"));
             table.row("members", members(data));
             table.row("snapshot", "up to " + text(data.path("snapshot"), "index"));
-            table.print(raftify().out());
+            TableSizes.addToDirectory(data.path("tables"), table);
+            table.print(cli.out());
         });
     }
 
@@ -104,9 +111,8 @@ final class Describe {
     void snapshot(@Parameters(paramLabel = "DIR") Path directory) {
         JsonNode snapshot = look(directory, files -> {
             MemberFiles.Snapshot newest = files.snapshot();
-            return newest == null
-                    ? null
-                    : JSON.<ObjectNode>valueToTree(newest).set("tables", JSON.valueToTree(files.tables()));
+            files.tables(); // Fails if the tables of the snapshot are missing.
+            return newest == null ? null : JSON.<ObjectNode>valueToTree(newest).set("tables", TableSizes.read(files));
         });
         raftify().print(snapshot, () -> {
             Table table = new Table("covers", "entries up to " + text(snapshot, "index"));
@@ -114,10 +120,8 @@ final class Describe {
             table.row("members", members(snapshot));
             table.row("bytes", text(snapshot, "bytes"));
             JsonNode tables = snapshot.path("tables");
-            if (!tables.path("names").isEmpty()) {
-                table.row("table bytes", text(tables, "bytes"));
-                tables.path("names").forEach(name -> table.row("table", name.asString()));
-            }
+            TableSizes.addToDirectory(tables, table);
+            tables.path("names").forEach(name -> table.row("table", name.asString()));
             table.print(raftify().out());
         });
     }

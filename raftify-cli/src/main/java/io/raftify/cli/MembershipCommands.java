@@ -3,9 +3,11 @@ package io.raftify.cli;
 import static io.raftify.cli.Raftify.text;
 
 import io.raftify.node.PeerAddress;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -16,11 +18,18 @@ final class MembershipCommands {
 
     private MembershipCommands() {}
 
-    @Command(name = "status", description = "Shows the member that is asked.")
+    @Command(name = "status", description = "Shows the member that is asked, or a data directory.")
     static final class Status extends Subcommand {
+
+        @Parameters(arity = "0..1", paramLabel = "DIR", description = "A data directory to show instead of a member.")
+        private @Nullable Path directory;
 
         @Override
         void run(Raftify cli) {
+            if (directory != null) {
+                Describe.showMetadata(cli, directory);
+                return;
+            }
             JsonNode status = cli.member().get("");
             cli.print(status, () -> {
                 Table table = new Table(text(status, "nodeId"), role(status));
@@ -31,7 +40,8 @@ final class MembershipCommands {
                 table.row(
                         "storage",
                         text(status.path("storage"), "type") + ", " + text(status.path("storage"), "sizeBytes")
-                                + " bytes");
+                                + " bytes of log");
+                TableSizes.addToStatus(status.path("tables"), table);
                 if (status.path("storage").hasNonNull("full")) {
                     table.row("diskFull", text(status.path("storage"), "full"));
                 }

@@ -12,6 +12,7 @@ import io.raftify.member.dedup.ExactlyOnce;
 import io.raftify.node.CommittedCommand;
 import io.raftify.node.NodeStartException;
 import io.raftify.node.StorageType;
+import io.raftify.node.StoredSnapshot;
 import io.raftify.storage.DataDirectory;
 import io.raftify.storage.EntryLog;
 import io.raftify.storage.LogBounds;
@@ -183,6 +184,18 @@ public record MemberFiles(Path dataDir) {
     /** The tables of the newest snapshot; null if there is no snapshot. */
     public SnapshotTables.@Nullable Summary tables() throws IOException {
         return newest(snapshot -> SnapshotTables.describe(snapshot.resolve(VerifiedSnapshots.STATE)));
+    }
+
+    /** Reads what a state machine wrote. */
+    @FunctionalInterface
+    public interface StateReader<T> {
+        T read(StoredSnapshot state) throws IOException;
+    }
+
+    /** Reads the state machine's part of the newest snapshot, without its tables; null if there is no snapshot. */
+    public <T> @Nullable T state(StateReader<T> reader) throws IOException {
+        return newest(
+                snapshot -> reader.read(SnapshotFile.stateMachinePart(snapshot.resolve(VerifiedSnapshots.STATE))));
     }
 
     private interface Reading<T> {

@@ -43,6 +43,7 @@ class ConsoleTests {
             browser.awaitText("#members", "n1", "n2", "n3", "Leader", "Ready");
             browser.awaitText("#commands", "sell");
             browser.awaitText("#state", "boxOffice");
+            browser.awaitText("#maps", "boxOffice.history", "Entries", "table file");
             browser.awaitText("#timers", "box-office.", "Pending");
             browser.screenshot("console-healthy");
             assertThat(browser.evaluate("fetch('?part=data').then(answer => answer.text())")
@@ -84,11 +85,11 @@ class ConsoleTests {
                   showData({...data, stateBytes: {[markup]: 1}});
                   showLocks({total: 1, locks: [{name: markup, member: markup, acquiredAt: markup, leaseMillis: 1, waiters: 0}]});
                   showTimers({tasks: [{task: markup, kind: markup, pending: 1, overdueMillis: 0}]});
-                  return ['cluster', 'findings', 'members', 'commands', 'state', 'locks', 'timers']
+                  return ['cluster', 'findings', 'members', 'commands', 'state', 'maps', 'locks', 'timers']
                     .map(id => document.getElementById(id).innerHTML.replace(/class="[^"]*"/g, ''));
                 })""", MARKUP);
         assertThat(texts.values())
-                .hasSize(7)
+                .hasSize(8)
                 .allSatisfy(
                         html -> assertThat(html.asString()).contains("&lt;img").doesNotContain("<img"));
     }

@@ -21,6 +21,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
@@ -80,6 +82,23 @@ public final class SnapshotFile {
     static StoredSnapshot read(Path file) throws IOException {
         long length = verify(file);
         return () -> open(file, length);
+    }
+
+    /** Verifies the file, and returns the part of it that the state machine wrote. */
+    public static StoredSnapshot stateMachinePart(Path file) throws IOException {
+        AtomicReference<StoredSnapshot> content = new AtomicReference<>();
+        new FormatLevel(() -> Integer.MAX_VALUE).restore(read(file), content::set);
+        return () -> {
+            DataInputStream in =
+                    new DataInputStream(Objects.requireNonNull(content.get()).open());
+            try {
+                in.skipNBytes(in.readInt());
+                return in;
+            } catch (IOException failed) {
+                in.close();
+                throw failed;
+            }
+        };
     }
 
     private static InputStream open(Path file, long length) throws IOException {

@@ -3,9 +3,13 @@ package io.raftify.replication.observe;
 import io.raftify.replication.model.BeanCatalog;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.state.ApplicationState;
+import io.raftify.replication.state.MapSizes;
+import io.raftify.replication.stored.MapSize;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 
 /** What monitoring may know about the replicated beans, once all singletons exist. Takes no lock on the state. Internal to raftify. */
 public final class BeanStatistics {
@@ -21,6 +25,22 @@ public final class BeanStatistics {
     /** Bytes by bean, as of the last time that its state was serialized or restored. */
     public Map<String, Long> stateSizes() {
         return state.sizes().byBean();
+    }
+
+    /** The entries of each stored map, by {@code bean.field}. */
+    public Map<String, Long> mapEntries() {
+        return byMap(MapSize::entries);
+    }
+
+    /** The serialized bytes of each stored map, by {@code bean.field}. */
+    public Map<String, Long> mapBytes() {
+        return byMap(MapSize::bytes);
+    }
+
+    private Map<String, Long> byMap(ToLongFunction<MapSize> figure) {
+        Map<String, Long> figures = new TreeMap<>();
+        MapSizes.of(state).forEach((name, size) -> figures.put(name, figure.applyAsLong(size)));
+        return figures;
     }
 
     /** The names under which queries are observed. */

@@ -1,0 +1,32 @@
+package io.raftify.actuate;
+
+import io.raftify.node.TableSpace;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A member's table file and stored maps, as the status and the console show them. Internal to raftify.
+ *
+ * @see TableSpace
+ */
+public record TablesDescriptor(long fileBytes, long freeBytes, List<MapDescriptor> maps) {
+
+    /**
+     * One stored map.
+     *
+     * @param name {@code bean.field}
+     * @param bytes of the serialized keys and values
+     */
+    public record MapDescriptor(String name, long entries, long bytes) {}
+
+    /** Takes the entries and the bytes by the name of their map. */
+    public static TablesDescriptor of(TableSpace space, Map<String, Long> entries, Map<String, Long> bytes) {
+        return new TablesDescriptor(
+                space.fileBytes(),
+                space.freeBytes(),
+                entries.entrySet().stream()
+                        .map(map ->
+                                new MapDescriptor(map.getKey(), map.getValue(), bytes.getOrDefault(map.getKey(), 0L)))
+                        .toList());
+    }
+}
