@@ -94,6 +94,18 @@ final class RowFormat {
                 + "," + jackson.getMajorVersion() + "." + jackson.getMinorVersion() + CanonicalForm.variant(valueType));
     }
 
+    ResolvableType keyType() {
+        return keyType;
+    }
+
+    ResolvableType valueType() {
+        return valueType;
+    }
+
+    CborFormat cbor() {
+        return cbor;
+    }
+
     KeyType keys() {
         return keys;
     }
