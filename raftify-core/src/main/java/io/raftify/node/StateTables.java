@@ -36,6 +36,16 @@ public interface StateTables {
      */
     boolean isDurable();
 
+    /**
+     * Fixes these tables as they are now. No table may change during the call. A member's tables take constant time for it; this
+     * default copies all rows.
+     *
+     * @since 0.1.0
+     */
+    default StateTablesView view(Set<String> names) {
+        return new CopiedView(this, names);
+    }
+
     /** Tables in the heap that no snapshot includes. */
     static StateTables inMemory() {
         return new InMemoryTables();

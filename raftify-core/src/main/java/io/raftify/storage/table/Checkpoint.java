@@ -82,7 +82,7 @@ public final class Checkpoint {
     }
 
     private static Rows rows(List<Table.Layer> layers) {
-        return Rows.merge(layers.stream().map(layer -> Rows.of(layer.rows())).toList(), false);
+        return Rows.merge(layers.stream().map(layer -> layer.rows().rows()).toList(), false);
     }
 
     /** Only after the snapshot is committed. May be repeated after a failure. */

@@ -6,13 +6,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One pass over a fixed version of a {@link Generation} that keeps changing.
+ * A fixed version of a {@link Generation} that keeps changing, for one pass or for reads in any order.
  *
  * <p>A long LMDB read transaction would grow the file permanently by every page written meanwhile. Instead, the writer copies the
- * blocks that the pass still needs to a scratch file, each at most once. If that fails, only the pass fails.
+ * blocks that the reader still needs to a scratch file, each at most once. If that fails, only the reader fails.
  */
 final class PinnedView implements AutoCloseable {
 
@@ -25,9 +26,12 @@ final class PinnedView implements AutoCloseable {
     private volatile @Nullable IOException failure;
     private volatile byte[] position = Keys.MIN;
 
-    /** Used by the reader alone. */
-    private @Nullable FileHeader reading;
+    private volatile Predicate<Block> wanted = block -> !Keys.isBelow(block.high(), position);
 
+    /** The version, once a reader has waited for it. */
+    private volatile @Nullable FileHeader reading;
+
+    /** Of the blocks that the pass has read. */
     private long sum;
 
     PinnedView(Generation generation, TableDirectory directory) {
@@ -42,7 +46,7 @@ final class PinnedView implements AutoCloseable {
         version = fixed;
         SortedMap<byte[], byte[]> needed = new TreeMap<>(Keys.ORDER);
         for (Block block : removed) {
-            if (block.sequence() <= fixed.sequence() && !Keys.isBelow(block.high(), position)) {
+            if (block.sequence() <= fixed.sequence() && wanted.test(block)) {
                 needed.put(block.high(), block.encoded());
             }
         }
@@ -67,17 +71,36 @@ final class PinnedView implements AutoCloseable {
         return BlockScan.all(key -> covering(key, checkpoint));
     }
 
+    /** Only the blocks of these tables will be read. */
+    void restrictTo(List<Long> tables) {
+        wanted = block -> tables.stream()
+                .anyMatch(id ->
+                        !Keys.isBelow(block.high(), Keys.prefix(id)) && Keys.isBelow(block.low(), Keys.prefix(id + 1)));
+    }
+
+    private FileHeader version() {
+        FileHeader fixed = reading;
+        if (fixed == null) {
+            fixed = generation.versionOf(this);
+            reading = fixed;
+        }
+        return fixed;
+    }
+
+    /** Thread-safe. */
+    Block covering(byte[] key) throws IOException {
+        long sequence = version().sequence();
+        Block block = generation.covering(key);
+        return block.sequence() > sequence ? preserved(key) : block;
+    }
+
     private Block covering(byte[] key, long checkpoint) throws IOException {
-        FileHeader fixed = reading == null ? generation.versionOf(this) : reading;
-        reading = fixed;
+        FileHeader fixed = version();
         if (fixed.started() > checkpoint) {
             throw new IOException("The snapshot was replaced before its tables were read. Try again.");
         }
         position = key;
-        Block block = generation.covering(key);
-        if (block.sequence() > fixed.sequence()) {
-            block = preserved(key);
-        }
+        Block block = covering(key);
         sum += block.checksum();
         if (Arrays.equals(block.high(), Keys.MAX)) {
             close();

@@ -1,6 +1,7 @@
 package io.raftify.storage.table;
 
 import io.raftify.node.StateTables;
+import io.raftify.node.StateTablesView;
 import io.raftify.storage.DataDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -134,6 +135,11 @@ final class TableSet implements StateTables {
         } catch (IOException failed) {
             throw fail(failed);
         }
+    }
+
+    @Override
+    public StateTablesView view(Set<String> names) {
+        return new TablesView(this, names);
     }
 
     @Override

@@ -3,16 +3,19 @@ package io.raftify.storage.lmdb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.node.StateTable;
+import io.raftify.node.StateTablesView;
 import io.raftify.storage.table.SnapshotTables;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -22,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Compares random operations, crashes and transfers with a model. {@code -Dtables.steps} makes the series longer. */
+/** Compares random operations, views, crashes and transfers with a model. {@code -Dtables.steps} makes the series longer. */
 @NullMarked
 class TableModelTests {
 
@@ -32,6 +35,8 @@ class TableModelTests {
     private Map<String, NavigableMap<byte[], byte[]>> model = copy(Map.of());
     private Map<String, NavigableMap<byte[], byte[]>> committed = copy(Map.of());
     private @Nullable Transfer transfer;
+
+    private final Map<StateTablesView, Map<String, NavigableMap<byte[], byte[]>>> views = new LinkedHashMap<>();
 
     private record Transfer(Path state, InputStream rows, Map<String, NavigableMap<byte[], byte[]>> expected) {}
 
@@ -43,6 +48,7 @@ class TableModelTests {
             member.durable = false;
             for (int step = 0; step < 10; step++) {
                 change(member);
+                view(member);
             }
             member.table("used").put(new byte[1], new byte[0]);
             assertThat(member.tables.freeze()).isNull();
@@ -52,6 +58,7 @@ class TableModelTests {
             committed = copy(model);
             for (int step = Integer.getInteger("tables.steps", 150); step > 0; step--) {
                 change(member);
+                view(member);
                 persist(member, peer);
                 assertThat(member.failure).isNull();
             }
@@ -77,6 +84,9 @@ class TableModelTests {
                 table.remove(key);
             }
         }
+        if (kind >= 4 && kind <= 8) {
+            drainRange(table, rows);
+        }
         if (rows.isEmpty() && random.nextBoolean()) {
             List<Map.Entry<byte[], byte[]>> loaded = Stream.generate(() -> Map.entry(key(), value()))
                     .limit(random.nextInt(800))
@@ -99,6 +109,46 @@ class TableModelTests {
                     table.put(key, rows.get(key));
                 }
             }
+        }
+    }
+
+    /** Removes the first row after a key again and again, while other rows are added. */
+    private void drainRange(StateTable table, NavigableMap<byte[], byte[]> rows) {
+        byte[] from = key();
+        boolean descending = random.nextBoolean();
+        NavigableMap<byte[], byte[]> range = (descending ? rows.descendingMap() : rows).tailMap(from, true);
+        for (int left = random.nextInt(150); left > 0 && !range.isEmpty(); left--) {
+            byte[] key = table.scan(from, true, descending, 1).get(0).getKey();
+            assertThat(key).isEqualTo(range.pollFirstEntry().getKey());
+            table.remove(key);
+            if (random.nextInt(4) == 0) {
+                byte[] added = random.nextBoolean() ? key : key();
+                rows.put(added, value());
+                table.put(added, rows.get(added));
+                scan(table, rows, key());
+            }
+        }
+    }
+
+    private void view(TableFixture member) {
+        if (random.nextInt(3) == 0) {
+            views.put(member.tables.current().view(Set.copyOf(NAMES)), copy(model));
+        }
+        if (views.size() > 3) {
+            endView(views.keySet().iterator().next());
+        }
+    }
+
+    private void endView(StateTablesView view) {
+        try (view) {
+            views.remove(view).forEach((name, rows) -> {
+                StateTable table = view.table(name);
+                assertSame(
+                        TableFixture.all(table, true),
+                        List.copyOf(rows.descendingMap().entrySet()));
+                rows.forEach((key, value) -> assertThat(table.get(key)).isEqualTo(value));
+                scan(table, rows, key());
+            });
         }
     }
 
@@ -127,6 +177,7 @@ class TableModelTests {
             }
             case 10 -> {
                 endTransfer(peer);
+                List.copyOf(views.keySet()).forEach(this::endView);
                 if (random.nextBoolean()) {
                     member.restart();
                 } else {
