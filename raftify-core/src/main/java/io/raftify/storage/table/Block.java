@@ -80,6 +80,22 @@ final class Block {
         return block;
     }
 
+    /** The length of the block that starts with the given header; 0 if no block of this generation does. */
+    static int lengthOf(byte[] header, long generation, int blockBytes) {
+        ByteBuffer bytes = ByteBuffer.wrap(header);
+        return bytes.getLong(GENERATION_AT) == generation ? Math.max(bytes.getInt(END_AT), blockBytes / 2 + 1) : 0;
+    }
+
+    /** Null unless the value is an intact block of this generation, which may be outdated. */
+    static @Nullable Block intact(byte[] value, long generation) {
+        Block block = new Block(value);
+        return value.length >= HEADER_BYTES
+                        && block.checksum() == checksumOf(value)
+                        && block.bytes.getLong(GENERATION_AT) == generation
+                ? block
+                : null;
+    }
+
     private static int checksumOf(byte[] block) {
         CRC32C checksum = new CRC32C();
         checksum.update(block, Integer.BYTES, block.length - Integer.BYTES);
