@@ -8,7 +8,7 @@ import java.lang.annotation.Target;
 
 /**
  * Declares the original name of a renamed enum constant, record component or field of a value in the replicated state,
- * in command arguments or in results.
+ * in command arguments or in results. On the class of a replicated bean, it declares the original name of the bean.
  *
  * <pre>{@code
  * enum Status { OPEN, @Formerly("DONE") CLOSED }
@@ -20,7 +20,7 @@ import java.lang.annotation.Target;
  * Keep the annotation permanently, and leave its value unchanged if you rename again. For a field of the bean itself, use
  * {@link ReplicatedState#formerly()}.
  */
-@Target(ElementType.FIELD)
+@Target({ElementType.FIELD, ElementType.TYPE})
 @Retention(RetentionPolicy.RUNTIME)
 @Documented
 public @interface Formerly {

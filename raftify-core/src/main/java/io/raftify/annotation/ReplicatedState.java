@@ -34,6 +34,7 @@ public @interface ReplicatedState {
     /**
      * Names that the field had before: a snapshot that has one of them, and not the field's own, gives it its value. They
      * stand in snapshots beside the field, so that a former build, on the way back, finds it under the name it knows.
+     * For a field that has moved here from another bean, write {@code bean.field}.
      */
     String[] formerly() default {};
 

@@ -3,6 +3,7 @@ package io.raftify.node;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sorted tables that a member keeps for its state machine, on disk and at the same log index as its snapshot.
@@ -29,6 +30,35 @@ public interface StateTables {
      * @return the number of distinct keys
      */
     long load(String name, Iterator<Map.Entry<byte[], byte[]>> rows);
+
+    /**
+     * Within {@link StateMachine#restore}, takes over the table that an earlier start has {@linkplain #load loaded} under this name
+     * while it restored the same snapshot. The table has the rows of that load and no later change, so the snapshot and the name must
+     * determine them.
+     *
+     * @return false if there is no such table, or one of this name is in use
+     * @since 0.1.0
+     */
+    default boolean reuse(String name) {
+        return false;
+    }
+
+    /**
+     * Within {@link StateMachine#restore}, leaves a short note for later starts from the same snapshot, such as the result of a long
+     * check. The note stays on this member, and may be lost.
+     *
+     * @since 0.1.0
+     */
+    default void remember(String name, byte[] note) {}
+
+    /**
+     * Within {@link StateMachine#restore}, the note that an earlier start has left under this name; null if there is none.
+     *
+     * @since 0.1.0
+     */
+    default byte @Nullable [] recall(String name) {
+        return null;
+    }
 
     /**
      * Whether a snapshot taken now includes the tables. If not, as at format level 1, they are kept in the heap, and the state

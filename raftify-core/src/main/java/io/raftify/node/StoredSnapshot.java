@@ -21,4 +21,13 @@ public interface StoredSnapshot {
     default @Nullable StateTables tables() {
         return null;
     }
+
+    /**
+     * The {@linkplain RaftNode#formatLevel() format level} at this snapshot; 1 if it does not come from a member.
+     *
+     * @since 0.1.0
+     */
+    default int formatLevel() {
+        return 1;
+    }
 }

@@ -220,6 +220,11 @@ public final class ExactlyOnce {
                 public @Nullable StateTables tables() {
                     return ofSnapshot;
                 }
+
+                @Override
+                public int formatLevel() {
+                    return format.current();
+                }
             });
             tables = readTables;
             time = readTime;

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 
@@ -23,6 +24,7 @@ public final class Checkpoint {
     private final Map<String, Long> tables;
     private volatile List<Table.Layer> layers;
     private volatile long mergedBytes;
+    private volatile Set<Long> loaded = Set.of();
 
     Checkpoint(TableSet set, long number, long nextTable, Map<String, Long> tables, List<Table.Layer> layers) {
         this.set = set;
@@ -120,10 +122,16 @@ public final class Checkpoint {
         return mergedBytes;
     }
 
+    /** Exempts the tables of {@link RestoreLoads} from garbage collection. None of the IDs is above the checkpoint's next one. */
+    void keep(Set<Long> ids) {
+        loaded = ids;
+    }
+
     /** Deletes the rows of dropped tables and of abandoned loads. Only after {@link #merge}. */
     void collectGarbage(RoomCheck room, BooleanSupplier hurry) throws IOException {
         Generation generation = set.generation();
         NavigableSet<Long> kept = new TreeSet<>(tables.values());
+        kept.addAll(loaded);
         kept.add(nextTable);
         List<Rows> gaps = new ArrayList<>();
         long from = 1;

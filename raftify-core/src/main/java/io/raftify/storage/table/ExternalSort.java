@@ -39,6 +39,14 @@ final class ExternalSort implements Closeable {
         }
     }
 
+    /** Moves the rows to a temporary file, unless they are meant to stay in the heap. */
+    void releaseHeap() throws IOException {
+        if (!current.isEmpty() && runBytes != Long.MAX_VALUE) {
+            discard(List.of());
+            spill();
+        }
+    }
+
     private void spill() throws IOException {
         directory.create();
         List<Path> combined = runs.size() == MAX_OPEN_RUNS ? List.copyOf(runs) : List.of();

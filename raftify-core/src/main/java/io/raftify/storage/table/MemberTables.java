@@ -158,12 +158,20 @@ public final class MemberTables implements AutoCloseable {
 
     private @Nullable Checkpoint replace(Manifest manifest, Rows rows, Restorer restorer) throws IOException {
         TableSet next = beginRestore(manifest);
+        // A process that is killed during each attempt at a load must not fill the disk.
+        leftovers.stream().filter(file -> file.toString().endsWith(".tmp")).forEach(TableDirectory::delete);
         Checkpoint restored;
         try {
             restored = manifest.equals(Manifest.EMPTY) ? null : next.restore(manifest, rows);
+            next.restoreLoads().begin(manifest);
             restorer.restore(next);
             next.requireOpen();
+            Set<Long> loaded = next.restoreLoads().complete();
+            if (restored != null) {
+                restored.keep(loaded);
+            }
         } catch (IOException | RuntimeException | Error failed) {
+            next.restoreLoads().abandon();
             if (manifest.isComplete()) {
                 next.discard();
             } else {

@@ -52,6 +52,7 @@ final class Table implements StateTable {
         if (dropped) {
             throw new IllegalStateException("The table was dropped. Get a new one from StateTables.table.");
         }
+        set.restoreLoads().prepare(this);
         return overlays;
     }
 

@@ -27,6 +27,7 @@ final class TableSet implements StateTables {
     private final Map<String, Table> tables = new ConcurrentHashMap<>();
     private final AtomicLong activeBytes = new AtomicLong();
     private final Object opening = new Object();
+    private final RestoreLoads restoreLoads = new RestoreLoads(this);
 
     private final AtomicLong nextTable = new AtomicLong(1);
     private long checkpoints;
@@ -114,27 +115,64 @@ final class TableSet implements StateTables {
         }
         long id = newTableId();
         boolean durable = isDurable();
-        try (ExternalSort sort =
-                new ExternalSort(directory, id, durable && directory.isOnDisk() ? sortBytes : Long.MAX_VALUE)) {
-            while (rows.hasNext()) {
-                Map.Entry<byte[], byte[]> row = rows.next();
-                sort.add(row.getKey(), row.getValue());
-            }
-            Rows sorted = sort.sorted().logged("Loading the table " + name);
-            if (durable) {
-                // No snapshot knows the new ID, so these rows may reach the file ahead of one.
-                generation().merge(sorted, Generation.NO_CHECKPOINT, nextTable.get(), directory.room());
-                table.reset(id, true);
-            } else {
-                int prefix = Keys.prefix(id).length;
-                for (Row row = sorted.next(); row != null; row = sorted.next()) {
-                    table.put(Arrays.copyOfRange(row.key(), prefix, row.key().length), row.value());
+        ExternalSort sort =
+                new ExternalSort(directory, id, durable && directory.isOnDisk() ? sortBytes : Long.MAX_VALUE);
+        boolean deferred = false;
+        try {
+            try {
+                while (rows.hasNext()) {
+                    Map.Entry<byte[], byte[]> row = rows.next();
+                    sort.add(row.getKey(), row.getValue());
+                }
+                deferred = durable && restoreLoads.isRestoring();
+                return deferred ? restoreLoads.defer(name, table, id, sort) : loadNow(name, id, sort, durable);
+            } finally {
+                if (!deferred) {
+                    sort.close();
                 }
             }
-            return sorted.count();
         } catch (IOException failed) {
             throw fail(failed);
         }
+    }
+
+    private long loadNow(String name, long id, ExternalSort sort, boolean durable) throws IOException {
+        Table table = table(name);
+        Rows sorted = sort.sorted().logged("Loading the table " + name);
+        if (durable) {
+            mergeAhead(sorted);
+            table.reset(id, true);
+        } else {
+            int prefix = Keys.prefix(id).length;
+            for (Row row = sorted.next(); row != null; row = sorted.next()) {
+                table.put(Arrays.copyOfRange(row.key(), prefix, row.key().length), row.value());
+            }
+        }
+        return sorted.count();
+    }
+
+    /** Changes rows under IDs that no snapshot knows, which may therefore reach the file ahead of one. */
+    void mergeAhead(Rows changes) throws IOException {
+        generation().merge(changes, Generation.NO_CHECKPOINT, nextTable.get(), directory.room());
+    }
+
+    RestoreLoads restoreLoads() {
+        return restoreLoads;
+    }
+
+    @Override
+    public boolean reuse(String name) {
+        return restoreLoads.reuse(name);
+    }
+
+    @Override
+    public void remember(String name, byte[] note) {
+        restoreLoads.remember(name, note);
+    }
+
+    @Override
+    public byte @Nullable [] recall(String name) {
+        return restoreLoads.recall(name);
     }
 
     @Override
