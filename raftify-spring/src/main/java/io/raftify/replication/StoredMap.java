@@ -26,4 +26,18 @@ public sealed interface StoredMap<K, V> extends NavigableMap<K, V> permits Defau
     static <K, V> StoredMap<K, V> create() {
         return new DefaultStoredMap<>();
     }
+
+    /**
+     * Declares an index. Call it while the bean is being created, and keep the result in a field that is not marked {@code
+     * ReplicatedState}. The start fails unless each component of the record has the name and type of a component of this map's values,
+     * or else of its keys. A component named {@code value} stands for a value that is not a record.
+     *
+     * @param type a record whose components could be in a key, and whose constructor keeps them unchanged
+     * @throws IllegalArgumentException if the class is not such a record
+     * @throws IllegalStateException if the application has started without this index
+     * @since 0.1.0
+     */
+    default <I> StoredIndex<I, K, V> index(Class<I> type) {
+        return new DefaultStoredIndex<>((DefaultStoredMap<K, V>) this, type);
+    }
 }

@@ -1,5 +1,6 @@
 package io.raftify.replication.atomic;
 
+import io.raftify.replication.StoredIndex;
 import io.raftify.replication.StoredMap;
 import io.raftify.replication.bytecode.LibraryCode;
 import io.raftify.replication.encoding.ImmutableTypes;
@@ -41,7 +42,7 @@ public final class Footprint {
             "io\\.micrometer\\.core\\.instrument\\.(Counter|Timer|DistributionSummary|MeterRegistry)",
             "java\\.util\\.(Comparator|HexFormat|regex\\.Pattern|logging\\.Logger)",
             "java\\.(lang\\.Void|math\\.MathContext|nio\\.(charset\\.Charset|file\\.Path)|time\\.format\\.DateTimeFormatter)",
-            "io\\.raftify\\.node\\.ClusterClock"));
+            "io\\.raftify\\.(node\\.ClusterClock|replication\\.StoredIndex)"));
 
     /** Objects that a final field holds, with their kind. */
     private final IdentityHashMap<Object, String> fixed = new IdentityHashMap<>();
@@ -110,9 +111,7 @@ public final class Footprint {
     /** Adds a field that now holds the value. */
     void add(Field field, ResolvableType type, @Nullable Object value) {
         if (value instanceof StoredMap<?, ?>) {
-            Footprint immutable = new Footprint();
-            elementsOf(type).forEach(immutable::add);
-            classes.addAll(immutable.classes);
+            addImmutable(elementsOf(type));
         } else if (value != null
                 && Modifier.isFinal(field.getModifiers())
                 && isContainer(type.toClass())
@@ -125,10 +124,20 @@ public final class Footprint {
         }
     }
 
+    /** The keys and values of a stored map have code, but cannot change. */
+    private void addImmutable(List<ResolvableType> stored) {
+        Footprint immutable = new Footprint();
+        stored.forEach(immutable::add);
+        classes.addAll(immutable.classes);
+    }
+
     /** Adds any object of the type, and all that it refers to. */
     void add(ResolvableType type) {
         Class<?> raw = type.toClass();
         types.add(raw);
+        if (raw == StoredIndex.class) {
+            addImmutable(List.of(type.getGenerics()));
+        }
         if (raw.isPrimitive() || isInert(raw) || !visited.add(raw.getName() + type)) {
             return;
         }

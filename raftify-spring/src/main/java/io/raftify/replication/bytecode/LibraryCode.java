@@ -17,7 +17,7 @@ public final class LibraryCode {
             "org\\.springframework\\.(http\\.HttpStatus(Code)?|web\\.(server\\.ResponseStatus|ErrorResponse)Exception)",
             "reactor\\.core\\.publisher\\.Mono",
             "kotlin\\.jvm\\.internal\\.Intrinsics",
-            "io\\.raftify\\.(annotation\\.CommandContext|node\\.ClusterClock|replication\\.StoredMap)"));
+            "io\\.raftify\\.(annotation\\.CommandContext|node\\.ClusterClock|replication\\.Stored(Map|Index))"));
 
     /** Excludes reflection, threads, files and global registries, which lead to objects that the caller never held. */
     private static final Pattern CONFINED = Pattern.compile("java\\.("

@@ -25,6 +25,8 @@ final class LocalRule {
                     + "|clear|compareAndSet|compute|decrement|delete|drainTo|flip|getAnd|increment|insert|lazySet|merge|offer|poll|pop"
                     + "|push|put|remove|replace|retain|set|sort|update)");
 
+    private static final String INDEX = "Lio/raftify/replication/StoredIndex;";
+
     private static final Pattern SETTER = Pattern.compile("\\S+ set\\p{Lu}\\S+\\)V");
 
     /** What these give is a part of what they are asked of. */
@@ -64,7 +66,7 @@ final class LocalRule {
             assigned(site, field);
         } else if (site.opcode() >= Opcodes.IASTORE && site.opcode() <= Opcodes.SASTORE) {
             changed(site, site.operand(2), true, "an element");
-        } else if (field != null && BeanClasses.isState(field)) {
+        } else if (field != null && (BeanClasses.isState(field) || field.desc.equals(INDEX))) {
             report.find(Set.of(Kind.PLAIN), Cause.LOCAL_READ, site, field.name);
         }
     }

@@ -46,6 +46,10 @@ final class OrderedAccess {
             // The copy has no order, or is the defensive one of a record's component.
             return false;
         }
+        if (owner.getName().equals("io.raftify.replication.StoredIndex")) {
+            // Even the entries with one index key come in the order of the map's keys.
+            return true;
+        }
         if (LibraryCode.contains(owner)
                 && TAKES_A_COLLECTION.matcher(descriptor).matches()) {
             return true;

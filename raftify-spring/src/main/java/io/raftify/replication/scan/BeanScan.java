@@ -5,6 +5,7 @@ import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.annotation.ReplicatedTimer;
 import io.raftify.replication.ReplicatedBeanException;
+import io.raftify.replication.StoredIndex;
 import io.raftify.replication.StoredMap;
 import io.raftify.replication.bytecode.FrameworkClasses;
 import io.raftify.replication.model.CheckedBean;
@@ -72,7 +73,9 @@ public record BeanScan(
                 }
             }
             for (Field field : Declarations.fields(level)) {
-                if (field.isAnnotationPresent(ReplicatedState.class)) {
+                if (field.getType() == StoredIndex.class) {
+                    checkIndex(bean, field);
+                } else if (field.isAnnotationPresent(ReplicatedState.class)) {
                     state.add(field);
                 } else if (field.getType() == StoredMap.class) {
                     throw bean.refused(
@@ -94,6 +97,22 @@ public record BeanScan(
             }
         });
         return new BeanScan(commands, queries, state);
+    }
+
+    private static void checkIndex(CheckedBean bean, Field field) {
+        String index = "The StoredIndex '" + field.getName() + "'";
+        if (Modifier.isStatic(field.getModifiers())) {
+            throw bean.refused(
+                    null,
+                    index + " is static, but it belongs to the map of one bean.",
+                    "Make it an instance field, declared after its map.");
+        }
+        if (field.isAnnotationPresent(ReplicatedState.class)) {
+            throw bean.refused(
+                    null,
+                    index + " is marked @ReplicatedState, but each member derives it from its map.",
+                    "Remove the annotation from the index, and keep it on the map.");
+        }
     }
 
     /** The class's own methods that are commands or queries, wherever they are marked. Whether they may be is not asked. */

@@ -19,7 +19,7 @@ final class Cursor<T> implements Iterator<T> {
 
     private static final int MAX_BATCH = 256;
 
-    private final Entries entries;
+    private final SortedRows entries;
     private final Function<Entries.Row, T> mapper;
     private Range remaining;
     private Iterator<Entries.Row> batch = Collections.emptyIterator();
@@ -28,7 +28,7 @@ final class Cursor<T> implements Iterator<T> {
     private Entries.@Nullable Row next;
     private byte @Nullable [] removable;
 
-    Cursor(Entries entries, Range range, Function<Entries.Row, T> mapper) {
+    Cursor(SortedRows entries, Range range, Function<Entries.Row, T> mapper) {
         this.entries = entries;
         this.remaining = range;
         this.mapper = mapper;
@@ -72,7 +72,8 @@ final class Cursor<T> implements Iterator<T> {
         if (removable == null) {
             throw new IllegalStateException("Call next() before remove().");
         }
-        entries.remove(removable);
+        // An index hands out only streams.
+        ((Entries) entries).remove(removable);
         removable = null;
     }
 

@@ -1,10 +1,10 @@
 package io.raftify.replication.stored;
 
-import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Where a map and all its views keep their entries, by {@linkplain Keys encoded key}. */
-interface Entries {
+interface Entries extends SortedRows {
 
     /** An entry whose parts are deserialized on demand. */
     interface Row {
@@ -31,9 +31,12 @@ interface Entries {
 
     long size();
 
-    /** See {@link io.raftify.node.StateTable#scan}. */
-    List<Row> scan(byte @Nullable [] from, boolean inclusive, boolean descending, int limit);
+    /** Adds an index, unless the map has it. */
+    void declareIndex(Class<?> type);
 
-    /** Changes whenever an entry does. */
-    long version();
+    /** The records of the declared indexes. */
+    Set<Class<?>> indexTypes();
+
+    /** The entries in the order of a declared index, with their {@linkplain MapIndex positions in it}. */
+    SortedRows index(Class<?> type);
 }

@@ -1,9 +1,13 @@
 package io.raftify.replication.stored;
 
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -11,9 +15,10 @@ import org.jspecify.annotations.Nullable;
 final class HeapEntries implements Entries {
 
     @SuppressWarnings("ArrayRecordComponent")
-    private record HeapRow(byte[] position, Object key, Object value) implements Row {}
+    record HeapRow(byte[] position, Object key, Object value) implements Row {}
 
     private final NavigableMap<byte[], Row> rows = new TreeMap<>(Arrays::compareUnsigned);
+    private final Map<Class<?>, HeapIndex> indexes = new LinkedHashMap<>();
     private @Nullable Class<?> keyClass;
     private long version;
 
@@ -29,16 +34,22 @@ final class HeapEntries implements Entries {
 
     @Override
     public @Nullable Object put(byte[] position, Object key, Object value) {
-        keyClass = key instanceof Enum<?> constant ? constant.getDeclaringClass() : key.getClass();
-        return changed(rows.put(position, new HeapRow(position, Keys.asDecoded(key), value)));
+        keyClass = classOf(key);
+        return change(position, new HeapRow(position, Keys.asDecoded(key), value));
+    }
+
+    static Class<?> classOf(Object object) {
+        return object instanceof Enum<?> constant ? constant.getDeclaringClass() : object.getClass();
     }
 
     @Override
     public @Nullable Object remove(byte[] position) {
-        return changed(rows.remove(position));
+        return change(position, null);
     }
 
-    private @Nullable Object changed(@Nullable Row previous) {
+    private @Nullable Object change(byte[] position, @Nullable Row row) {
+        Row previous = row == null ? rows.remove(position) : rows.put(position, row);
+        indexes.values().forEach(index -> index.changed(position, row));
         version++;
         return previous == null ? null : previous.value();
     }
@@ -47,6 +58,7 @@ final class HeapEntries implements Entries {
     public void clear() {
         version++;
         rows.clear();
+        indexes.values().forEach(HeapIndex::clear);
     }
 
     @Override
@@ -56,6 +68,11 @@ final class HeapEntries implements Entries {
 
     @Override
     public List<Row> scan(byte @Nullable [] from, boolean inclusive, boolean descending, int limit) {
+        return first(rows, from, inclusive, descending);
+    }
+
+    static List<Row> first(
+            NavigableMap<byte[], Row> rows, byte @Nullable [] from, boolean inclusive, boolean descending) {
         NavigableMap<byte[], Row> ordered = descending ? rows.descendingMap() : rows;
         Map.Entry<byte[], Row> next = (from == null ? ordered : ordered.tailMap(from, inclusive)).firstEntry();
         return next == null ? List.of() : List.of(next.getValue());
@@ -64,5 +81,23 @@ final class HeapEntries implements Entries {
     @Override
     public long version() {
         return version;
+    }
+
+    @Override
+    public void declareIndex(Class<?> type) {
+        if (!indexes.containsKey(type)) {
+            IndexComponents.check(type);
+            indexes.put(type, new HeapIndex(type, rows.values(), this::version));
+        }
+    }
+
+    @Override
+    public Set<Class<?>> indexTypes() {
+        return Collections.unmodifiableSet(indexes.keySet());
+    }
+
+    @Override
+    public SortedRows index(Class<?> type) {
+        return Objects.requireNonNull(indexes.get(type));
     }
 }

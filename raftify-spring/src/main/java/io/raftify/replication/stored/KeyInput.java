@@ -20,6 +20,10 @@ final class KeyInput {
         return bytes.get() & 0xff;
     }
 
+    int position() {
+        return bytes.position();
+    }
+
     long signed(int width) {
         long value = (byte) (read() ^ 0x80);
         for (int i = 1; i < width; i++) {

@@ -16,6 +16,14 @@ final class KeyOutput {
         bytes[length++] = (byte) value;
     }
 
+    void write(byte[] encoded) {
+        if (length + encoded.length > bytes.length) {
+            bytes = Arrays.copyOf(bytes, Math.max(2 * length, length + encoded.length));
+        }
+        System.arraycopy(encoded, 0, bytes, length, encoded.length);
+        length += encoded.length;
+    }
+
     /** Big-endian, with the sign bit inverted. */
     KeyOutput signed(long value, int width) {
         long shifted = value ^ (1L << (8 * width - 1));

@@ -109,8 +109,13 @@ final class Keys {
 
     /** Encodes a key that is looked up or bounds a range, and so may have any length. */
     static byte[] encode(Object key) {
+        return encodeComponent(Objects.requireNonNull(key, "A StoredMap has no null key."));
+    }
+
+    /** Encodes one component of a record. */
+    static byte[] encodeComponent(@Nullable Object component) {
         KeyOutput out = new KeyOutput();
-        write(Objects.requireNonNull(key, "A StoredMap has no null key."), out);
+        write(component, out);
         return out.toByteArray();
     }
 

@@ -7,20 +7,24 @@ import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The table of one stored map, with its running {@link Totals}. */
+/** The table of one stored map, with its running {@link Totals} and the tables of its indexes, which are named after it. */
 final class MapTable {
 
     static final String PREFIX = "map.";
 
     /** Up to here, a bulk load is not worth its disk sync. */
-    private static final int FEW_ROWS = 64;
+    static final int FEW_ROWS = 64;
 
     private final StateTables tables;
     private final String name;
     private final StateTable rows;
+    private final Map<String, IndexTable> indexes = new ConcurrentHashMap<>();
     private volatile Totals totals;
 
     MapTable(StateTables tables, String name, Totals totals) {
@@ -78,8 +82,21 @@ final class MapTable {
         totals = resulting;
     }
 
+    /** The table of an index. A version that lacks the index drops it when it restores a snapshot, so it is never stale. */
+    IndexTable index(String kind) {
+        IndexTable index = indexes.get(kind);
+        return index != null
+                ? index
+                : indexes.computeIfAbsent(kind, unused -> new IndexTable(tables, name + "#" + kind));
+    }
+
+    /** The size of the keys in all indexes. Callable from any thread. */
+    long indexBytes() {
+        return indexes.values().stream().mapToLong(IndexTable::bytes).sum();
+    }
+
     void drop() {
-        tables.drop(name);
+        names().forEach(tables::drop);
     }
 
     StateTables tables() {
@@ -92,7 +109,8 @@ final class MapTable {
 
     /** The names of this table and of those that are derived from it. */
     Set<String> names() {
-        return Set.of(name);
+        return Stream.concat(Stream.of(name), indexes.values().stream().map(IndexTable::name))
+                .collect(Collectors.toSet());
     }
 
     StateTable rows() {

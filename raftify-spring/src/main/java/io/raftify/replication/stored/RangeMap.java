@@ -31,9 +31,10 @@ public class RangeMap<K, V> extends AbstractMap<K, V> implements NavigableMap<K,
         this.range = range;
     }
 
-    /** Whether the object is a stored map or any view of one. */
+    /** Whether the object is a stored map, or any view or index of one. */
     public static boolean isView(@Nullable Object object) {
         return object instanceof RangeMap<?, ?>
+                || object instanceof MapIndex<?, ?, ?>
                 || object instanceof KeyView<?>
                 || object instanceof EntryView<?, ?>
                 || object instanceof ValueView<?>;
@@ -43,11 +44,22 @@ public class RangeMap<K, V> extends AbstractMap<K, V> implements NavigableMap<K,
         return range.isAll() && !range.descending() && entries() instanceof HeapEntries;
     }
 
-    void bind(Entries entries) {
+    /** @throws UnfitMapException if an index does not match the map's types */
+    void bind(TableEntries entries) {
+        entries.useIndexes(indexTypes());
         shared.set(entries);
     }
 
-    private Entries entries() {
+    /**
+     * The records of the map's indexes.
+     *
+     * @since 0.1.0
+     */
+    public Set<Class<?>> indexTypes() {
+        return entries().indexTypes();
+    }
+
+    Entries entries() {
         return Objects.requireNonNull(shared.get());
     }
 
@@ -65,7 +77,7 @@ public class RangeMap<K, V> extends AbstractMap<K, V> implements NavigableMap<K,
         return (V) row.value();
     }
 
-    private Entry<K, V> entry(Entries.Row row) {
+    Entry<K, V> entry(Entries.Row row) {
         return Map.entry(key(row), value(row));
     }
 

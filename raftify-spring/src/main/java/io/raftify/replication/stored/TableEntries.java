@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The entries of a replicated map, serialized in a table. */
@@ -22,6 +23,7 @@ final class TableEntries implements Entries {
 
     private long recentCommand;
     private volatile MapTable table;
+    private volatile TableIndexes indexes;
     private long version;
 
     TableEntries(String field, RowFormat format, CommandChanges changes, MapTable table) {
@@ -29,13 +31,27 @@ final class TableEntries implements Entries {
         this.format = format;
         this.changes = changes;
         this.table = table;
+        this.indexes = new TableIndexes(field, Set.of(), format);
     }
 
+    /**
+     * Declares the indexes, before the map is used.
+     *
+     * @throws UnfitMapException if one does not match the map's types
+     */
+    void useIndexes(Set<Class<?>> types) {
+        indexes = new TableIndexes(field, types, format);
+        indexes.complete(table);
+    }
+
+    /** Every read of the map or an index starts here. */
     MapTable table() {
         return table;
     }
 
+    /** Switches to another table, after building the indexes that it lacks. */
     void use(MapTable replacement) {
+        indexes.complete(replacement);
         table = replacement;
         invalidateReads();
     }
@@ -80,7 +96,7 @@ final class TableEntries implements Entries {
         try {
             byte[] bytes = position.length > StateTable.MAX_KEY_BYTES
                     ? null
-                    : table.rows().get(position);
+                    : table().rows().get(position);
             return bytes == null ? null : new TableRow(position, bytes);
         } catch (RuntimeException failure) {
             throw changes.failed(field, failure);
@@ -116,12 +132,15 @@ final class TableEntries implements Entries {
             // Hashed first: a stack overflow there is the command's exception, while one within the table stops the
             // member.
             Totals totalsAfter = totalsBefore.minus(position, before).plus(position, after);
+            List<TableIndexes.Move> moves = indexes.movesOf(position, before, after);
             recent.remove(row);
             version++;
             try {
                 table.set(position, after, totalsAfter);
+                TableIndexes.apply(moves, table);
                 changes.onRollback(() -> {
                     table.set(position, before, totalsBefore);
+                    TableIndexes.undo(moves, table);
                     invalidateReads();
                 });
             } catch (RuntimeException | VirtualMachineError halfway) {
@@ -153,14 +172,14 @@ final class TableEntries implements Entries {
     @Override
     public long size() {
         changes.checkRead(field);
-        return table.totals().rows();
+        return table().totals().rows();
     }
 
     @Override
     public List<Row> scan(byte @Nullable [] from, boolean inclusive, boolean descending, int limit) {
         changes.checkRead(field);
         try {
-            return table.rows().scan(from, inclusive, descending, limit).stream()
+            return table().rows().scan(from, inclusive, descending, limit).stream()
                     .<Row>map(row -> new TableRow(row.getKey(), row.getValue()))
                     .toList();
         } catch (RuntimeException failure) {
@@ -172,6 +191,72 @@ final class TableEntries implements Entries {
     public long version() {
         changes.checkRead(field);
         return version;
+    }
+
+    @Override
+    public void declareIndex(Class<?> type) {
+        var unused = indexes.kindOf(type);
+    }
+
+    @Override
+    public Set<Class<?>> indexTypes() {
+        return indexes.types();
+    }
+
+    @Override
+    public SortedRows index(Class<?> type) {
+        String kind = indexes.kindOf(type);
+        return new SortedRows() {
+            @Override
+            public List<Row> scan(byte @Nullable [] from, boolean inclusive, boolean descending, int limit) {
+                changes.checkRead(field);
+                try {
+                    IndexTable index = table().index(kind);
+                    // One more shows that a lookup has ended, which saves it a second scan.
+                    return index.scan(from, inclusive, descending, limit + 1).stream()
+                            .<Row>map(hit -> new IndexRow(index, hit))
+                            .toList();
+                } catch (RuntimeException failure) {
+                    throw changes.failed(field, failure);
+                }
+            }
+
+            @Override
+            public long version() {
+                return TableEntries.this.version();
+            }
+        };
+    }
+
+    /** Reads the map only when it is asked for the value. */
+    private final class IndexRow implements Row {
+
+        private final IndexTable index;
+        private final IndexTable.Hit hit;
+
+        IndexRow(IndexTable index, IndexTable.Hit hit) {
+            this.index = index;
+            this.hit = hit;
+        }
+
+        @Override
+        public byte[] position() {
+            return hit.position();
+        }
+
+        @Override
+        public Object key() {
+            return format.keys().decode(hit.mapKey());
+        }
+
+        @Override
+        public Object value() {
+            Row row = get(hit.mapKey());
+            if (row == null) {
+                throw changes.failed(field, index.damaged("it refers to an entry that the map lacks"));
+            }
+            return row.value();
+        }
     }
 
     private final class TableRow implements Row {

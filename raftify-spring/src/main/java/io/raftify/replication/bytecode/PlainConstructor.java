@@ -1,0 +1,86 @@
+package io.raftify.replication.bytecode;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.reflect.RecordComponent;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.objectweb.asm.ClassReader;
+import org.objectweb.asm.Opcodes;
+import org.objectweb.asm.Type;
+import org.objectweb.asm.tree.AbstractInsnNode;
+import org.objectweb.asm.tree.ClassNode;
+import org.objectweb.asm.tree.FieldInsnNode;
+import org.objectweb.asm.tree.IincInsnNode;
+import org.objectweb.asm.tree.MethodNode;
+import org.objectweb.asm.tree.VarInsnNode;
+
+/**
+ * Finds out whether the canonical constructor of a record keeps its arguments as they are. It may check them.
+ *
+ * @since 0.1.0
+ */
+@NullMarked
+public final class PlainConstructor {
+
+    private PlainConstructor() {}
+
+    /**
+     * The first component that may get another value than its argument; null if there is none.
+     *
+     * @throws IOException if the class file cannot be read
+     */
+    public static @Nullable String changedComponent(Class<?> record) throws IOException {
+        Map<Integer, String> bySlot = new HashMap<>();
+        int slot = 1;
+        for (RecordComponent component : record.getRecordComponents()) {
+            bySlot.put(slot, component.getName());
+            slot += Type.getType(component.getType()).getSize();
+        }
+        for (AbstractInsnNode instruction : canonical(record).instructions) {
+            String changed = changedBy(instruction, bySlot, Type.getInternalName(record));
+            if (changed != null) {
+                return changed;
+            }
+        }
+        return null;
+    }
+
+    private static @Nullable String changedBy(AbstractInsnNode instruction, Map<Integer, String> bySlot, String owner) {
+        if (instruction instanceof IincInsnNode increment) {
+            return bySlot.get(increment.var);
+        }
+        if (instruction instanceof VarInsnNode store && store.getOpcode() >= Opcodes.ISTORE) {
+            return bySlot.get(store.var);
+        }
+        if (instruction instanceof FieldInsnNode field
+                && field.getOpcode() == Opcodes.PUTFIELD
+                && field.owner.equals(owner)) {
+            // Without debug information, a label in between is the target of a jump.
+            boolean plain = field.getPrevious() instanceof VarInsnNode load && field.name.equals(bySlot.get(load.var));
+            return plain ? null : field.name;
+        }
+        return null;
+    }
+
+    private static MethodNode canonical(Class<?> record) throws IOException {
+        ClassNode node = new ClassNode();
+        try (InputStream in = record.getResourceAsStream("/" + Type.getInternalName(record) + ".class")) {
+            new ClassReader(in).accept(node, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
+        } catch (IllegalArgumentException unreadable) {
+            throw new IOException(unreadable);
+        }
+        String descriptor = Type.getMethodDescriptor(
+                Type.VOID_TYPE,
+                Stream.of(record.getRecordComponents())
+                        .map(component -> Type.getType(component.getType()))
+                        .toArray(Type[]::new));
+        return node.methods.stream()
+                .filter(method -> method.name.equals("<init>") && method.desc.equals(descriptor))
+                .findFirst()
+                .orElseThrow(() -> new IOException("It has no canonical constructor"));
+    }
+}

@@ -1,0 +1,180 @@
+package io.raftify.replication.stored;
+
+import io.raftify.replication.bytecode.GeneratedEquals;
+import io.raftify.replication.bytecode.PlainConstructor;
+import io.raftify.replication.encoding.ImmutableTypes;
+import io.raftify.replication.encoding.UnfitValueException;
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.core.ResolvableType;
+import org.springframework.util.ClassUtils;
+
+/** Checks the record of an index, and finds its components in the types of a map. */
+final class IndexComponents {
+
+    private static final Logger log = LoggerFactory.getLogger(IndexComponents.class);
+
+    /** The name of the component that stands for a value that is no record. */
+    private static final String WHOLE_VALUE = "value";
+
+    /**
+     * Where one component of an index comes from.
+     *
+     * @param field null for the whole value
+     * @param type without an {@code Optional} around it
+     */
+    record Source(boolean inKey, @Nullable Field field, ResolvableType type) {}
+
+    private IndexComponents() {}
+
+    /** @throws IllegalArgumentException if the class cannot be an index of any map */
+    static void check(Class<?> index) {
+        if (!index.isRecord() || Keys.components(index).isEmpty()) {
+            throw rejected(
+                    index,
+                    "it is not a record with components",
+                    "Declare a record of the components to search by, such as record ByBuyer(String buyer) {}. If the"
+                            + " map's values are not records, name its one component '" + WHOLE_VALUE + "'.");
+        }
+        Keys.components(index).forEach(component -> checkType(index, component));
+        try {
+            checkCode(index);
+        } catch (IOException unreadable) {
+            log.warn(
+                    "The index {} is not checked, because its class file cannot be read: {}. Make sure that its constructor changes no component.",
+                    index.getName(),
+                    unreadable.toString());
+        }
+    }
+
+    private static void checkType(Class<?> index, Field component) {
+        ResolvableType type = ResolvableType.forField(component);
+        Class<?> raw = type.toClass();
+        String has = "its component '" + component.getName() + "' has the type " + type;
+        if (raw.isArray() || Collection.class.isAssignableFrom(raw) || Map.class.isAssignableFrom(raw)) {
+            throw rejected(
+                    index,
+                    has + ", but an index has one key per entry",
+                    "To search by the elements, keep a second StoredMap with a record key such as (tag, id).");
+        }
+        if (raw == Optional.class) {
+            throw rejected(
+                    index, has, "Declare it as " + type.getGeneric(0) + ", and look up an empty Optional with null.");
+        }
+        if (!ImmutableTypes.contains(type)) {
+            throw rejected(index, has + ", which is mutable or recursive", Keys.SUPPORTED);
+        }
+        try {
+            var unused = new KeyType(type);
+        } catch (UnfitValueException unsupported) {
+            throw rejected(index, has + ", and " + unsupported.getMessage(), Keys.SUPPORTED);
+        } catch (UnfitMapException unfit) {
+            throw rejected(index, has + ", and " + unfit.getMessage(), unfit.fix());
+        }
+    }
+
+    /** Entries are indexed without running any code of the record, so a lookup would miss what that code makes equal. */
+    private static void checkCode(Class<?> index) throws IOException {
+        String fix = "To search by a normalized form, such as lower case, store that form in a component of the value.";
+        String changed = PlainConstructor.changedComponent(index);
+        if (changed != null) {
+            throw rejected(
+                    index,
+                    "its constructor assigns '" + changed + "', but entries are indexed as they are stored",
+                    "Remove the assignment. " + fix);
+        }
+        if (!GeneratedEquals.isIn(index)) {
+            throw rejected(
+                    index,
+                    "it has its own equals method, but entries are found only by identical components",
+                    "Remove equals and hashCode. " + fix);
+        }
+    }
+
+    private static IllegalArgumentException rejected(Class<?> index, String problem, String fix) {
+        return new IllegalArgumentException(index.getName() + " cannot be an index: " + problem + ". " + fix);
+    }
+
+    /**
+     * The source of each component: the value's component of that name, or else the key's.
+     *
+     * @throws UnfitMapException if there is none, or it has another type
+     */
+    static List<Source> match(Class<?> index, ResolvableType key, ResolvableType value) {
+        List<Source> sources = new ArrayList<>();
+        for (Field component : Keys.components(index)) {
+            String name = component.getName();
+            Source source = value.toClass().isRecord() || !name.equals(WHOLE_VALUE)
+                    ? Optional.ofNullable(find(name, value, false)).orElseGet(() -> find(name, key, true))
+                    : new Source(false, null, withoutOptional(value));
+            String has = "its index " + index.getSimpleName() + " has the component '" + name + "'";
+            if (source == null) {
+                throw new UnfitMapException(
+                        has + ", which neither " + describe(value) + " nor " + describe(key) + " has",
+                        (value.toClass().isRecord()
+                                        ? "Give it the name and type of a component of the value or the key."
+                                        : "Name it '" + WHOLE_VALUE + "' to index the whole value.")
+                                + " Entries with equal index keys sort by their map key without a component for it.");
+            }
+            ResolvableType declared = ResolvableType.forField(component);
+            if (!fits(declared, source.type)) {
+                throw new UnfitMapException(
+                        has + " of the type " + declared + ", but the " + (source.inKey ? "key" : "value") + " has "
+                                + source.type,
+                        "Declare it with the same type in " + index.getSimpleName() + ".");
+            }
+            sources.add(source);
+        }
+        return sources;
+    }
+
+    private static @Nullable Source find(String name, ResolvableType owner, boolean inKey) {
+        return components(owner)
+                .filter(field -> field.getName().equals(name))
+                .map(field -> new Source(inKey, field, withoutOptional(ResolvableType.forField(field, owner))))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static Stream<Field> components(ResolvableType type) {
+        return type.toClass().isRecord() ? Keys.components(type.toClass()).stream() : Stream.empty();
+    }
+
+    private static String describe(ResolvableType type) {
+        return type.toClass().getSimpleName()
+                + (type.toClass().isRecord()
+                        ? components(type).map(Field::getName).collect(Collectors.joining(", ", "(", ")"))
+                        : "");
+    }
+
+    private static ResolvableType withoutOptional(ResolvableType type) {
+        return type.toClass() == Optional.class ? type.getGeneric(0) : type;
+    }
+
+    /** A map in the heap does not know its type arguments, so a type variable fits anything. */
+    private static boolean fits(ResolvableType declared, ResolvableType stored) {
+        if (stored.resolve() == null) {
+            return true;
+        }
+        boolean same = Objects.equals(boxed(declared), boxed(stored));
+        for (int i = 0; same && i < declared.getGenerics().length; i++) {
+            same = fits(declared.getGeneric(i), stored.getGeneric(i));
+        }
+        return same;
+    }
+
+    static Class<?> boxed(ResolvableType type) {
+        return ClassUtils.resolvePrimitiveIfNecessary(type.toClass());
+    }
+}
