@@ -2,6 +2,7 @@ package io.raftify.replication.state;
 
 import io.raftify.replication.encoding.SerializedNames;
 import io.raftify.replication.encoding.WrittenField;
+import io.raftify.replication.stored.RangeMap;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -18,6 +19,7 @@ import java.util.TreeMap;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
 
@@ -46,15 +48,24 @@ final class SortedKeys {
      * record, in order.
      *
      * @param initial the class of the field's initial value, which may be sorted although the declared type is not
+     * @param stored null unless the field holds a stored map
      */
-    static Map<String, List<String>> of(ResolvableType type, Class<?> initial, boolean stored) {
-        SortedKeys keys = new SortedKeys(stored);
-        if (stored) {
+    static Map<String, List<String>> of(ResolvableType type, Class<?> initial, @Nullable RangeMap<?, ?> stored) {
+        SortedKeys keys = new SortedKeys(stored != null);
+        if (stored != null) {
             keys.addKey(type.as(Map.class).getGeneric(0), "<");
+            stored.indexTypes().forEach(keys::addIndex);
         } else {
             keys.search(type, initial, "");
         }
         return keys.found;
+    }
+
+    /** The components also get paths without the record's name, which another version may have changed. */
+    private void addIndex(Class<?> index) {
+        ResolvableType type = ResolvableType.forClass(index);
+        addKey(type, "#" + index.getSimpleName());
+        WrittenField.all(type).forEach(component -> addKey(component.type(), "#." + component.name()));
     }
 
     private void search(ResolvableType type, Class<?> actual, String path) {

@@ -65,7 +65,8 @@ final class StateField {
         this.first = kept ? found : null;
         this.schema = (isStored ? "stored " : "") + StateSchema.of(type);
         Class<?> initial = found != null && (isMap() || isCollection()) ? found.getClass() : type.toClass();
-        this.sortedKeys = SingletonSupplier.of(() -> SortedKeys.of(type, initial, isStored));
+        this.sortedKeys =
+                SingletonSupplier.of(() -> SortedKeys.of(type, initial, isStored ? (RangeMap<?, ?>) found : null));
     }
 
     /** Makes the stored map in this field part of the state. */
