@@ -31,6 +31,7 @@ class WallsTest {
             "calls",
             "membership",
             "recovery",
+            "compaction",
             "running",
             "repair");
 

@@ -429,6 +429,32 @@ public interface RaftNode extends AutoCloseable {
     CompletableFuture<Long> snapshot();
 
     /**
+     * Returns unused disk space on every member, learners included, and erases from their data directories whatever was removed from
+     * the state before this call. Commands and queries continue. Results that are kept for {@link #resolve} are dropped.
+     *
+     * @param timeout from now, greater than zero
+     * @return completes when every member has finished; or exceptionally with {@link CompactionFailedException}, which names the
+     *     members that failed or were unreachable, with {@link ReadUnavailableException} if there is no quorum, or with {@link
+     *     OutcomeUnknownException} if members are still working at the deadline
+     * @since 0.1.0
+     */
+    default CompletableFuture<CompactionReport> compact(Duration timeout) {
+        return readIndex(timeout).thenCompose(index -> compact(index, timeout));
+    }
+
+    /**
+     * Like {@link #compact(Duration)}, for whatever was removed up to a log index. After a timeout, call it again with the same index
+     * to keep waiting: members that are working or have finished do not start again.
+     *
+     * @param index an applied index, as from {@link #readIndex}
+     * @since 0.1.0
+     */
+    default CompletableFuture<CompactionReport> compact(long index, Duration timeout) {
+        return CompletableFuture.failedFuture(
+                new ProposalRejectedException("This member does not support compaction."));
+    }
+
+    /**
      * Stops taking part and releases port, threads and data directory. Proposals in flight end with
      * {@link OutcomeUnknownException}. Idempotent; waits at most a few seconds.
      */

@@ -4,6 +4,8 @@ import com.alipay.sofa.jraft.error.LogEntryCorruptedException;
 import io.raftify.node.FormatVersion;
 import io.raftify.node.StorageStatus;
 import java.io.IOException;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +20,10 @@ public abstract class DiskStore implements MemberStore {
     protected final FailureFlag failure;
 
     private final Object preparing = new Object();
+
+    /** Held exclusively while the store itself replaces a file, which must not look like somebody else's doing. */
+    private final ReadWriteLock replacing = new ReentrantReadWriteLock();
+
     private volatile boolean prepared;
     private volatile boolean closed;
 
@@ -67,6 +73,24 @@ public abstract class DiskStore implements MemberStore {
         return attempt(what, work);
     }
 
+    /**
+     * Like {@link #write}, for work that closes a file of the log, replaces it and opens it again. Reads wait meanwhile.
+     *
+     * @param file the name that was given to {@link DataDirectory#logIsOpen}
+     */
+    protected final boolean replace(String what, String file, Writing work) {
+        replacing.writeLock().lock();
+        try {
+            return write(what, () -> {
+                directory.checkInPlace(true, this::checkFiles);
+                work.write();
+                directory.logIsOpen(file);
+            });
+        } finally {
+            replacing.writeLock().unlock();
+        }
+    }
+
     @Override
     public final void activate() {
         synchronized (preparing) {
@@ -99,6 +123,7 @@ public abstract class DiskStore implements MemberStore {
      * entry that does not match its checksum: returning nothing would make it think that the term is 0.
      */
     protected final <T> T read(String what, Reading<T> work) {
+        replacing.readLock().lock();
         try {
             return work.read();
         } catch (DamagedException e) {
@@ -108,6 +133,8 @@ public abstract class DiskStore implements MemberStore {
                 throw new IllegalStateException("The log is closed", e);
             }
             throw new LogEntryCorruptedException(raise(what, e), e);
+        } finally {
+            replacing.readLock().unlock();
         }
     }
 
@@ -145,10 +172,13 @@ public abstract class DiskStore implements MemberStore {
     }
 
     private void checkInPlace(boolean always) {
+        replacing.readLock().lock();
         try {
             directory.checkInPlace(always, this::checkFiles);
         } catch (IOException lost) {
             failure.raise(Failures.notInPlace(directory.path(), lost), lost);
+        } finally {
+            replacing.readLock().unlock();
         }
     }
 

@@ -2,6 +2,7 @@ package io.raftify.storage;
 
 import com.alipay.sofa.jraft.storage.LogStorage;
 import io.raftify.node.StorageStatus;
+import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +56,31 @@ public interface MemberStore extends AutoCloseable {
      * write looks as well; this is for a member that writes nothing. May block on the disk.
      */
     void checkInPlace();
+
+    /**
+     * Prepares to remove the bytes of truncated entries from the store's files, for {@code raftify compact}. The member then appends
+     * an entry, truncates the log beyond it, and finishes the purge. Reads and writes continue meanwhile. By default, finishing fails.
+     *
+     * @since 0.1.0
+     */
+    default Purge beginPurge() throws IOException {
+        return () -> {
+            throw new IOException("its log store '" + status().type() + "' cannot erase truncated entries."
+                    + " Implement MemberStore.beginPurge, or replace the member's data directory");
+        };
+    }
+
+    /**
+     * A removal of obsolete bytes that has begun. It needs no cleanup if it is abandoned.
+     *
+     * @since 0.1.0
+     */
+    @FunctionalInterface
+    interface Purge {
+
+        /** Returns when no file holds any part of an entry that was stored before the purge began, and throws otherwise. */
+        void finish() throws IOException;
+    }
 
     /** Releases files, locks and memory; idempotent. Waits for the operation in progress. */
     @Override

@@ -3,6 +3,7 @@ package io.raftify.test;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import io.raftify.node.StorageStatus;
 import io.raftify.storage.MemberStore;
+import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.Set;
@@ -75,6 +76,11 @@ final class CrashableStore implements MemberStore {
     @Override
     public long reusableBytes() {
         return real.reusableBytes();
+    }
+
+    @Override
+    public Purge beginPurge() throws IOException {
+        return real.beginPurge();
     }
 
     @Override

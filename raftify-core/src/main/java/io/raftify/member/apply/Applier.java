@@ -207,6 +207,11 @@ public final class Applier {
         return reason;
     }
 
+    /** See {@link ExactlyOnce#dropResults}. Waits for the entry in progress. */
+    public synchronized void dropResults() {
+        state.dropResults();
+    }
+
     /** Why the state is known to be wrong; null if it is not. */
     public @Nullable String divergence() {
         StateAgreement agreement = state.stateMachine().agreement();

@@ -33,5 +33,8 @@ public final class MemberCall {
     /** The snapshot is complete, and is to replace the receiver's state. */
     public static final int TRUST_END = 34;
 
+    /** Asks the receiver to compact its data directory, or how far that has come. */
+    public static final int COMPACT = 40;
+
     private MemberCall() {}
 }

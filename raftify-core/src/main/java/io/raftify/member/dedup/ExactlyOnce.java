@@ -174,6 +174,11 @@ public final class ExactlyOnce {
         return Outcome.result(stateMachine.apply(command(index, term, now, id, entry)));
     }
 
+    /** Drops the results that sessions keep for retries. Members need not agree on that; see {@link Sessions}. */
+    public void dropResults() {
+        sessions.dropResults();
+    }
+
     /** Fixes the state between two entries: the state machine's own, and what is known of its commands. */
     public StateSnapshot snapshot() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();

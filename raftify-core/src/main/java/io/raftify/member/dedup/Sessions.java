@@ -168,6 +168,11 @@ final class Sessions {
         }
     }
 
+    /** Drops all results. Their commands stay known. */
+    void dropResults() {
+        dropOfEldest(Long.MAX_VALUE);
+    }
+
     private void dropOfEldest(long excess) {
         long left = excess;
         for (Session eldest : sessions.values()) {

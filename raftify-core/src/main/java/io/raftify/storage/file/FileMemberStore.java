@@ -11,6 +11,7 @@ import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -97,6 +98,17 @@ public final class FileMemberStore extends DiskStore {
     @Override
     public boolean keep(String name, byte[] content) {
         return write("writing the record '" + name + "'", null, frame -> frame.addRecord(name, content));
+    }
+
+    @Override
+    public Purge beginPurge() throws IOException {
+        List<Path> sealed = files.seal();
+        return () -> {
+            // The log's bounds shrink before its truncation is written.
+            synchronized (log) {
+                files.requireDeleted(sealed);
+            }
+        };
     }
 
     @Override

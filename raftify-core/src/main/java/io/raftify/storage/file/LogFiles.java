@@ -20,6 +20,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
@@ -93,6 +94,9 @@ final class LogFiles implements Closeable {
 
     /** While something is written, and for good if that failed. */
     private boolean writing;
+
+    /** Whether the next write begins a new file, however small the last one is. */
+    private boolean sealed;
 
     /** The number of the last frame; 0 if there is none. */
     private volatile long last;
@@ -364,10 +368,11 @@ final class LogFiles implements Closeable {
         writing = true;
         repair();
         LogFile file = files.peekLast();
-        if (file == null || file.end() >= fullAt) {
+        if (file == null || file.end() >= fullAt || (sealed && file.end() > 0)) {
             file = LogFile.create(nextFile());
             files.add(file);
         }
+        sealed = false;
         boolean isNew = file.end() == 0;
         frame.begin();
         if (isNew) {
@@ -391,6 +396,26 @@ final class LogFiles implements Closeable {
             alone.unlock();
         }
         writing = false;
+    }
+
+    /** Ends the last file. Returns the files that hold what was written so far; truncation deletes them. */
+    synchronized List<Path> seal() throws IOException {
+        sealed = true;
+        LogFile newest = files.peekLast();
+        return LogFileNames.in(directory).stream()
+                .filter(file -> newest == null || newest.end() > 0 || !file.equals(newest.path()))
+                .toList();
+    }
+
+    /** Throws unless these files are durably deleted. */
+    void requireDeleted(List<Path> sealedFiles) throws IOException {
+        spent.delete();
+        for (Path file : sealedFiles) {
+            if (DurableFiles.exists(file)) {
+                throw new IOException(file + " could not be deleted. Close any program that has it open");
+            }
+        }
+        DataDirectory.sync(directory);
     }
 
     private void removeSpent(Executor freeing) {

@@ -59,6 +59,11 @@ public final class InMemoryMemberStore implements MemberStore {
     public void checkInPlace() {}
 
     @Override
+    public Purge beginPurge() {
+        return () -> {};
+    }
+
+    @Override
     public void close() {
         log.close();
     }

@@ -22,6 +22,7 @@ final class BlockRewrite {
     private final RowBuffer buffer = new RowBuffer();
     private final List<Block> removed = new ArrayList<>();
     private final List<Block> added = new ArrayList<>();
+    private final List<Row> applied = new ArrayList<>();
     private final int maxRemovedBytes;
     private long removedBytes;
     private long addedBytes;
@@ -41,6 +42,11 @@ final class BlockRewrite {
 
     List<Block> added() {
         return added;
+    }
+
+    /** The changes that this transaction includes. */
+    List<Row> applied() {
+        return applied;
     }
 
     private boolean isFull() {
@@ -72,6 +78,7 @@ final class BlockRewrite {
             if (!change.isDeleted()) {
                 buffer.add(change);
             }
+            applied.add(change);
             changes.next();
             change = changes.peek();
         }

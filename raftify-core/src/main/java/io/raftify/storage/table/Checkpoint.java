@@ -11,6 +11,7 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** The tables at one log index: the block file plus the frozen overlays. */
 public final class Checkpoint {
@@ -24,6 +25,10 @@ public final class Checkpoint {
     private final Map<String, Long> tables;
     private volatile List<Table.Layer> layers;
     private volatile long mergedBytes;
+
+    /** The block file that the snapshot names, once that is written. */
+    private volatile @Nullable Generation named;
+
     private volatile Set<Long> loaded = Set.of();
 
     Checkpoint(TableSet set, long number, long nextTable, Map<String, Long> tables, List<Table.Layer> layers) {
@@ -36,6 +41,23 @@ public final class Checkpoint {
 
     TableSet set() {
         return set;
+    }
+
+    long number() {
+        return number;
+    }
+
+    /** Whether the rows with this ID belong to a dropped table or an abandoned load. */
+    boolean isGarbage(long table) {
+        return table < nextTable && !tables.containsValue(table);
+    }
+
+    /** Its snapshot is now the one that a restart finds. */
+    void committed() {
+        Generation generation = named;
+        if (generation != null) {
+            set.retireBefore(generation);
+        }
     }
 
     /**
@@ -52,7 +74,9 @@ public final class Checkpoint {
     void write(Path file, long state) throws IOException {
         TableDirectory directory = set.directory();
         Generation generation = set.generation();
-        Manifest manifest = new Manifest(state, generation.id(), syncedSequence(generation), number, nextTable, tables);
+        named = generation;
+        Manifest manifest =
+                new Manifest(state, generation.id(), syncedSequence(set, generation), number, nextTable, tables);
         if (directory.isOnDisk()) {
             RowEncoder.write(file, manifest, rows(layers), directory.room());
         } else {
@@ -72,7 +96,7 @@ public final class Checkpoint {
         set.requireOpen();
     }
 
-    private long syncedSequence(Generation generation) throws IOException {
+    static long syncedSequence(TableSet set, Generation generation) throws IOException {
         try {
             return generation.syncedSequence();
         } catch (BlockFile.NoSpaceException full) {
@@ -113,7 +137,7 @@ public final class Checkpoint {
                     urgent);
         }
         layers = List.of();
-        set.release(number);
+        set.release(this);
         mergedBytes = 0;
     }
 

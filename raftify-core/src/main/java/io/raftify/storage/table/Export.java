@@ -14,7 +14,7 @@ final class Export implements Closeable {
     private @Nullable PinnedView view;
     private @Nullable Generation readOnly;
 
-    /** Reads through the set if that writes the snapshot's block file. */
+    /** Reads through the set if that writes the snapshot's block file, or a compacted copy of it. */
     Export(Path state, TableSet set) throws IOException {
         this.file = SnapshotTables.open(state);
         try {
@@ -29,7 +29,9 @@ final class Export implements Closeable {
 
     private Rows stored(Manifest manifest, Path state, TableSet set) throws IOException {
         Generation generation = set.existingGeneration();
-        if (generation == null || generation.id() != manifest.generation()) {
+        if (generation == null
+                || (generation.id() != manifest.generation()
+                        && set.replaced().stream().noneMatch(older -> older.id() == manifest.generation()))) {
             readOnly = SnapshotTables.directoryOf(state).open(manifest, false);
             return readOnly.pin(set.directory()).rows(manifest.checkpoint());
         }

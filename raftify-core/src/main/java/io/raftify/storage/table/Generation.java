@@ -12,8 +12,12 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
-/** The block file of one {@link TableSet}. Each installed snapshot starts a new one, with a random ID. Thread-safe. */
+/**
+ * The block file of one {@link TableSet}. Each installed snapshot and each {@link Compaction} starts a new one, with a random ID. A
+ * generation that was compacted no longer changes, and passes writes on to its successor. Thread-safe.
+ */
 final class Generation implements AutoCloseable {
 
     /** For changes that belong to no checkpoint, because no snapshot refers to their table. */
@@ -31,6 +35,16 @@ final class Generation implements AutoCloseable {
 
     private volatile FileHeader header;
     private volatile boolean written;
+    private volatile @Nullable Generation successor;
+
+    /** Guarded by {@link #writing}. */
+    private @Nullable Compaction compaction;
+
+    /** Whether no snapshot names this file any more. Guarded by {@link #views}. */
+    private boolean retired;
+
+    /** Whether it is retired, and its last view has closed. */
+    private volatile boolean spent;
 
     private Generation(long id, Path path, BlockFile file, FileHeader header) {
         this.id = id;
@@ -40,10 +54,10 @@ final class Generation implements AutoCloseable {
     }
 
     /** Initializes an empty file. */
-    static Generation create(long id, Path path, BlockFile file) throws IOException {
-        Block.Encoder encoder = new Block.Encoder(id, 1, file.blockBytes());
+    static Generation create(long id, Path path, BlockFile file, long sequence) throws IOException {
+        Block.Encoder encoder = new Block.Encoder(id, sequence, file.blockBytes());
         Block empty = encoder.encode(Keys.MIN, Keys.MAX, ByteBuffer.allocate(0));
-        FileHeader header = new FileHeader(1, 0, 0, 0, empty.checksum(), empty.end());
+        FileHeader header = new FileHeader(sequence, 0, 0, 0, empty.checksum(), empty.end());
         Generation created = new Generation(id, path, file, header);
         created.commit(List.of(), List.of(empty), header, encoder);
         return created;
@@ -83,8 +97,17 @@ final class Generation implements AutoCloseable {
         return file.space();
     }
 
+    /** A reader without a view may outlast the file, and then continues with the successor. */
     Block covering(byte[] key) throws IOException {
-        return Block.read(file, path, id, key);
+        try {
+            return Block.read(file, path, id, key);
+        } catch (IOException failed) {
+            Generation next = successor;
+            if (!spent || next == null) {
+                throw failed;
+            }
+            return next.covering(key);
+        }
     }
 
     /** A transaction that survives a power cut. The last one of an earlier process may have failed to sync. */
@@ -109,7 +132,7 @@ final class Generation implements AutoCloseable {
             boolean hurry = urgent.getAsBoolean();
             room.check();
             if (!hurry) {
-                LockSupport.parkNanos(Math.min(lastNanos, MAX_PAUSE_NANOS));
+                pauseAfter(lastNanos);
             }
             long start = System.nanoTime();
             mergeBatch(changes, checkpoint, nextTable, hurry);
@@ -117,9 +140,19 @@ final class Generation implements AutoCloseable {
         } while (changes.peek() != null);
     }
 
+    /** Leaves the disk to the log for about as long as a transaction took. */
+    static void pauseAfter(long transactionNanos) {
+        LockSupport.parkNanos(Math.min(transactionNanos, MAX_PAUSE_NANOS));
+    }
+
     private void mergeBatch(Rows changes, long checkpoint, long nextTable, boolean urgent) throws IOException {
         writing.lock();
         try {
+            Generation next = successor;
+            if (next != null) {
+                next.mergeBatch(changes, checkpoint, nextTable, urgent);
+                return;
+            }
             FileHeader before = header;
             Block.Encoder encoder = new Block.Encoder(id, before.sequence() + 1, file.blockBytes());
             BlockRewrite rewrite = new BlockRewrite(this::covering, encoder, changes, urgent);
@@ -134,9 +167,55 @@ final class Generation implements AutoCloseable {
                     before.sum() + difference(rewrite, Block::checksum),
                     before.bytes() + difference(rewrite, Block::end));
             commit(rewrite.removed(), rewrite.added(), after, encoder);
+            if (compaction != null) {
+                compaction.repeat(rewrite);
+            }
         } finally {
             writing.unlock();
         }
+    }
+
+    /** Runs one step of a compaction between two transactions. The compaction is told of each later one, until {@link #detach}. */
+    void advance(Compaction running) throws IOException {
+        writing.lock();
+        try {
+            compaction = running;
+            running.step();
+        } finally {
+            writing.unlock();
+        }
+    }
+
+    void detach() {
+        writing.lock();
+        try {
+            compaction = null;
+        } finally {
+            writing.unlock();
+        }
+    }
+
+    /** Records that this file has the rows of the checkpoints that another one has. */
+    void continueFrom(FileHeader other) throws IOException {
+        writing.lock();
+        try {
+            Block.Encoder encoder = new Block.Encoder(id, header.sequence() + 1, file.blockBytes());
+            FileHeader after = new FileHeader(
+                    encoder.sequence(),
+                    other.started(),
+                    other.merged(),
+                    other.nextTable(),
+                    header.sum(),
+                    header.bytes());
+            commit(List.of(), List.of(), after, encoder);
+        } finally {
+            writing.unlock();
+        }
+    }
+
+    /** Only within a step of a compaction. */
+    void handOverTo(Generation copy) {
+        successor = copy;
     }
 
     private static long difference(BlockRewrite rewrite, ToLongFunction<Block> measure) {
@@ -156,9 +235,15 @@ final class Generation implements AutoCloseable {
 
     /** Does not wait for a transaction in progress, so the view may or may not include it. */
     PinnedView pin(TableDirectory directory) {
-        PinnedView view = new PinnedView(this, directory);
-        views.add(view);
-        return view;
+        synchronized (views) {
+            Generation next = successor;
+            if (next != null) {
+                return next.pin(directory);
+            }
+            PinnedView view = new PinnedView(this, directory);
+            views.add(view);
+            return view;
+        }
     }
 
     /** Fixes the view's version, unless a transaction has done so since it was pinned. */
@@ -173,6 +258,35 @@ final class Generation implements AutoCloseable {
 
     void unpin(PinnedView view) {
         views.remove(view);
+        deleteIfSpent();
+    }
+
+    /** No snapshot names this file any more. It is deleted once its last view has closed. */
+    void retire() {
+        synchronized (views) {
+            retired = true;
+        }
+        deleteIfSpent();
+    }
+
+    boolean isRetired() {
+        synchronized (views) {
+            return retired;
+        }
+    }
+
+    boolean isSpent() {
+        return spent;
+    }
+
+    private void deleteIfSpent() {
+        synchronized (views) {
+            if (retired && views.isEmpty() && !spent) {
+                spent = true;
+                file.close();
+                TableDirectory.delete(path);
+            }
+        }
     }
 
     DamagedTablesException outdatedBlock() {

@@ -112,6 +112,7 @@ public final class MemberTables implements AutoCloseable {
     /** The checkpoint's snapshot is now the one that a restart finds. */
     public void committed(Checkpoint checkpoint) {
         merger.submit(checkpoint);
+        checkpoint.committed();
         deleteLeftovers();
     }
 
@@ -237,6 +238,11 @@ public final class MemberTables implements AutoCloseable {
     public BlockFile.Space space() {
         Generation generation = current.existingGeneration();
         return generation == null ? BlockFile.Space.NONE : generation.space();
+    }
+
+    /** The means to compact the tables that are in use now. */
+    public TableCompactor compactor() {
+        return new TableCompactor(current, merger);
     }
 
     public boolean isMerging() {

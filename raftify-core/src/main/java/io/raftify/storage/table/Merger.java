@@ -49,6 +49,11 @@ final class Merger {
         return blocked;
     }
 
+    /** Whether it neither merges nor collects garbage. */
+    synchronized boolean isIdle() {
+        return thread == null;
+    }
+
     /** Ends a wait for disk space, so that the thread notices that its tables are closed. */
     synchronized void wake() {
         if (thread != null) {

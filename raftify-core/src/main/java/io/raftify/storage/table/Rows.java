@@ -37,6 +37,11 @@ final class Rows {
         });
     }
 
+    static Rows of(List<Row> sorted) {
+        Iterator<Row> rows = sorted.iterator();
+        return new Rows(() -> rows.hasNext() ? rows.next() : null);
+    }
+
     static Rows none() {
         return new Rows(() -> null);
     }

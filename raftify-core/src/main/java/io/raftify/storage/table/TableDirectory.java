@@ -67,12 +67,13 @@ record TableDirectory(Path path, @Nullable BlockFileProvider provider, RoomCheck
         return provider.create(file, synced);
     }
 
-    Generation createGeneration() throws IOException {
+    /** @param sequence the number of its first transaction */
+    Generation createGeneration(long sequence) throws IOException {
         long id = randomId();
         BlockFile file = null;
         try {
             file = createFile(fileOf(id), true);
-            Generation created = Generation.create(id, fileOf(id), file);
+            Generation created = Generation.create(id, fileOf(id), file, sequence);
             if (isOnDisk()) {
                 DataDirectory.sync(path);
                 DataDirectory.sync(path.toAbsolutePath().resolveSibling("."));
@@ -105,15 +106,20 @@ record TableDirectory(Path path, @Nullable BlockFileProvider provider, RoomCheck
         return Generation.open(manifest, file, writable ? provider.open(file) : provider.read(file));
     }
 
-    /** The files that this class names. Used only for cleaning up, so an error is not fatal. */
+    /** The files that this class names. */
+    List<Path> list() throws IOException {
+        return !DurableFiles.exists(path)
+                ? List.of()
+                : DurableFiles.list(path).stream()
+                        .filter(file -> OWN_FILE.matcher(String.valueOf(file.getFileName()))
+                                .matches())
+                        .toList();
+    }
+
+    /** Like {@link #list}, for cleaning up, where an error is not fatal. */
     List<Path> files() {
         try {
-            return !DurableFiles.exists(path)
-                    ? List.of()
-                    : DurableFiles.list(path).stream()
-                            .filter(file -> OWN_FILE.matcher(String.valueOf(file.getFileName()))
-                                    .matches())
-                            .toList();
+            return list();
         } catch (IOException failed) {
             log.warn("Could not look for unused files in {}: {}. The next start retries.", path, failed.toString());
             return List.of();

@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,14 @@ final class TableSet implements StateTables {
     private final AtomicLong activeBytes = new AtomicLong();
     private final Object opening = new Object();
     private final RestoreLoads restoreLoads = new RestoreLoads(this);
+
+    /** The block files that were compacted, oldest first, until they are deleted. */
+    private final List<Generation> replaced = new CopyOnWriteArrayList<>();
+
+    /** The file that a compaction is writing. Guarded by {@link #opening}. */
+    private @Nullable Generation copy;
+
+    private volatile @Nullable Checkpoint lastMerged;
 
     private final AtomicLong nextTable = new AtomicLong(1);
     private long checkpoints;
@@ -223,10 +232,15 @@ final class TableSet implements StateTables {
         return new Checkpoint(this, checkpoints, nextTable.get(), ids(), layers);
     }
 
-    synchronized void release(long merged) {
-        tables.values().forEach(table -> table.release(merged));
+    synchronized void release(Checkpoint merged) {
+        tables.values().forEach(table -> table.release(merged.number()));
         frozenBytes = tables.values().stream().mapToLong(Table::frozenBytes).sum();
         firstFrozenBytes = 0;
+        lastMerged = merged;
+    }
+
+    @Nullable Checkpoint lastMerged() {
+        return lastMerged;
     }
 
     TableDirectory directory() {
@@ -246,7 +260,7 @@ final class TableSet implements StateTables {
         synchronized (opening) {
             requireOpen();
             existing = generation;
-            return existing != null ? existing : use(directory.createGeneration());
+            return existing != null ? existing : use(directory.createGeneration(1));
         }
     }
 
@@ -261,6 +275,51 @@ final class TableSet implements StateTables {
         return opened;
     }
 
+    /** Creates the file that a compaction writes. Closing this set deletes it, unless it is in use by then. */
+    Generation createCopy(long sequence) throws IOException {
+        synchronized (opening) {
+            requireOpen();
+            Generation created = directory.createGeneration(sequence);
+            copy = created;
+            return created;
+        }
+    }
+
+    /** Continues with the copy. The source stays on disk, because the newest snapshot names it. */
+    void useCopy(Generation source, Generation complete) throws IOException {
+        synchronized (opening) {
+            requireOpen();
+            file = DataDirectory.OpenFile.of(complete.path());
+            source.handOverTo(complete);
+            replaced.add(source);
+            generation = complete;
+            copy = null;
+        }
+    }
+
+    void deleteCopy() {
+        synchronized (opening) {
+            if (copy != null) {
+                copy.close();
+                TableDirectory.delete(copy.path());
+                copy = null;
+            }
+        }
+    }
+
+    /** A restart now opens this file, and none before it. */
+    void retireBefore(Generation named) {
+        replaced().stream()
+                .filter(older -> older.header().sequence() < named.header().sequence())
+                .forEach(Generation::retire);
+    }
+
+    /** The compacted files that a snapshot or a view still needs. */
+    List<Generation> replaced() {
+        replaced.removeIf(Generation::isSpent);
+        return List.copyOf(replaced);
+    }
+
     /** Stops the member if a restart would not find the block file. */
     void checkInPlace() {
         DataDirectory.OpenFile open = file;
@@ -268,7 +327,9 @@ final class TableSet implements StateTables {
             try {
                 open.checkInPlace();
             } catch (IOException lost) {
-                stop(new IOException("A file was deleted, moved or replaced while this member ran: " + lost, lost));
+                if (open.equals(file)) { // Otherwise it was compacted meanwhile.
+                    stop(new IOException("A file was deleted, moved or replaced while this member ran: " + lost, lost));
+                }
             }
         }
     }
@@ -307,12 +368,15 @@ final class TableSet implements StateTables {
             if (open != null) {
                 open.close();
             }
+            replaced.forEach(Generation::close);
+            deleteCopy();
         }
     }
 
-    /** Closes this set and deletes its block file. */
+    /** Closes this set and deletes its block files. */
     void discard() {
         close();
+        replaced.forEach(Generation::retire);
         Generation unused = generation;
         if (unused != null) {
             TableDirectory.delete(unused.path());

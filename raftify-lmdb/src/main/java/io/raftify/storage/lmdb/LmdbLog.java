@@ -65,6 +65,11 @@ final class LmdbLog extends EntryLog {
         });
     }
 
+    /** The file now holds no truncated entries. Called under this log's monitor. */
+    void rewritten() {
+        lowestStored = getFirstLogIndex();
+    }
+
     private static void delete(Dbi<byte[]> database, Txn<byte[]> transaction, long from, long toExclusive) {
         for (long index = from; index < toExclusive; index++) {
             database.delete(transaction, Values.key(index));

@@ -6,27 +6,32 @@ import io.raftify.node.StorageStatus;
 import io.raftify.node.StorageType;
 import io.raftify.storage.DataDirectory;
 import io.raftify.storage.DiskStore;
+import io.raftify.storage.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The log and the records in one LMDB file in {@code <data directory>/log}. */
 final class LmdbMemberStore extends DiskStore {
 
-    private final Environment environment;
+    private final Path path;
     private final LmdbLog log;
+    private volatile Environment environment;
     private volatile Header header;
+    private boolean closed;
 
     private LmdbMemberStore(DataDirectory directory, String diskId, Environment environment, StoredLog stored) {
         super(directory, diskId);
+        this.path = directory.log().resolve(DataFile.NAME);
         this.environment = environment;
         this.header = stored.header();
         this.log = new LmdbLog(this, failure, stored);
@@ -54,14 +59,9 @@ final class LmdbMemberStore extends DiskStore {
 
     /** Creates the file under a temporary name, so that an interrupted first start does not look like damage. */
     private static void create(Path path, Header header, long mapSize) throws IOException {
-        Path temporary = path.resolveSibling(DataFile.NAME + ".new");
-        Files.deleteIfExists(temporary);
-        try (Environment created = new Environment(temporary, mapSize)) {
-            created.write(
-                    (database, transaction) -> database.put(transaction, Values.key(Header.INDEX), header.encode()));
-        }
-        Files.delete(Environment.lockFile(temporary));
-        Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE);
+        NewLogFile file = new NewLogFile(path);
+        file.write(header, mapSize, header.firstIndex() - 1, index -> null);
+        file.moveIntoPlace();
     }
 
     /**
@@ -137,6 +137,61 @@ final class LmdbMemberStore extends DiskStore {
     }
 
     @Override
+    public Purge beginPurge() {
+        return this::rewrite;
+    }
+
+    /**
+     * Replaces the file by a new one with the same entries. Free pages keep their content, and so do the unused parts of other pages.
+     * Writes wait meanwhile; they take the two monitors in this order.
+     */
+    private void rewrite() throws IOException {
+        activate();
+        synchronized (log) {
+            synchronized (this) {
+                if (closed || failure.isUp()) {
+                    throw new IOException("its log is closed or has failed");
+                }
+                NewLogFile copy = new NewLogFile(path);
+                try {
+                    long mapSize = environment.mapSize();
+                    copy.write(header, mapSize, log.getLastLogIndex(), environment::get);
+                    continueWith(copy, mapSize);
+                    log.rewritten();
+                } finally {
+                    copy.delete();
+                }
+            }
+        }
+    }
+
+    /** Windows cannot replace a mapped file. If the move fails, the old file is opened again. */
+    private void continueWith(NewLogFile copy, long mapSize) throws IOException {
+        AtomicReference<@Nullable IOException> notMoved = new AtomicReference<>();
+        boolean reopened = replace("replacing " + path, DataFile.NAME, () -> {
+            environment.close();
+            try {
+                copy.moveIntoPlace();
+            } catch (IOException failed) {
+                notMoved.set(failed);
+            }
+            if (!DurableFiles.exists(path)) {
+                throw new NoSuchFileException(path.toString());
+            }
+            environment = new Environment(path, mapSize);
+        });
+        IOException failed = reopened ? notMoved.get() : new IOException(failure.get());
+        if (failed != null) {
+            throw failed;
+        }
+    }
+
+    @Override
+    protected void prepareToWrite() throws IOException {
+        new NewLogFile(path).delete(); // Of a purge that a crash interrupted.
+    }
+
+    @Override
     public StorageStatus status() {
         return status(StorageType.LMDB, environment.usedBytes());
     }
@@ -152,7 +207,8 @@ final class LmdbMemberStore extends DiskStore {
     }
 
     @Override
-    protected void closeFiles() {
+    protected synchronized void closeFiles() {
+        closed = true;
         environment.close();
     }
 }

@@ -6,11 +6,14 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.apache.commons.io.FileUtils;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.DBOptions;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.InfoLogLevel;
@@ -76,9 +79,14 @@ final class Database implements AutoCloseable {
 
     /** Whether there is a write-ahead log or a table, without which nothing can be stored. */
     static boolean exists(Path directory) throws IOException {
-        return DurableFiles.exists(directory)
-                && DurableFiles.list(directory).stream()
-                        .anyMatch(file -> String.valueOf(file.getFileName()).matches("\\d+\\.(log|sst)"));
+        return DurableFiles.exists(directory) && !dataFiles(directory).isEmpty();
+    }
+
+    /** The write-ahead logs and tables. No other file holds values. */
+    static List<Path> dataFiles(Path directory) throws IOException {
+        return DurableFiles.list(directory).stream()
+                .filter(file -> String.valueOf(file.getFileName()).matches("\\d+\\.(log|sst)"))
+                .toList();
     }
 
     /** Removes what an interrupted creation left, which RocksDB would reject as a database without a write-ahead log. */
@@ -192,6 +200,22 @@ final class Database implements AutoCloseable {
                         rocks.flush(soon);
                     }
                 }
+            }
+            return true;
+        });
+    }
+
+    /** Moves everything to new files, without what was deleted. RocksDB deletes the old ones in the background. */
+    void rewrite() throws IOException, DamagedException {
+        // Without a change since the last flush, the write-ahead log would stay.
+        write(batch -> batch.delete(RocksDbLog.key(0)));
+        use(rocks -> {
+            try (FlushOptions flush = new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true);
+                    CompactRangeOptions everything = new CompactRangeOptions()
+                            .setAllowWriteStall(true)
+                            .setBottommostLevelCompaction(BottommostLevelCompaction.kForce)) {
+                rocks.flush(flush);
+                rocks.compactRange(rocks.getDefaultColumnFamily(), null, null, everything);
             }
             return true;
         });

@@ -5,10 +5,15 @@ import io.raftify.node.StorageStatus;
 import io.raftify.storage.DamagedException;
 import io.raftify.storage.DataDirectory;
 import io.raftify.storage.DiskStore;
+import io.raftify.storage.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /** Log and records in one RocksDB in {@code <data directory>/log}. Every operation that returns success is synced first. */
@@ -16,6 +21,7 @@ final class RocksDbMemberStore extends DiskStore {
 
     static final byte[] FIRST_INDEX = key("first-index");
     private static final byte[] IDENTITY = key("identity");
+    private static final Duration DELETION_TIMEOUT = Duration.ofSeconds(10);
 
     private final DataDirectory directory;
     private final Database database;
@@ -83,6 +89,32 @@ final class RocksDbMemberStore extends DiskStore {
     @Override
     public boolean keep(String name, byte[] content) {
         return write("writing the record '" + name + "'", batch -> batch.put(key(name), content));
+    }
+
+    @Override
+    public Purge beginPurge() {
+        return this::purge;
+    }
+
+    private void purge() throws IOException {
+        List<Path> old;
+        // The log's bounds shrink before its truncation is written.
+        synchronized (log) {
+            old = Database.dataFiles(directory.log());
+        }
+        if (!write("erasing truncated entries", database::rewrite)) {
+            throw new IOException(failure.get());
+        }
+        long deadline = System.nanoTime() + DELETION_TIMEOUT.toNanos();
+        for (Path file : old) {
+            while (DurableFiles.exists(file)) {
+                if (System.nanoTime() - deadline > 0) {
+                    throw new IOException("RocksDB has not deleted " + file + ". Restart this member");
+                }
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
+            }
+        }
+        DataDirectory.sync(directory.log());
     }
 
     @Override
