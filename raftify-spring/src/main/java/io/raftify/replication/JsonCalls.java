@@ -83,7 +83,10 @@ public final class JsonCalls {
         ReplicatedBean of = null;
         for (ReplicatedBean bean : catalog.beans()) {
             for (Method query : bean.queries().keySet()) {
-                if (CallRules.isRemote(bean.type()) && name.equals(bean.name() + "." + query.getName())) {
+                // Clients of a renamed bean keep working.
+                if (CallRules.isRemote(bean.type())
+                        && (name.equals(bean.name() + "." + query.getName())
+                                || name.equals(bean.state().storedName() + "." + query.getName()))) {
                     named.add(query);
                     of = bean;
                 }

@@ -25,6 +25,7 @@ public record RetiredBeans(List<RetiredBean> all) {
         declared.forEach((name, retired) -> {
             for (ReplicatedBean bean : present) {
                 if (bean.name().equals(retired.bean())
+                        || bean.state().storedName().equals(retired.bean())
                         || bean.commands().values().stream()
                                 .map(ReplicatedMethod::command)
                                 .anyMatch(command -> skips(retired, command))) {

@@ -77,7 +77,7 @@ public final class ApplicationState {
      */
     public BeanState check(
             String bean, Class<?> type, Object target, List<Field> marked, @Nullable StreamedPart streamed) {
-        List<StateField> fields = new StateCheck(bean, shapes, storedMaps).check(marked, target);
+        List<StateField> fields = new StateCheck(bean, type, shapes, storedMaps).check(marked, target);
         for (StateField field : fields) {
             StoredField stored = field.stored();
             if (stored != null) {
@@ -93,6 +93,7 @@ public final class ApplicationState {
      * @throws UnfitStateException if that cannot be written: no snapshot could be
      */
     public void begin(Collection<BeanState> all) {
+        FormerNames.check(all);
         StateImage image = new StateImage(this, List.of());
         for (BeanState each : all) {
             beans = List.of(each);

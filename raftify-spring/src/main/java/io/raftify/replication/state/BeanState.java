@@ -18,6 +18,11 @@ public record BeanState(
         List<StateField> fields,
         @Nullable StreamedPart streamed) {
 
+    /** The name in snapshots: the original one, if the bean was renamed. */
+    public String storedName() {
+        return FormerNames.storedName(name, type);
+    }
+
     /** The same without the stored maps and the timer table, which need no copy for a rollback. */
     BeanState inHeap() {
         return new BeanState(

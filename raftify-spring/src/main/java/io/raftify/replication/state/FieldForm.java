@@ -17,6 +17,8 @@ public record FieldForm(String name, List<String> formerly, long layout, long in
 
     /** Whether the two are one field, in versions before and after a declared rename. */
     public boolean isRenameOf(FieldForm other) {
-        return formerly.contains(other.name) || other.formerly.contains(name);
+        return formerly.contains(other.name)
+                || other.formerly.contains(name)
+                || formerly.stream().anyMatch(other.formerly::contains);
     }
 }

@@ -75,7 +75,7 @@ final class ImageFormat {
      * @param owner the bean, or the part of the library
      * @param field the field; empty if the section is none
      * @param schema the field's type in words; empty if the section is no field
-     * @param formerly the field's former names
+     * @param formerly the field's former names, as {@code field} or, if it was in another bean, {@code bean.field}
      */
     record Entry(SectionType type, String owner, String field, String schema, List<String> formerly) {
 

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,6 +49,8 @@ final class ImagePlan {
     /** The same, of an image of what the beans began with, in which nothing was renamed. */
     private final @Nullable Map<Entry, StateField> of;
 
+    private final BeanNames beanNames;
+
     /** @throws IOException if the image does not fit what is here */
     ImagePlan(List<Entry> entries, Collection<BeanState> beans, List<LibraryState> own) throws IOException {
         this.entries = entries;
@@ -58,9 +61,16 @@ final class ImagePlan {
             destinations.add(PASSED_OVER);
         }
         for (BeanState bean : beans) {
+            bean.fields()
+                    .forEach(field -> fields.put(section(field.storedNames().get(0)), field));
+        }
+        Map<String, String> successors = new HashMap<>();
+        this.beanNames = new BeanNames(beans, successors);
+        for (BeanState bean : beans) {
             for (StateField field : bean.fields()) {
-                fields.put(new Entry(SectionType.FIELD, bean.name(), field.name()), field);
-                planField(bean, field, written);
+                List<Entry> sections = sectionsFor(field);
+                sections.forEach(section -> successors.putIfAbsent(section.owner(), bean.name()));
+                planField(field, sections, written);
             }
             planStream(bean, written);
         }
@@ -72,58 +82,68 @@ final class ImagePlan {
         return new Entry(entry.type(), entry.owner(), entry.field());
     }
 
-    private void planField(BeanState bean, StateField field, Map<Entry, Integer> written) {
-        List<String> names = new ArrayList<>(List.of(field.name()));
-        names.addAll(field.formerly());
-        names.addAll(laterNames(bean, field));
-        for (String name : names) {
-            Integer at = written.get(new Entry(SectionType.FIELD, bean.name(), name));
-            if (at != null) {
-                if (!name.equals(field.name())) {
-                    log.info(
-                            "The field '{}' of bean '{}' gets what the snapshot has of '{}', as it was formerly called"
-                                    + " or is called by a later build",
-                            field.name(),
-                            bean.name(),
-                            name);
-                }
-                String schema = entries.get(at).schema();
-                if (!schema.equals(field.schema())) {
-                    log.info(
-                            "The field '{}' of bean '{}' was written as {} and is read as {}",
-                            field.name(),
-                            bean.name(),
-                            schema,
-                            field.schema());
-                }
-                destinations.set(at, new Destination(null, field, null));
-                return;
+    private static Entry section(String field) {
+        String bean = FormerNames.beanOf(field);
+        return new Entry(SectionType.FIELD, bean, field.substring(bean.length() + 1));
+    }
+
+    /** The sections that the field may take, best first. The last are those of no field here that were formerly called like it. */
+    private List<Entry> sectionsFor(StateField field) {
+        List<String> names = field.storedNames();
+        Stream<Entry> later = entries.stream()
+                .filter(entry -> entry.formerly().stream()
+                        .anyMatch(former ->
+                                FormerNames.qualified(entry.owner(), former).equals(names.get(0))))
+                .map(ImagePlan::name)
+                .filter(name -> !fields.containsKey(name));
+        return Stream.concat(names.stream().map(ImagePlan::section), later).toList();
+    }
+
+    private void planField(StateField field, List<Entry> sections, Map<Entry, Integer> written) throws IOException {
+        for (Entry section : sections) {
+            Integer at = written.get(section);
+            if (at == null) {
+                continue;
             }
+            String name = section.owner() + "." + section.field();
+            StateField rival = destinations.get(at).field;
+            if (rival != null) {
+                throw new IOException("The stored field '" + name + "' could belong to '" + rival.qualifiedName()
+                        + "' or to '" + field.qualifiedName()
+                        + "'. Remove one of these fields, or deploy the version that wrote it");
+            }
+            if (!section.equals(sections.get(0))) {
+                log.info(
+                        "The field '{}' of bean '{}' gets what the snapshot has of '{}', as it was formerly called"
+                                + " or is called by a later build",
+                        field.name(),
+                        field.bean(),
+                        section.owner().equals(sections.get(0).owner()) ? section.field() : name);
+            }
+            String schema = entries.get(at).schema();
+            if (!schema.equals(field.schema())) {
+                log.info(
+                        "The field '{}' of bean '{}' was written as {} and is read as {}",
+                        field.name(),
+                        field.bean(),
+                        schema,
+                        field.schema());
+            }
+            destinations.set(at, new Destination(null, field, null));
+            return;
         }
         log.info(
                 "The snapshot holds no '{}' of bean '{}'; it gets the value it had when the application started",
                 field.name(),
-                bean.name());
-        lacking.put(new Entry(SectionType.FIELD, bean.name(), field.name()), new Destination(null, field, null));
-    }
-
-    /** What is in the image under names that are no field's here, and was formerly called like this field. */
-    private List<String> laterNames(BeanState bean, StateField field) {
-        return entries.stream()
-                .filter(entry ->
-                        entry.type() == SectionType.FIELD && entry.owner().equals(bean.name()))
-                .filter(entry -> entry.formerly().contains(field.name()))
-                .map(Entry::field)
-                .filter(name ->
-                        bean.fields().stream().noneMatch(own -> own.name().equals(name)))
-                .toList();
+                field.bean());
+        lacking.put(sections.get(0), new Destination(null, field, null));
     }
 
     private void planStream(BeanState bean, Map<Entry, Integer> written) {
         if (bean.streamed() == null) {
             return;
         }
-        Entry section = new Entry(SectionType.STREAM, bean.name(), "");
+        Entry section = new Entry(SectionType.STREAM, bean.storedName(), "");
         Destination destination = new Destination(bean, null, null);
         Integer at = written.get(section);
         if (at != null) {
@@ -185,6 +205,7 @@ final class ImagePlan {
     private ImagePlan(ImagePlan former, List<Entry> initial) {
         entries = initial;
         of = former.fields;
+        beanNames = former.beanNames;
         initial.forEach(entry -> destinations.add(former.lacking.getOrDefault(name(entry), PASSED_OVER)));
     }
 
@@ -197,8 +218,12 @@ final class ImagePlan {
     Set<String> lacking() {
         return lacking.keySet().stream()
                 .filter(entry -> entry.type() == SectionType.FIELD)
-                .map(entry -> entry.owner() + "." + entry.field())
+                .map(entry -> beanNames.current(entry.owner()) + "." + entry.field())
                 .collect(Collectors.toSet());
+    }
+
+    BeanNames beanNames() {
+        return beanNames;
     }
 
     /** The sections that hold data and have no destination. */

@@ -91,9 +91,8 @@ final class ImageReader implements GraphReader.Roots {
                 && entry.formerly().stream()
                         .filter(name -> name.startsWith(Entry.KEY_ORDERS))
                         .map(name -> keyOrders(name.substring(Entry.KEY_ORDERS.length())))
-                        .anyMatch(written -> !KeyOrders.of(entry.owner(), field)
-                                .conflictsWith(written)
-                                .isEmpty());
+                        .anyMatch(written ->
+                                !KeyOrders.of(field).conflictsWith(written).isEmpty());
     }
 
     /** A malformed marker becomes a truncated one, which conflicts with every order. */
@@ -109,7 +108,7 @@ final class ImageReader implements GraphReader.Roots {
         LibraryState library = plan.library(section);
         StateField field = plan.field(section);
         if (library != null) {
-            others.add(library.read(new DataInputStream(content)));
+            others.add(library.read(new DataInputStream(content), plan.beanNames()));
         } else if (plan.entry(section).type() == SectionType.GRAPH) {
             try {
                 others.add(GraphReader.read(state.shapes(), content, this));

@@ -43,24 +43,24 @@ public final class KeyOrders {
 
     public static KeyOrders of(Collection<BeanState> beans) {
         KeyOrders orders = new KeyOrders();
-        beans.forEach(bean -> bean.fields().forEach(field -> orders.add(bean.name(), field)));
+        beans.forEach(bean -> bean.fields().forEach(orders::add));
         return orders;
     }
 
-    static KeyOrders of(String bean, StateField field) {
+    static KeyOrders of(StateField field) {
         KeyOrders orders = new KeyOrders();
-        orders.add(bean, field);
+        orders.add(field);
         return orders;
     }
 
-    private void add(String bean, StateField field) {
-        List<String> names = new ArrayList<>(field.formerly());
-        names.add(field.name());
+    private void add(StateField field) {
+        List<String> names = new ArrayList<>(field.otherNames());
+        names.add(field.qualifiedName());
         field.sortedKeys().forEach((path, words) -> {
             Order order = new Order(
-                    bean + "." + field.name(),
+                    field.qualifiedName(),
                     words.stream().map(word -> (char) WrittenForms.hash(word)).toList());
-            names.forEach(name -> byPlace.put((int) WrittenForms.hash(bean + "." + name + path), order));
+            names.forEach(name -> byPlace.put((int) WrittenForms.hash(name + path), order));
         });
     }
 

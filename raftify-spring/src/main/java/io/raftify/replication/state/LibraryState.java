@@ -16,6 +16,11 @@ public interface LibraryState {
     /** Writes it as it is now, while no command runs. The bytes are kept in memory until they are on disk. */
     void write(DataOutputStream out) throws IOException;
 
+    /** As {@link #write(DataOutputStream)}, for a part that names beans. */
+    default void write(DataOutputStream out, BeanNames names) throws IOException {
+        write(out);
+    }
+
     /**
      * Reads what {@link #write} wrote, without touching anything yet.
      *
@@ -23,4 +28,9 @@ public interface LibraryState {
      * @throws IOException if the bytes cannot be read; the image is then refused
      */
     Runnable read(DataInputStream in) throws IOException;
+
+    /** As {@link #read(DataInputStream)}, for a part that names beans. */
+    default Runnable read(DataInputStream in, BeanNames names) throws IOException {
+        return read(in);
+    }
 }

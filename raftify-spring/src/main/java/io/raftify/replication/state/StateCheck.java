@@ -9,7 +9,6 @@ import io.raftify.replication.stored.UnfitMapException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,10 +20,12 @@ final class StateCheck {
     private static final String STORED_MAP = "io.raftify.replication.StoredMap";
 
     private final String bean;
+    private final String storedBean;
     private final Shapes shapes;
     private final StoredMaps maps;
 
-    StateCheck(String bean, Shapes shapes, StoredMaps maps) {
+    StateCheck(String bean, Class<?> type, Shapes shapes, StoredMaps maps) {
+        this.storedBean = FormerNames.storedName(bean, type);
         this.maps = maps;
         this.bean = bean;
         this.shapes = shapes;
@@ -36,7 +37,6 @@ final class StateCheck {
         for (Field field : fields) {
             state.add(check(field, target, state));
         }
-        checkFormerNames(state);
         for (StateField field : state) {
             String circle = Shapes.problemWithCircles(field.shape());
             if (circle != null) {
@@ -59,7 +59,7 @@ final class StateCheck {
                     what + " is marked @Formerly, which applies only to the fields of values.",
                     "Declare the former name with @ReplicatedState(formerly = ...).");
         }
-        StateField state = new StateField(target, field, shapes);
+        StateField state = new StateField(bean, storedBean, target, field, shapes);
         if (before.stream().anyMatch(other -> other.name().equals(state.name()))) {
             throw refused(what + " has the name of another one the class inherits.", "Rename one of them.");
         }
@@ -90,7 +90,7 @@ final class StateCheck {
                     what + " holds a StoredMap and is not final.", "Make it final, and call clear() to empty it.");
         }
         try {
-            state.bind(bean, map, maps);
+            state.bind(map, maps);
         } catch (UnfitMapException unfit) {
             throw refused(what + " cannot be a StoredMap: " + unfit.getMessage() + ".", unfit.fix());
         }
@@ -149,23 +149,6 @@ final class StateCheck {
     private void encodable(String what, Optional<String> problem) {
         if (problem.isPresent()) {
             throw refused(what + " cannot be encoded: " + problem.get() + ".", "Change the type of the field.");
-        }
-    }
-
-    private void checkFormerNames(List<StateField> state) {
-        Map<String, StateField> named = new HashMap<>();
-        state.forEach(field -> named.put(field.name(), field));
-        for (StateField field : state) {
-            for (String former : field.formerly()) {
-                StateField other = named.put(former, field);
-                if (other != null) {
-                    throw refused(
-                            "The field '" + field.name() + "' says that it was formerly called '" + former
-                                    + "', which is or was the name of the field '" + other.name()
-                                    + "' as well: what a snapshot has of it could belong to either.",
-                            "Remove the name from 'formerly'.");
-                }
-            }
         }
     }
 

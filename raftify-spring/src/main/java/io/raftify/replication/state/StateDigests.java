@@ -106,9 +106,10 @@ public final class StateDigests {
     public List<FieldForm> forms() {
         List<FieldForm> forms = new ArrayList<>();
         for (BeanState bean : state.beans()) {
-            bean.fields().forEach(field -> forms.add(field.form(bean.name())));
+            bean.fields().forEach(field -> forms.add(field.form()));
             if (bean.streamed() != null) {
-                forms.add(new FieldForm(bean.name(), List.of(), FieldForm.STREAMED, 0));
+                List<String> formerly = bean.storedName().equals(bean.name()) ? List.of() : List.of(bean.storedName());
+                forms.add(new FieldForm(bean.name(), formerly, FieldForm.STREAMED, 0));
             }
         }
         return forms;
@@ -121,7 +122,7 @@ public final class StateDigests {
     public List<FieldForm> looseForms() {
         List<FieldForm> forms = new ArrayList<>();
         for (BeanState bean : state.beans()) {
-            bean.fields().forEach(field -> forms.add(field.looseForm(bean.name())));
+            bean.fields().forEach(field -> forms.add(field.looseForm()));
             if (bean.streamed() != null && bean.streamed().isBounded()) {
                 // The timer table's digest is the library's own.
                 forms.add(new FieldForm(bean.name(), List.of(), TIMERS_LAYOUT, 0));

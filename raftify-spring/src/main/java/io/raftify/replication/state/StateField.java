@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.CollectionFactory;
 import org.springframework.core.GenericTypeResolver;
@@ -32,6 +33,8 @@ import org.springframework.util.function.SingletonSupplier;
 /** One field marked {@link ReplicatedState}, of one bean. */
 final class StateField {
 
+    private final String bean;
+    private final String storedBean;
     private final Object target;
     private final Field field;
     private final ResolvableType type;
@@ -45,7 +48,9 @@ final class StateField {
     private long initialSize;
     private byte[] initialDigest = {};
 
-    StateField(Object target, Field field, Shapes shapes) {
+    StateField(String bean, String storedBean, Object target, Field field, Shapes shapes) {
+        this.bean = bean;
+        this.storedBean = storedBean;
         this.shapes = shapes;
         this.target = target;
         this.field = field;
@@ -70,8 +75,8 @@ final class StateField {
     }
 
     /** Makes the stored map in this field part of the state. */
-    void bind(String bean, RangeMap<?, ?> map, StoredMaps maps) {
-        stored = maps.bind(bean + "." + name(), map, keyType(), elementType(), shapes.format());
+    void bind(RangeMap<?, ?> map, StoredMaps maps) {
+        stored = maps.bind(qualifiedName(), map, keyType(), elementType(), shapes.format());
     }
 
     /** Null unless the field holds a stored map. */
@@ -131,25 +136,21 @@ final class StateField {
         }
     }
 
-    FieldForm form(String bean) {
-        return form(bean, stored != null ? stored.layout() : heapLayout(StateSchema.layout(type)));
+    FieldForm form() {
+        return form(stored != null ? stored.layout() : heapLayout(StateSchema.layout(type)));
     }
 
     /** See {@link StateDigests#looseForms()}. */
-    FieldForm looseForm(String bean) {
-        return form(bean, stored != null ? stored.looseLayout() : heapLayout(StateSchema.looseLayout(type)));
+    FieldForm looseForm() {
+        return form(stored != null ? stored.looseLayout() : heapLayout(StateSchema.looseLayout(type)));
     }
 
     private long heapLayout(String words) {
         return WrittenForms.hash(words + (first != null && holder == null && ContainerKind.isOrdered(first)));
     }
 
-    private FieldForm form(String bean, long layout) {
-        return new FieldForm(
-                bean + "." + name(),
-                formerly().stream().map(former -> bean + "." + former).toList(),
-                layout,
-                StateDigests.shortened(initialDigest));
+    private FieldForm form(long layout) {
+        return new FieldForm(qualifiedName(), otherNames(), layout, StateDigests.shortened(initialDigest));
     }
 
     /** The number of entries or elements; negative unless the field holds a map or collection. */
@@ -184,6 +185,29 @@ final class StateField {
 
     String name() {
         return field.getName();
+    }
+
+    String bean() {
+        return bean;
+    }
+
+    /** {@code bean.field}. */
+    String qualifiedName() {
+        return bean + "." + name();
+    }
+
+    /** The names under which an image may hold the field, as {@code bean.field}. This version writes the first. */
+    List<String> storedNames() {
+        return Stream.concat(Stream.of(name()), formerly().stream())
+                .map(each -> FormerNames.qualified(storedBean, each))
+                .toList();
+    }
+
+    /** The names by which other versions may know the field, as {@code bean.field}. */
+    List<String> otherNames() {
+        return storedNames().stream()
+                .filter(each -> !each.equals(qualifiedName()))
+                .toList();
     }
 
     boolean isFinal() {

@@ -80,7 +80,7 @@ public final class StateImage {
             if (streamed != null) {
                 StateSnapshot snapshot = streamed.snapshot();
                 sections.add(new Section(
-                        new Entry(SectionType.STREAM, bean.name(), ""),
+                        new Entry(SectionType.STREAM, bean.storedName(), ""),
                         state.sizes().measuring(streamed, snapshot::writeTo)));
             }
         }
@@ -93,18 +93,19 @@ public final class StateImage {
                     formerly.add(Entry.INITIAL);
                 }
                 if (!own.isEmpty() && !field.sortedKeys().isEmpty()) {
-                    byte[] orders = KeyOrders.of(bean.name(), field).toBytes();
+                    byte[] orders = KeyOrders.of(field).toBytes();
                     formerly.add(Entry.KEY_ORDERS + HexFormat.of().formatHex(orders));
                 }
                 root++;
-                Entry entry = new Entry(SectionType.FIELD, bean.name(), field.name(), field.schema(), formerly);
+                Entry entry = new Entry(SectionType.FIELD, bean.storedName(), field.name(), field.schema(), formerly);
                 sections.add(new Section(entry, inTables.getOrDefault(field, NOTHING)));
             }
         }
         for (LibraryState part : own) {
             sections.add(new Section(
                     new Entry(SectionType.LIBRARY, part.name(), ""),
-                    inMemory(out -> part.write(new DataOutputStream(out)))::writeTo));
+                    inMemory(out -> part.write(new DataOutputStream(out), new BeanNames(state.beans(), Map.of())))
+                            ::writeTo));
         }
         return sections;
     }

@@ -49,10 +49,14 @@ public record UnclaimedData(Kind kind, String name) {
         return switch (kind) {
             case BEAN_FIELD ->
                 "There is no field '" + name + "': if it was renamed, declare @ReplicatedState(formerly = \"" + field
-                        + "\"); a renamed bean needs its former name.";
+                        + "\"); if it moved to another bean, @ReplicatedState(formerly = \"" + name
+                        + "\"); if the bean was renamed, mark its class @Formerly(\"" + FormerNames.beanOf(name)
+                        + "\").";
             case VALUE_FIELD ->
                 "There is no field '" + name + "': if it was renamed, mark it @Formerly(\"" + field + "\").";
-            case STREAM -> "No bean '" + name + "' implements StreamedState: restore the bean's name and interface.";
+            case STREAM ->
+                "No bean '" + name + "' implements StreamedState: if the bean was renamed, mark its class @Formerly(\""
+                        + name + "\").";
         };
     }
 }

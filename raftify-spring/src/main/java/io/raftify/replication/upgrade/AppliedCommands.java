@@ -1,18 +1,19 @@
 package io.raftify.replication.upgrade;
 
 import io.raftify.node.UnsupportedEntryException;
+import io.raftify.replication.state.BeanNames;
 import io.raftify.replication.state.LibraryState;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /**
  * Which commands were applied at least once, as the log says; the same on every member at the same index.
@@ -61,6 +62,10 @@ public final class AppliedCommands implements LibraryState {
         /** A timer or effect of this task was scheduled. */
         public static Applied task(String task) {
             return within(task, TIMER_TABLE);
+        }
+
+        private Applied withBean(String name) {
+            return new Applied(command, version, codec, name);
         }
 
         public boolean isTask() {
@@ -113,8 +118,14 @@ public final class AppliedCommands implements LibraryState {
 
     @Override
     public void write(DataOutputStream out) throws IOException {
+        write(out, BeanNames.UNCHANGED);
+    }
+
+    @Override
+    public void write(DataOutputStream out, BeanNames names) throws IOException {
         SortedMap<Applied, Long> inOrder = new TreeMap<>(Applied.ORDER);
-        inOrder.putAll(first);
+        first.forEach(
+                (applied, index) -> inOrder.merge(applied.withBean(names.stored(applied.bean())), index, Math::min));
         out.writeInt(inOrder.size());
         for (Map.Entry<Applied, Long> each : inOrder.entrySet()) {
             out.writeUTF(each.getKey().command());
@@ -133,13 +144,24 @@ public final class AppliedCommands implements LibraryState {
      */
     @Override
     public Runnable read(DataInputStream in) throws IOException {
+        return read(in, BeanNames.UNCHANGED);
+    }
+
+    @Override
+    public Runnable read(DataInputStream in, BeanNames names) throws IOException {
+        Set<String> beans = new HashSet<>();
         Map<Applied, Long> read = new ConcurrentHashMap<>();
         int count = in.readInt();
         for (int i = 0; i < count; i++) {
-            Applied applied = new Applied(in.readUTF(), in.readInt(), in.readUTF(), in.readUTF());
+            Applied written = new Applied(in.readUTF(), in.readInt(), in.readUTF(), in.readUTF());
             long index = in.readLong();
+            beans.add(written.bean());
+            Applied applied = written.withBean(names.current(written.bean()));
             if (!known.test(applied)) {
-                throw unknown(applied, index);
+                applied = written.withBean(names.successor(written.bean()));
+            }
+            if (!known.test(applied)) {
+                throw unknown(written, index);
             }
             // A member that skips a command does not park at it, so it must be held back again if the bean returns.
             read.merge(
@@ -147,7 +169,7 @@ public final class AppliedCommands implements LibraryState {
                     index,
                     Math::min);
         }
-        beansInSnapshot = read.keySet().stream().map(Applied::bean).collect(Collectors.toSet());
+        beansInSnapshot = beans;
         return () -> first = read;
     }
 
@@ -162,8 +184,11 @@ public final class AppliedCommands implements LibraryState {
                 + (applied.isWithin() ? ", as part of another one," : " version " + applied.version())
                 + " did to the bean '" + applied.bean() + "', first at entry " + index
                 + ", and this application does not have " + (applied.isWithin() ? "the bean" : "both")
-                + ": deploy here a version that does. If the bean was renamed, give it its former name, as in @Component(\""
-                + applied.bean() + "\"); if the command was removed on purpose, say so by a bean: new RetiredCommand(\""
+                + ": deploy here a version that does. If the bean was renamed, keep its name, as in @Component(\""
+                + applied.bean() + "\"), or mark its class @Formerly(\""
+                + applied.bean() + "\"); if its fields moved to another bean, declare @ReplicatedState(formerly = \""
+                + applied.bean()
+                + ".field\") on each; if the command was removed on purpose, say so by a bean: new RetiredCommand(\""
                 + applied.command() + "\"). If the whole bean was removed, new RetiredBean(\"" + applied.bean()
                 + "\") deletes its state.");
     }

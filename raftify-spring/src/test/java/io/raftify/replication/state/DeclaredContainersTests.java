@@ -89,6 +89,6 @@ class DeclaredContainersTests {
 
     private static StateField field(Bean bean, String name, Shapes shapes) throws NoSuchFieldException {
         Field field = Bean.class.getDeclaredField(name);
-        return new StateField(bean, field, shapes);
+        return new StateField("bean", "bean", bean, field, shapes);
     }
 }
