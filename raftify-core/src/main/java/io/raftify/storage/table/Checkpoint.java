@@ -49,7 +49,7 @@ public final class Checkpoint {
 
     /** Whether the rows with this ID belong to a dropped table or an abandoned load. */
     boolean isGarbage(long table) {
-        return table < nextTable && !tables.containsValue(table);
+        return table < nextTable && !tables.containsValue(table) && !loaded.contains(table);
     }
 
     /** Its snapshot is now the one that a restart finds. */

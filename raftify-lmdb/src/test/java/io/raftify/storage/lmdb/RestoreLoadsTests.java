@@ -83,6 +83,16 @@ class RestoreLoadsTests {
     }
 
     @Test
+    void compactionKeepsAReusedTable() throws IOException {
+        start(tables -> load(tables, "a", 1));
+        start(tables -> load(tables, "a", 1));
+
+        member.tables.compactor().compact(() -> {});
+
+        assertLoaded("a", 1);
+    }
+
+    @Test
     void loadsOfFailedStartsDoNotPileUp() throws IOException {
         for (int version = 1; version <= 4; version++) {
             int attempt = version;

@@ -72,6 +72,8 @@ final class IndexTable {
 
     /** Prepares an existing table for changes. Returns false if the table was never written. */
     boolean open() {
+        // The name determines the rows: it has the map's table and the index's components.
+        var unused = tables.reuse(name);
         byte[] marker = rows.get(MARKER);
         bytes = marker == null ? 0 : ByteBuffer.wrap(marker).getLong();
         return marker != null;
