@@ -16,6 +16,7 @@ public final class LibraryCode {
             "io\\.micrometer\\.core\\.instrument\\.(Counter|Timer|DistributionSummary|MeterRegistry)",
             "org\\.springframework\\.(http\\.HttpStatus(Code)?|web\\.(server\\.ResponseStatus|ErrorResponse)Exception)",
             "reactor\\.core\\.publisher\\.Mono",
+            "io\\.raftify\\.replication\\.stored\\.BulkStep",
             "kotlin\\.jvm\\.internal\\.Intrinsics",
             "io\\.raftify\\.(annotation\\.CommandContext|node\\.ClusterClock|replication\\.Stored(Map|Index))"));
 
