@@ -14,6 +14,7 @@ import io.raftify.member.running.RunningMember;
 import io.raftify.node.CallKey;
 import io.raftify.node.ClusterChange;
 import io.raftify.node.CommittedCommand;
+import io.raftify.node.CompactionReport;
 import io.raftify.node.FormatStatus;
 import io.raftify.node.Impairment;
 import io.raftify.node.KeyBudget;
@@ -474,6 +475,14 @@ final class Member implements RaftNode {
     @Override
     public CompletableFuture<Long> snapshot() {
         return serve(RunningMember::snapshot, absent -> new NodeStoppedException("No snapshot: " + absent + "."));
+    }
+
+    @Override
+    public CompletableFuture<CompactionReport> compact(long index, Duration timeout) {
+        Duration patience = bounded(timeout);
+        return serve(
+                member -> member.compact(index, patience),
+                absent -> new NodeStoppedException("Not compacted: " + absent + "."));
     }
 
     @Override

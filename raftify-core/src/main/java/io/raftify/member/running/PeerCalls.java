@@ -5,6 +5,7 @@ import io.raftify.member.calls.CallParts;
 import io.raftify.member.calls.Calls;
 import io.raftify.member.calls.Reads;
 import io.raftify.member.common.MemberCall;
+import io.raftify.member.compaction.LocalCompaction;
 import io.raftify.member.consensus.Consensus;
 import io.raftify.member.membership.ChangeCoordinator;
 import io.raftify.member.membership.ChangeParts;
@@ -33,6 +34,7 @@ final class PeerCalls implements MemberTransport.InboundHandler {
     private final NewCluster newCluster;
     private final DiskIdentity diskIdentity;
     private final FounderGuard founder;
+    private final LocalCompaction compaction;
     private final Consensus consensus;
     private final BiFunction<String, MemberQuery, MemberReport.Builder> reports;
 
@@ -47,6 +49,7 @@ final class PeerCalls implements MemberTransport.InboundHandler {
             CallParts calls,
             ChangeParts changes,
             RecoveryParts recovery,
+            LocalCompaction compaction,
             BiFunction<String, MemberQuery, MemberReport.Builder> reports) {
         this.incompatible = peers.incompatible();
         this.calls = calls.commands();
@@ -56,6 +59,7 @@ final class PeerCalls implements MemberTransport.InboundHandler {
         this.newCluster = recovery.newCluster();
         this.diskIdentity = peers.identity();
         this.founder = recovery.founder();
+        this.compaction = compaction;
         this.consensus = consensus;
         this.reports = reports;
     }
@@ -90,6 +94,13 @@ final class PeerCalls implements MemberTransport.InboundHandler {
             case MemberCall.TRUST_ASK, MemberCall.TRUST_BEGIN, MemberCall.TRUST_PART, MemberCall.TRUST_END ->
                 trustCalls.receive(peer, kind, payload, responder);
             case MemberCall.CHANGE -> coordinator.receive(payload, responder);
+            case MemberCall.COMPACT -> {
+                if (started) {
+                    compaction.receive(payload, responder);
+                } else {
+                    responder.refuse("this member is starting");
+                }
+            }
             case MemberCall.REPORT -> {
                 String restored = newCluster.refusal();
                 if (restored != null) {

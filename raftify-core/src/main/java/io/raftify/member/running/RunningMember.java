@@ -15,6 +15,7 @@ import io.raftify.member.common.KnownLeader;
 import io.raftify.member.common.MemberContext;
 import io.raftify.member.common.MemberThreads;
 import io.raftify.member.common.RepairBlockedException;
+import io.raftify.member.compaction.CompactionParts;
 import io.raftify.member.consensus.Consensus;
 import io.raftify.member.consensus.Membership;
 import io.raftify.member.consensus.Outcome;
@@ -35,6 +36,7 @@ import io.raftify.member.recovery.RecoveryParts;
 import io.raftify.member.wire.MemberQuery;
 import io.raftify.member.wire.MemberReport;
 import io.raftify.node.CommittedCommand;
+import io.raftify.node.CompactionReport;
 import io.raftify.node.FormatStatus;
 import io.raftify.node.Impairment;
 import io.raftify.node.KeyBudget;
@@ -99,6 +101,7 @@ public final class RunningMember implements Replica, PeerRules {
     private final CallParts calls;
     private final ChangeParts changes;
     private final RecoveryParts recovery;
+    private final CompactionParts compaction;
     private final StatusView view;
     private final PeerCalls peerCalls;
 
@@ -133,6 +136,7 @@ public final class RunningMember implements Replica, PeerRules {
         this.calls = CallParts.create(context, consensus, apply, peers, formatLimit);
         this.changes = ChangeParts.create(context, consensus, peers, calls);
         this.recovery = RecoveryParts.create(context, consensus, apply, snapshots, peers, calls.commands());
+        this.compaction = CompactionParts.create(context, consensus, apply, snapshots, peers, calls, keys::retention);
         this.view = new StatusView(
                 context,
                 consensus,
@@ -140,7 +144,7 @@ public final class RunningMember implements Replica, PeerRules {
                 peers,
                 listeners,
                 () -> caughtUp && !peers.backlog().isBehind());
-        this.peerCalls = new PeerCalls(consensus, peers, calls, changes, recovery, this::report);
+        this.peerCalls = new PeerCalls(consensus, peers, calls, changes, recovery, compaction.local(), this::report);
     }
 
     /** @throws NodeStartException with nothing left open but the store */
@@ -217,6 +221,7 @@ public final class RunningMember implements Replica, PeerRules {
             changes.requests().resumeRoleChanges();
             if (caughtUp) {
                 calls.format().logChanges();
+                compaction.local().check();
             }
         }
         if (looking.compareAndSet(false, true)) {
@@ -441,6 +446,10 @@ public final class RunningMember implements Replica, PeerRules {
         return snapshots.now();
     }
 
+    public CompletableFuture<CompactionReport> compact(long index, Duration timeout) {
+        return compaction.cluster().compact(index, timeout);
+    }
+
     private void membersChanged(Membership before, Membership now) {
         listeners.membersChanged(now);
         Set<String> removed = before.all();
@@ -564,6 +573,7 @@ public final class RunningMember implements Replica, PeerRules {
         changes.close();
         disk.shutdownNow();
         snapshots.close();
+        compaction.close();
         applier.checkpoints().tables().close();
         if (stopped) {
             store.close();
