@@ -171,6 +171,19 @@ class MonitoringTests {
     }
 
     @Test
+    void slowQueryIsPointedToSnapshotsAndOneThatReadsASnapshotIsNotLogged(CapturedOutput output) {
+        Runnable slowly = () -> await().pollDelay(Duration.ofMillis(200)).until(() -> true);
+        await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
+            notes.scan(slowly);
+            assertThat(output.getAll()).containsPattern("Slow query '[^']*scan' .*in the method.*snapshot = true");
+        });
+
+        notes.report(() -> await().pollDelay(Duration.ofMillis(1_100)).until(() -> true));
+
+        assertThat(output.getAll()).doesNotContainPattern("Slow query '[^']*report' .*: \\d ms waiting for the state");
+    }
+
+    @Test
     void stepsAreTimedAndStateSizeSurvivesARestart() {
         notes.add("large", "x".repeat(50_000));
         members.bean("n1", RaftNode.class).snapshot().join();
@@ -415,6 +428,16 @@ class MonitoringTests {
         @ReplicatedCommand("notes.addLater")
         public CompletableFuture<Boolean> addLater(String text) {
             return CompletableFuture.completedFuture(texts.add(text));
+        }
+
+        @ReplicatedQuery
+        public void scan(Runnable work) {
+            work.run();
+        }
+
+        @ReplicatedQuery(snapshot = true)
+        public void report(Runnable work) {
+            work.run();
         }
 
         @ReplicatedCommand("notes.work")

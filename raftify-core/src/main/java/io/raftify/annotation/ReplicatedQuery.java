@@ -7,8 +7,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks a method of a singleton bean as a query over its replicated state. A query runs on this member alone, never
- * beside a command: it sees each command whole or not at all. It must not change the state.
+ * Marks a method of a singleton bean as a query over its replicated state. A query runs on this member alone, and
+ * sees each command whole or not at all. Commands wait for it, unless it reads a {@link #snapshot()}. It must not change the state.
  *
  * <p>A result that can reach mutable state is copied deeply before the next command runs, so the caller may change it. A result
  * that cannot be copied, such as an iterator, is returned as it is, with a warning. Returning a {@code StoredMap} or a view of one
@@ -35,4 +35,21 @@ public @interface ReplicatedQuery {
      * given.
      */
     long maxLagEntries() default -1;
+
+    /**
+     * Whether the query reads a snapshot of all stored maps and runs beside commands, as a report should. The snapshot is as fresh
+     * as {@link #value()} demands when the query starts. Such a query must not read replicated state in the heap; if it can, the
+     * application does not start. Called by a command or another query, it reads what its caller reads.
+     *
+     * @since 0.1.0
+     */
+    boolean snapshot() default false;
+
+    /**
+     * With {@link #snapshot()}: how long the query may read, such as {@code "30m"}; may have placeholders. Later reads throw {@code
+     * ReadUnavailableException}. Empty means 10 minutes.
+     *
+     * @since 0.1.0
+     */
+    String snapshotTimeout() default "";
 }

@@ -215,6 +215,7 @@ final class ReplicationParts {
                         context.node().getIfAvailable(),
                         admission,
                         gate,
+                        state.storedMaps().snapshots(),
                         context.settings().getObject().readTimeout())
                 .observedBy(context.observers().orderedStream().toList(), statistics);
     }

@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -75,6 +77,12 @@ public final class CallGraph {
 
     private final ClassFiles files;
     private final Consumer<Access> listener;
+    private final Predicate<Class<?>> isLibrary;
+
+    /** Whether a library method that may lead anywhere is an error. */
+    private final boolean strict;
+
+    private final Set<Class<?>> held = new LinkedHashSet<>();
     private final Set<Class<?>> instantiated = new LinkedHashSet<>();
     private final Set<Signature> virtualCalls = new LinkedHashSet<>();
     private final Set<Body> found = new HashSet<>();
@@ -83,8 +91,53 @@ public final class CallGraph {
 
     /** @param listener must {@link #instantiate} the class of every existing object that a field can yield */
     public CallGraph(ClassFiles files, Consumer<Access> listener) {
+        this(files, listener, LibraryCode::contains, true);
+    }
+
+    private CallGraph(ClassFiles files, Consumer<Access> listener, Predicate<Class<?>> isLibrary, boolean strict) {
         this.files = files;
         this.listener = listener;
+        this.isLibrary = isLibrary;
+        this.strict = strict;
+    }
+
+    /** A graph that assumes that libraries call back only the objects that the code creates. */
+    public static CallGraph ofApplication(Predicate<Class<?>> isLibrary, Consumer<Access> listener) {
+        return new CallGraph(new ClassFiles(), listener, isLibrary, false);
+    }
+
+    /** Like {@link #instantiate}, for an existing object that only the application's code calls. */
+    public void hold(Class<?> type) {
+        if (held.add(type)) {
+            virtualCalls.forEach(call -> dispatchToHeld(call, type));
+        }
+    }
+
+    private void dispatchToHeld(Signature call, Class<?> type) {
+        // Any toString() would lead to those of all beans.
+        if (call.owner() != Object.class) {
+            dispatch(call, type);
+        }
+    }
+
+    /** Adds the lambdas that may be behind this hidden class: those of the same class that have its interface. */
+    public void holdLambda(Class<?> lambda) {
+        Set<String> interfaces =
+                Stream.of(lambda.getInterfaces()).map(Type::getDescriptor).collect(Collectors.toSet());
+        for (Class<?> owner : lambda.getNestHost().getNestMembers()) {
+            if (!lambda.getName().startsWith(owner.getName() + "$$")) {
+                continue;
+            }
+            for (MethodNode method : files.methodsOf(owner)) {
+                for (AbstractInsnNode instruction : method.instructions) {
+                    if (instruction instanceof InvokeDynamicInsnNode dynamic
+                            && interfaces.contains(
+                                    Type.getReturnType(dynamic.desc).getDescriptor())) {
+                        visit(owner, dynamic);
+                    }
+                }
+            }
+        }
     }
 
     /** Adds an instance method as an entry point. */
@@ -98,13 +151,13 @@ public final class CallGraph {
 
     /** Records that the code can hold an instance of exactly this class, or any constant of this enum. */
     public void instantiate(Class<?> type) {
-        if (type.isPrimitive() || type.isArray() || LibraryCode.contains(type) || !instantiated.add(type)) {
+        if (type.isPrimitive() || type.isArray() || isLibrary.test(type) || !instantiated.add(type)) {
             return;
         }
         virtualCalls.forEach(call -> dispatch(call, type));
         // Library code can call whatever a library type declares.
         supertypes(type)
-                .filter(LibraryCode::contains)
+                .filter(isLibrary)
                 .flatMap(library -> Stream.of(library.getDeclaredMethods()))
                 .filter(method -> !Modifier.isStatic(method.getModifiers()))
                 .forEach(method -> dispatch(signatureOf(method), type));
@@ -187,7 +240,7 @@ public final class CallGraph {
 
     private void access(Class<?> owner, String name, boolean write) {
         supertypes(owner)
-                .filter(type -> !LibraryCode.contains(type))
+                .filter(isLibrary.negate())
                 .flatMap(type -> Stream.of(type.getDeclaredFields()))
                 .filter(field -> field.getName().equals(name))
                 .forEach(field -> listener.accept(new Access(field, write)));
@@ -199,7 +252,7 @@ public final class CallGraph {
         while (library != null && !LibraryCode.contains(library)) {
             library = library.getSuperclass();
         }
-        if (library != null && !LibraryCode.isConfined(library, call.name())) {
+        if (strict && library != null && !LibraryCode.isConfined(library, call.name())) {
             throw new UnknownReachException("it calls " + call.owner().getName() + "." + call.name());
         }
         if (virtual) {
@@ -212,6 +265,7 @@ public final class CallGraph {
     private void callVirtual(Signature call) {
         if (virtualCalls.add(call)) {
             instantiated.forEach(type -> dispatch(call, type));
+            held.forEach(type -> dispatchToHeld(call, type));
         }
     }
 
@@ -220,7 +274,7 @@ public final class CallGraph {
         if (!call.owner().isAssignableFrom(receiver)) {
             return;
         }
-        supertypes(receiver).filter(type -> !LibraryCode.contains(type)).forEach(type -> {
+        supertypes(receiver).filter(isLibrary.negate()).forEach(type -> {
             for (MethodNode method : files.methodsOf(type)) {
                 if (method.name.equals(call.name())
                         && method.desc.equals(call.descriptor())

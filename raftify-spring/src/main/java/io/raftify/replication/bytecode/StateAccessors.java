@@ -34,6 +34,18 @@ public final class StateAccessors {
         }
     }
 
+    /** The names of the fields that can hold mutable state or a view of it; none if the class files cannot be read. */
+    public static Set<String> stateFields(Class<?> beanClass, Class<?> ownForm) {
+        try {
+            Program program = new Program(new BeanClasses(beanClass, ownForm));
+            return stateFields(Entry.of(program), program).stream()
+                    .map(field -> field.name)
+                    .collect(Collectors.toSet());
+        } catch (RuntimeException | LinkageError unreadable) {
+            return Set.of();
+        }
+    }
+
     private static Set<Method> find(Program program) {
         List<Entry> entries = Entry.of(program);
         Set<FieldNode> state = stateFields(entries, program);

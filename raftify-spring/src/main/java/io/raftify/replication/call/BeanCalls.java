@@ -9,23 +9,32 @@ import io.raftify.replication.model.BeanCatalog;
 import io.raftify.replication.model.Freshness;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.model.ResultForm;
+import io.raftify.replication.scan.HeapReads;
 import io.raftify.replication.support.Declarations;
 import io.raftify.replication.support.Proxies;
 import java.lang.reflect.Method;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.function.SingletonSupplier;
 
 /** Resolves an intercepted method to a command, a query or an accessor, once per method. Thread-safe. */
 public final class BeanCalls {
 
-    /** A command, a query with its isolation, or another method that reads the state with the copier of its result. */
+    /**
+     * A command, a query with its isolation, or another method that reads the state with the copier of its result.
+     *
+     * @param heapReads the heap state that the method can read; analyzed on first use
+     */
     record Call(
             @Nullable ReplicatedMethod command,
             @Nullable Freshness query,
             ResultForm form,
             @Nullable MethodIsolation isolation,
-            @Nullable Copier accessor) {}
+            @Nullable Copier accessor,
+            Supplier<Set<String>> heapReads) {}
 
     private final BeanCatalog catalog;
     private final StateExits exits;
@@ -67,6 +76,7 @@ public final class BeanCalls {
                 query,
                 ResultForm.of(own, bean.type()),
                 query != null ? exits.ofQuery(bean, own) : null,
-                command == null && query == null ? exits.ofAccessor(bean, own) : null);
+                command == null && query == null ? exits.ofAccessor(bean, own) : null,
+                SingletonSupplier.of(() -> HeapReads.of(own, catalog.beans())));
     }
 }

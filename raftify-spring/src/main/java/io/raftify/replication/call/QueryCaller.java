@@ -12,6 +12,8 @@ import io.raftify.replication.model.StateGate.Reading;
 import io.raftify.replication.observe.BeanStatistics;
 import io.raftify.replication.observe.CallObserver;
 import io.raftify.replication.observe.ObservedCall;
+import io.raftify.replication.stored.MapSnapshot;
+import io.raftify.replication.stored.MapSnapshots;
 import io.raftify.replication.support.Declarations;
 import io.raftify.replication.support.SessionPosition;
 import io.raftify.replication.support.Waiting;
@@ -34,13 +36,20 @@ public final class QueryCaller {
     private final @Nullable RaftNode node;
     private final CommandAdmission admission;
     private final StateGate gate;
+    private final MapSnapshots snapshots;
     private final Duration timeout;
     private List<CallObserver> observers = List.of();
     private Function<Method, String> naming = Method::getName;
     private final Map<Method, String> names = new ConcurrentHashMap<>();
 
     /** @param node null if this application runs without a member */
-    public QueryCaller(@Nullable RaftNode node, CommandAdmission admission, StateGate gate, Duration timeout) {
+    public QueryCaller(
+            @Nullable RaftNode node,
+            CommandAdmission admission,
+            StateGate gate,
+            MapSnapshots snapshots,
+            Duration timeout) {
+        this.snapshots = snapshots;
         this.admission = admission;
         this.node = node;
         this.gate = gate;
@@ -72,7 +81,7 @@ public final class QueryCaller {
             if (unavailable != null) {
                 throw read.failed(unavailable);
             }
-            return read.run(query);
+            return wanted.snapshotTimeout() == null ? read.run(query) : Waiting.blocking(() -> read.run(query));
         });
     }
 
@@ -136,10 +145,19 @@ public final class QueryCaller {
             if (different != null) {
                 throw new ReadUnavailableException("The replicated state cannot be read yet: " + different + ".");
             }
+            Duration snapshotTimeout = wanted.snapshotTimeout();
+            return snapshotTimeout == null
+                    ? locked(() -> {
+                        observed.answered();
+                        return query.run();
+                    })
+                    : onSnapshot(snapshotTimeout, query);
+        }
+
+        private @Nullable Object locked(Reading<Throwable> work) throws Throwable {
             return gate.query(wanted, left(), () -> {
-                observed.answered();
                 try {
-                    return query.run();
+                    return work.run();
                 } finally {
                     if (position != null) {
                         // While commands are held back, so that it is no earlier than what the query has seen.
@@ -147,6 +165,21 @@ public final class QueryCaller {
                     }
                 }
             });
+        }
+
+        private @Nullable Object onSnapshot(Duration snapshotTimeout, Reading<Throwable> query) throws Throwable {
+            try (MapSnapshot snapshot = snapshots.admit(left())) {
+                locked(() -> {
+                    snapshot.open(snapshotTimeout);
+                    return null;
+                });
+                observed.answeredBySnapshot();
+                try {
+                    return gate.unlockedQuery(wanted, query);
+                } finally {
+                    snapshot.requireNoFailure();
+                }
+            }
         }
 
         /** Of the time that the query as a whole may wait. */

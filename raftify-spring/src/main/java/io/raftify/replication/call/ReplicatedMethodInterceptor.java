@@ -64,6 +64,7 @@ public final class ReplicatedMethodInterceptor implements MethodInterceptor {
         }
         BeanCalls.Call call = calls.call(invocation.getThis(), invocation.getMethod());
         if (call.accessor() != null) {
+            checkSnapshot(call, invocation);
             // The method itself runs without the lock, because it may block or call commands.
             return exits.copyUnderLock(call.accessor(), invocation.proceed());
         }
@@ -147,7 +148,20 @@ public final class ReplicatedMethodInterceptor implements MethodInterceptor {
                     + " one, whose state may be older; make the outer query at least as strict as the inner one, or the"
                     + " inner one as lax.");
         }
+        checkSnapshot(call, invocation);
         return true;
+    }
+
+    /** The startup check does not see calls through a callback or a framework. */
+    private void checkSnapshot(BeanCalls.Call call, MethodInvocation invocation) {
+        Freshness query = call.query();
+        boolean checked = query != null && query.snapshotTimeout() != null;
+        if (gate.isInSnapshotQuery() && !checked && !call.heapReads().get().isEmpty()) {
+            throw new IllegalStateException(Declarations.describe(invocation.getMethod())
+                    + " was called inside a snapshot query, but can read "
+                    + String.join(", ", call.heapReads().get())
+                    + ". A snapshot holds only stored maps. Call the method before or after the snapshot query.");
+        }
     }
 
     /** A command within a command is part of it, and has its context. */

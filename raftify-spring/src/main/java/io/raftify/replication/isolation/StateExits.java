@@ -109,7 +109,7 @@ public final class StateExits {
 
     /** Copies a value that was read without the lock. Inside a command or query, it has not left the lock yet. */
     public @Nullable Object copyUnderLock(Copier copier, @Nullable Object value) {
-        return value == null || copier.isImmutable() || gate.isExclusive() || gate.isShared()
+        return value == null || copier.isImmutable() || gate.inside() != StateGate.Inside.NOTHING || gate.isShared()
                 ? value
                 : gate.query(LOCAL, ready().timeout(), () -> copier.copy(value));
     }

@@ -7,6 +7,7 @@ import io.raftify.replication.ReplicatedBeanException;
 import io.raftify.replication.support.DeclaredDuration;
 import java.lang.reflect.Method;
 import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.StringValueResolver;
 
@@ -14,9 +15,18 @@ import org.springframework.util.StringValueResolver;
  * How fresh a query wants the state.
  *
  * @param bound there with {@link ReadConsistency#BOUNDED}, and only then
+ * @param snapshotTimeout null unless the query reads a snapshot of the stored maps
  */
 public record Freshness(
-        ReadConsistency consistency, @Nullable ReadBound bound) {
+        ReadConsistency consistency,
+        @Nullable ReadBound bound,
+        @Nullable Duration snapshotTimeout) {
+
+    private static final Duration DEFAULT_SNAPSHOT_TIMEOUT = Duration.ofMinutes(10);
+
+    public Freshness(ReadConsistency consistency, @Nullable ReadBound bound) {
+        this(consistency, bound, null);
+    }
 
     /**
      * What a method declares.
@@ -35,7 +45,7 @@ public record Freshness(
                                 + consistency + " query.",
                         "Make it @ReplicatedQuery(value = BOUNDED, ...), or remove the bound.");
             }
-            return new Freshness(consistency, null);
+            return new Freshness(consistency, null, snapshotTimeout(bean, method, declared, placeholders));
         }
         Duration lag;
         try {
@@ -53,7 +63,30 @@ public record Freshness(
                     "Say how old the state may be, for example @ReplicatedQuery(value = BOUNDED, maxLag = \"500ms\"), or"
                             + " how many entries it may be behind, with maxLagEntries.");
         }
-        return new Freshness(consistency, new ReadBound(lag, declared.maxLagEntries()));
+        return new Freshness(
+                consistency,
+                new ReadBound(lag, declared.maxLagEntries()),
+                snapshotTimeout(bean, method, declared, placeholders));
+    }
+
+    private static @Nullable Duration snapshotTimeout(
+            CheckedBean bean, Method method, ReplicatedQuery declared, StringValueResolver placeholders) {
+        Duration timeout;
+        try {
+            timeout = DeclaredDuration.parse(declared.snapshotTimeout(), placeholders);
+        } catch (IllegalArgumentException wrong) {
+            throw bean.refused(
+                    method,
+                    "The snapshotTimeout of the query cannot be used: " + wrong.getMessage() + ".",
+                    DeclaredDuration.REMEDY);
+        }
+        if (timeout != null && !declared.snapshot()) {
+            throw bean.refused(
+                    method,
+                    "The query has a snapshotTimeout, but reads no snapshot.",
+                    "Add snapshot = true, or remove the timeout.");
+        }
+        return declared.snapshot() ? Objects.requireNonNullElse(timeout, DEFAULT_SNAPSHOT_TIMEOUT) : null;
     }
 
     /** Whether a query that wants the other may be answered from a state that is as fresh as this. */

@@ -107,6 +107,15 @@ public final class StateGate implements StateAccess {
             throw new ReadUnavailableException(
                     "The command that is being applied did not finish within " + timeout.toMillis() + "ms.");
         }
+        try {
+            return unlockedQuery(fresh, work);
+        } finally {
+            lock.readLock().unlock();
+        }
+    }
+
+    /** Runs a query that commands need not wait for, because it reads a snapshot. */
+    public <E extends Throwable> @Nullable Object unlockedQuery(Freshness fresh, Reading<E> work) throws E {
         inside.set(Inside.QUERY);
         freshness.set(fresh);
         try {
@@ -120,8 +129,12 @@ public final class StateGate implements StateAccess {
         } finally {
             freshness.set(null);
             inside.set(Inside.NOTHING);
-            lock.readLock().unlock();
         }
+    }
+
+    /** Whether the current thread runs a query beside commands. */
+    public boolean isInSnapshotQuery() {
+        return inside.get() == Inside.QUERY && !isShared();
     }
 
     private void checkNotBroken() {

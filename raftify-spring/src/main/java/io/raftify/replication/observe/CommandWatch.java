@@ -21,6 +21,10 @@ public final class CommandWatch implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(CommandWatch.class);
 
+    static final String WAITING = "waiting for queries to finish";
+    static final String ADVICE =
+            "A query that scans stored maps runs beside commands if it is a @ReplicatedQuery(snapshot = true).";
+
     private volatile @Nullable Running running;
     private final Stalls stalls = new Stalls();
 
@@ -76,8 +80,7 @@ public final class CommandWatch implements AutoCloseable {
     }
 
     private static Stalls.Stall stall(Running ran, long now) {
-        return new Stalls.Stall(
-                ran.waits ? "waiting for queries to finish" : "running '" + ran.method.command() + "'", ran.since, now);
+        return new Stalls.Stall(ran.waits ? WAITING : "running '" + ran.method.command() + "'", ran.since, now);
     }
 
     Stalls stalls() {
@@ -112,10 +115,11 @@ public final class CommandWatch implements AutoCloseable {
             log.warn(
                     "The {} in entry {} has been waiting for {} s for queries on this member to end. A command runs alone,"
                             + " so a query that does not end holds up every command here. Look for a @ReplicatedQuery in a"
-                            + " thread dump, and see that it ends.",
+                            + " thread dump, and see that it ends. {}",
                     now.method,
                     now.index,
-                    duration.toSeconds());
+                    duration.toSeconds(),
+                    ADVICE);
             return;
         }
         StringBuilder doing = new StringBuilder();

@@ -25,6 +25,7 @@ public final class ObservedCall {
 
     private long answered = Long.MAX_VALUE;
     private long ended;
+    private boolean besideCommands;
     private Outcome outcome = Outcome.UNKNOWN;
     private @Nullable Throwable failure;
 
@@ -63,6 +64,16 @@ public final class ObservedCall {
     /** The command's outcome has arrived, or the query's method starts. */
     public void answered() {
         answered = System.nanoTime() - start;
+    }
+
+    /** The query's method starts, and holds up no other call. */
+    public void answeredBySnapshot() {
+        answered();
+        besideCommands = true;
+    }
+
+    boolean isBesideCommands() {
+        return besideCommands;
     }
 
     public boolean isAnswered() {

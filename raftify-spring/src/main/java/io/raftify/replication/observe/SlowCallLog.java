@@ -75,7 +75,8 @@ public final class SlowCallLog implements CallObserver, TimingListener, RaftNode
     }
 
     private void ended(ObservedCall call) {
-        if (call.nanos() < thresholdNanos || !log.isWarnEnabled()) {
+        long nanos = call.isBesideCommands() ? call.nanosUntilAnswered() : call.nanos();
+        if (nanos < thresholdNanos || !log.isWarnEnabled()) {
             return;
         }
         long now = System.nanoTime();
@@ -85,15 +86,19 @@ public final class SlowCallLog implements CallObserver, TimingListener, RaftNode
             return;
         }
         long others = suppressed.getAndSet(0);
+        String causes = causes(call.start() + call.nanosUntilPrepared(), call.start() + call.nanosUntilAnswered());
+        boolean longQuery =
+                causes.contains(CommandWatch.WAITING) || (!call.isCommand() && nanos > 2 * call.nanosUntilAnswered());
         log.warn(
-                "Slow {} '{}' took {} (outcome {}, leader {}): {}.{}{}",
+                "Slow {} '{}' took {} (outcome {}, leader {}): {}.{}{}{}",
                 call.isCommand() ? "command" : "query",
                 call.name(),
                 millis(call.nanos()),
                 call.outcome().name().toLowerCase(Locale.ROOT),
                 Objects.requireNonNullElse(leader.id(), "unknown"),
                 phases(call),
-                causes(call.start() + call.nanosUntilPrepared(), call.start() + call.nanosUntilAnswered()),
+                causes,
+                longQuery ? " " + CommandWatch.ADVICE : "",
                 others == 0 ? "" : " Slow calls not logged since the last message: " + others + ".");
     }
 

@@ -103,6 +103,7 @@ public final class BeanDiscovery {
         tasks.finish(found.beans(), codecs.primary(), beanFactory::resolveEmbeddedValue)
                 .ifPresent(found::add);
         bytecode.checkTasks(tasks.names());
+        HeapReads.check(found.beans(), this::checkSkipped);
         return found;
     }
 

@@ -15,6 +15,7 @@ final class CommandChanges {
     static final int MAX_WRITES = 1_000_000;
 
     private final StateAccess access;
+    private final MapSnapshots snapshots;
     private final List<MapTable> cleared = new ArrayList<>();
 
     /** Null unless the command is atomic. */
@@ -24,8 +25,14 @@ final class CommandChanges {
     private int writes;
     private volatile @Nullable String failure;
 
-    CommandChanges(StateAccess access) {
+    CommandChanges(StateAccess access, MapSnapshots snapshots) {
         this.access = access;
+        this.snapshots = snapshots;
+    }
+
+    /** The snapshot that the current thread reads; null if it reads the live maps. */
+    @Nullable MapSnapshot snapshot() {
+        return access.isExclusive() ? null : snapshots.current();
     }
 
     void begin(boolean atomic) {
@@ -40,7 +47,7 @@ final class CommandChanges {
     }
 
     void checkRead(String field) {
-        if (!access.isExclusive() && !access.isShared()) {
+        if (!access.isExclusive() && !access.isShared() && snapshot() == null) {
             throw new IllegalStateException(
                     "The StoredMap '" + field
                             + "' was read outside a command or query. Mark the method @ReplicatedQuery, and return a copy instead of a view, iterator or stream.");
@@ -79,6 +86,10 @@ final class CommandChanges {
 
     /** Records a failure of this member's storage. Catching the returned exception does not hide it. */
     RuntimeException failed(String field, Throwable cause) {
+        MapSnapshot snapshot = snapshot();
+        if (snapshot != null) {
+            return snapshot.failed(cause);
+        }
         // Set first, because building the message may overflow the stack again.
         failure = "a StoredMap is unusable on this member";
         String reason = "the StoredMap '" + field + "' is unusable on this member: "

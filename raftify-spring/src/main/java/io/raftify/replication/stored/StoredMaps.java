@@ -21,6 +21,8 @@ public final class StoredMaps {
 
     private final CommandChanges changes;
     private final List<StoredField> fields = new ArrayList<>();
+    private final List<TableEntries> maps = new ArrayList<>();
+    private final MapSnapshots snapshots = new MapSnapshots(maps);
 
     /** Holds the initial values until the first command or snapshot. */
     private final StateTables initial = StateTables.inMemory();
@@ -29,7 +31,11 @@ public final class StoredMaps {
     private boolean warnedOfHeap;
 
     public StoredMaps(StateAccess access) {
-        this.changes = new CommandChanges(access);
+        this.changes = new CommandChanges(access, snapshots);
+    }
+
+    public MapSnapshots snapshots() {
+        return snapshots;
     }
 
     /**
@@ -56,6 +62,7 @@ public final class StoredMaps {
         map.bind(entries);
         StoredField field = new StoredField(name, format, entries);
         fields.add(field);
+        maps.add(entries);
         return field;
     }
 

@@ -46,7 +46,8 @@ final class TableEntries implements Entries {
 
     /** Every read of the map or an index starts here. */
     MapTable table() {
-        return table;
+        MapSnapshot snapshot = changes.snapshot();
+        return snapshot == null ? table : snapshot.table(this);
     }
 
     /** Switches to another table, after building the indexes that it lacks. */
@@ -190,7 +191,7 @@ final class TableEntries implements Entries {
     @Override
     public long version() {
         changes.checkRead(field);
-        return version;
+        return changes.snapshot() == null ? version : 0;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.raftify.replication.support;
 
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -67,6 +68,37 @@ public final class Waiting {
         // Made on a thread of the member: without this, nothing in its trace leads to the caller.
         known.addSuppressed(new CalledFrom());
         return known;
+    }
+
+    /** Work that may take long. */
+    public interface Blocking {
+        @Nullable Object run() throws Throwable;
+    }
+
+    /** Runs long work within a {@link Step}, while a spare thread of the common pool runs the steps of other calls. */
+    public static @Nullable Object blocking(Blocking work) throws Throwable {
+        CompletableFuture<@Nullable Object> result = new CompletableFuture<>();
+        ForkJoinPool.managedBlock(new ForkJoinPool.ManagedBlocker() {
+            @Override
+            public boolean block() {
+                try {
+                    result.complete(work.run());
+                } catch (Throwable thrown) {
+                    result.completeExceptionally(new CompletionException(thrown));
+                }
+                return true;
+            }
+
+            @Override
+            public boolean isReleasable() {
+                return false;
+            }
+        });
+        try {
+            return result.join();
+        } catch (CompletionException failed) {
+            throw Objects.requireNonNull(failed.getCause());
+        }
     }
 
     /** What is done with a member's answer, or with the reason why there is none. */
