@@ -25,6 +25,11 @@ class LargeStateTests {
             return accounts.putIfAbsent(id, new Account(owner, 0)) == null;
         }
 
+        @ReplicatedQuery(snapshot = true)
+        public long totalCents() {
+            return accounts.values().stream().mapToLong(Account::cents).sum();
+        }
+
         @ReplicatedQuery
         public List<Account> page(long afterId) {
             return accounts.tailMap(afterId, false).values().stream().limit(50).toList();
@@ -66,6 +71,7 @@ class LargeStateTests {
         assertThatBean(Bank.class).isDeterministicUnder(bank -> {
             bank.open(2, "b");
             bank.open(1, "a");
+            assertThat(bank.totalCents()).isZero();
             assertThat(bank.page(1)).containsExactly(new Bank.Account("b", 0));
         });
     }
