@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.time.Instant;
+import io.raftify.replication.StoredIndex;
 import io.raftify.replication.StoredMap;
 import java.util.Iterator;
 import java.util.Collections;
@@ -39,6 +40,8 @@ private static final String EXPIRE = "box-office.expire";
 
 private record Hold(int show, int seat, String orderId, Instant until) {}
 
+    private record ByBuyer(String buyer) {}
+
     /** By show, then by seat. */
     @ReplicatedState(formerly = "sold")
     private final Map<Integer, SortedMap<Integer, Sale>> houses = new TreeMap<>();
@@ -54,6 +57,9 @@ private record Hold(int show, int seat, String orderId, Instant until) {}
 
 /** Every sale by ticket, including refunded ones. It only grows, so it is kept on disk. */
 @ReplicatedState private final StoredMap<Long, Sale> history = StoredMap.create();
+
+    /** Each member derives it from the history, so no command changes for it. */
+    private final StoredIndex<ByBuyer, Long, Sale> byBuyer = history.index(ByBuyer.class);
 
 @ReplicatedState private boolean historyOpen;
 
@@ -166,6 +172,19 @@ public Optional<List<Sale>> history(long afterTicket, int limit) {
  while (page.size() < limit && sales.hasNext()) { page.add(sales.next()); }
  return Optional.of(page);
 }
+
+    /** As {@link #history}, for one buyer. */
+    @ReplicatedQuery
+    public Optional<List<Sale>> historyOf(String buyer, long afterTicket, int limit) {
+        if (!historyOpen && ticketsIssued > 0) {
+            return Optional.empty();
+        }
+        return Optional.of(byBuyer.after(new ByBuyer(buyer), afterTicket)
+                .map(Map.Entry::getValue)
+                .takeWhile(sale -> buyer.equals(sale.buyer()))
+                .limit(limit)
+                .toList());
+    }
 
     /** The show with every sale that was acknowledged to anybody before this call, on whichever member it is made. */
     @ReplicatedQuery

@@ -6,6 +6,7 @@ import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.annotation.ReplicatedTimer;
+import io.raftify.replication.StoredIndex;
 import io.raftify.replication.StoredMap;
 import java.time.Duration;
 import java.time.Instant;
@@ -42,6 +43,8 @@ class BoxOffice {
 
     private record Hold(int show, int seat, String orderId, Instant until) {}
 
+    private record ByBuyer(String buyer) {}
+
     /** By show, then by seat. Every command here checks first and changes afterwards. */
     @ReplicatedState
     private final Map<Integer, SortedMap<Integer, Sale>> sold = new TreeMap<>();
@@ -56,6 +59,9 @@ class BoxOffice {
     /** Every sale by ticket, including refunded ones. It only grows, so it is kept on disk. */
     @ReplicatedState
     private final StoredMap<Long, Sale> history = StoredMap.create();
+
+    /** Each member derives it from the history, so no command changes for it. */
+    private final StoredIndex<ByBuyer, Long, Sale> byBuyer = history.index(ByBuyer.class);
 
     @ReplicatedState
     private boolean historyOpen;
@@ -183,6 +189,19 @@ class BoxOffice {
             page.add(sales.next());
         }
         return Optional.of(page);
+    }
+
+    /** As {@link #history}, for one buyer. */
+    @ReplicatedQuery
+    public Optional<List<Sale>> historyOf(String buyer, long afterTicket, int limit) {
+        if (!historyOpen && ticketsIssued > 0) {
+            return Optional.empty();
+        }
+        return Optional.of(byBuyer.after(new ByBuyer(buyer), afterTicket)
+                .map(Map.Entry::getValue)
+                .takeWhile(sale -> buyer.equals(sale.buyer()))
+                .limit(limit)
+                .toList());
     }
 
     /** The show with every sale that was acknowledged to anybody before this call, on whichever member it is made. */

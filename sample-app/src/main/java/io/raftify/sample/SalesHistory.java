@@ -3,6 +3,9 @@ package io.raftify.sample;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.UnsupportedCommandException;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.http.HttpStatus;
@@ -11,7 +14,7 @@ import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.server.ResponseStatusException;
 
-/** Opens the sales history and serves it in pages. */
+/** Opens the sales history and serves it in pages, whole or for one buyer. */
 @RestController
 class SalesHistory {
 
@@ -30,15 +33,16 @@ class SalesHistory {
     }
 
     @GetMapping("/sales")
-    List<Ticket> page(@RequestParam(defaultValue = "0") long after, @RequestParam(defaultValue = "100") int limit) {
+    List<Ticket> page(@RequestParam(required = false) @Nullable String buyer, @RequestParam(defaultValue = "0") long after, @RequestParam(defaultValue = "100") int limit) {
         if (limit < 1 || limit > MAX_PAGE) {
             throw new ResponseStatusException(HttpStatus.BAD_REQUEST, "limit must be between 1 and " + MAX_PAGE + ".");
         }
-        return boxOffice
-                .history(after, limit)
+        Supplier<Optional<List<Sale>>> query =
+                () -> buyer == null ? boxOffice.history(after, limit) : boxOffice.historyOf(buyer, after, limit);
+        return query.get()
                 .or(() -> {
                     openIfPossible();
-                    return boxOffice.history(after, limit);
+                    return query.get();
                 })
                 .orElseThrow(
                         () -> new ResponseStatusException(

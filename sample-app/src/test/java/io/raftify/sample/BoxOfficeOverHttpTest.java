@@ -63,6 +63,32 @@ class BoxOfficeOverHttpTest {
     }
 
     @Test
+    void ticketsAreFoundByTheirBuyer() {
+        List<String> buyers = List.of("Edsger", "Edsger W.", "Edsger", "Barbara", "Edsger");
+        for (int seat = 1; seat <= buyers.size(); seat++) {
+            sell(40, seat, "by-buyer-" + seat, buyers.get(seat - 1)).expectStatus().isCreated();
+        }
+
+        List<SalesHistory.Ticket> first = tickets("/sales?buyer=Edsger&limit=2");
+
+        assertThat(first).extracting(SalesHistory.Ticket::seat).containsExactly(1, 3);
+        assertThat(tickets("/sales?buyer=Edsger&after=" + first.get(1).ticket()))
+                .extracting(SalesHistory.Ticket::seat)
+                .containsExactly(5);
+        assertThat(tickets("/sales?buyer=Eds")).isEmpty();
+    }
+
+    private List<SalesHistory.Ticket> tickets(String uri) {
+        return List.of(http.get()
+                .uri(uri)
+                .exchange()
+                .expectStatus()
+                .isOk()
+                .returnResult(SalesHistory.Ticket[].class)
+                .getResponseBody());
+    }
+
+    @Test
     void aSoldSeatIsRefusedToAnotherOrder() {
         sell(3, 5, "first", "Ada").expectStatus().isCreated();
 
