@@ -32,7 +32,10 @@ class IndexesTests {
 
         @ReplicatedQuery
         public List<Order> of(String buyer) {
-            return byBuyer.get(new ByBuyer(buyer)).map(Map.Entry::getValue).limit(50).toList();
+            return byBuyer.get(new ByBuyer(buyer))
+                    .map(Map.Entry::getValue)
+                    .limit(50)
+                    .toList();
         }
 
         record ByBuyerAndTime(String buyer, @Nullable Instant placed) {}

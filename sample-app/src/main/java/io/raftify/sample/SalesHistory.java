@@ -33,13 +33,17 @@ class SalesHistory {
     }
 
     @GetMapping("/sales")
-    List<Ticket> page(@RequestParam(required = false) @Nullable String buyer, @RequestParam(defaultValue = "0") long after, @RequestParam(defaultValue = "100") int limit) {
+    List<Ticket> page(
+            @RequestParam(required = false) @Nullable String buyer,
+            @RequestParam(defaultValue = "0") long after,
+            @RequestParam(defaultValue = "100") int limit) {
         if (limit < 1 || limit > MAX_PAGE) {
             throw new ResponseStatusException(HttpStatus.BAD_REQUEST, "limit must be between 1 and " + MAX_PAGE + ".");
         }
         Supplier<Optional<List<Sale>>> query =
                 () -> buyer == null ? boxOffice.history(after, limit) : boxOffice.historyOf(buyer, after, limit);
-        return query.get()
+        return query
+                .get()
                 .or(() -> {
                     openIfPossible();
                     return query.get();

@@ -66,7 +66,9 @@ class BoxOfficeOverHttpTest {
     void ticketsAreFoundByTheirBuyer() {
         List<String> buyers = List.of("Edsger", "Edsger W.", "Edsger", "Barbara", "Edsger");
         for (int seat = 1; seat <= buyers.size(); seat++) {
-            sell(40, seat, "by-buyer-" + seat, buyers.get(seat - 1)).expectStatus().isCreated();
+            sell(40, seat, "by-buyer-" + seat, buyers.get(seat - 1))
+                    .expectStatus()
+                    .isCreated();
         }
 
         List<SalesHistory.Ticket> first = tickets("/sales?buyer=Edsger&limit=2");
