@@ -133,7 +133,13 @@ public final class RaftEndpoint {
          *
          * @since 0.1.0
          */
-        TRUST
+        TRUST,
+        /**
+         * Lets commands that delete data run on full disks; see {@link RaftNode#openDiskReserve}.
+         *
+         * @since 0.1.0
+         */
+        RESERVE
     }
 
     /** The status, with {@code "changed": false}. */
@@ -153,6 +159,17 @@ public final class RaftEndpoint {
         return act(caller, action, nodeId, address, learner, null);
     }
 
+    /** Performs an action without the parameters of {@link Action#RESERVE}. */
+    public WebEndpointResponse<Object> act(
+            SecurityContext caller,
+            Action action,
+            @Nullable String nodeId,
+            @Nullable String address,
+            @Nullable Boolean learner,
+            @Nullable Long timeoutMillis) {
+        return act(caller, action, nodeId, address, learner, timeoutMillis, null, null);
+    }
+
     /**
      * Does it, and shows what is then there; each request is an audit event.
      *
@@ -160,6 +177,8 @@ public final class RaftEndpoint {
      * @param address of the member to be added, as host:port
      * @param learner whether the member to be added is not to vote
      * @param timeoutMillis how long to wait for a change, repair, trust or upgrade; 20 seconds at most, and by default
+     * @param commands the names, separated by commas, for which the reserve is opened
+     * @param duration how long the reserve stays open, such as {@code 30m}; one hour by default
      * @return status 200; 409 if it was refused, 503 if not all of it is done yet, both with the reason
      */
     @WriteOperation
@@ -169,16 +188,29 @@ public final class RaftEndpoint {
             @Nullable String nodeId,
             @Nullable String address,
             @Nullable Boolean learner,
-            @Nullable Long timeoutMillis) {
+            @Nullable Long timeoutMillis,
+            @Nullable String commands,
+            @Nullable String duration) {
         String rejection = operators.rejection(caller);
         if (rejection != null) {
             return new WebEndpointResponse<>(Map.of("detail", rejection), 403);
         }
-        CompletableFuture<?> done =
-                begin(action, nodeId, address, Boolean.TRUE.equals(learner), timeout(timeoutMillis));
+        CompletableFuture<?> done = begin(
+                action,
+                nodeId,
+                address,
+                Boolean.TRUE.equals(learner),
+                timeout(timeoutMillis),
+                () -> ReserveRequest.parse(commands, duration, this.commands.get()));
         Map<String, Object> details = new TreeMap<>(Map.of("action", action));
         if (nodeId != null) {
             details.put("nodeId", nodeId);
+        }
+        if (action == Action.RESERVE) {
+            details.put(
+                    "reserve",
+                    ReserveRequest.parse(commands, duration, this.commands.get())
+                            .toString());
         }
         WebEndpointResponse<Object> response;
         try {
@@ -221,7 +253,12 @@ public final class RaftEndpoint {
     }
 
     private CompletableFuture<?> begin(
-            Action action, @Nullable String nodeId, @Nullable String address, boolean learner, Duration timeout) {
+            Action action,
+            @Nullable String nodeId,
+            @Nullable String address,
+            boolean learner,
+            Duration timeout,
+            Supplier<ReserveRequest> reserve) {
         Function<ClusterChange, CompletableFuture<Boolean>> change = wanted -> node.changeIfNeeded(wanted, timeout);
         try {
             return switch (action) {
@@ -235,6 +272,10 @@ public final class RaftEndpoint {
                 case DEMOTE -> change.apply(ClusterChange.demote(given("nodeId", nodeId)));
                 case REMOVE -> change.apply(ClusterChange.remove(given("nodeId", nodeId)));
                 case TRANSFER -> nodeId == null ? handOver(timeout) : change.apply(ClusterChange.lead(nodeId));
+                case RESERVE -> {
+                    ReserveRequest request = reserve.get();
+                    yield node.openDiskReserve(request.commands(), request.duration());
+                }
                 case SNAPSHOT -> node.snapshot();
                 case RECOVER -> recover(given("nodeId", nodeId));
                 case REPAIR -> repair(nodeId, timeout);

@@ -23,6 +23,7 @@ final class Subcommands {
             MembershipCommands.class,
             Migrate.class,
             RecoveryCommands.class,
+            Reserve.class,
             Restore.class,
             Snapshot.class,
             Timers.class,

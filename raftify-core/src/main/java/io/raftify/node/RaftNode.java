@@ -238,6 +238,20 @@ public interface RaftNode extends AutoCloseable {
                 new ProposalRejectedException("This member does not support key policies."));
     }
 
+    /**
+     * Lets chosen commands use the disk space that {@link RaftNodeSettings#minFreeSpace()} keeps free, on all members, so that data can
+     * be deleted when other commands fail with {@link DiskFullException}. Replaces an earlier call, and needs no quorum.
+     *
+     * @param commands at most 32 names of commands and timers; see {@link StateMachine#mayUseDiskReserve}
+     * @param duration at most a day; zero closes the reserve
+     * @return completes once the connected members have answered or timed out; the others learn of it later
+     * @throws IllegalArgumentException if a limit is exceeded
+     * @since 0.1.0
+     */
+    default CompletableFuture<Void> openDiskReserve(Set<String> commands, Duration duration) {
+        return CompletableFuture.failedFuture(new ProposalRejectedException("This member has no disk reserve."));
+    }
+
     /** Like {@link #propose(byte[], CallKey, Duration)}, for a key that is needed for at most five minutes. */
     default CompletableFuture<byte[]> proposeWithShortLivedKey(byte[] command, CallKey key, Duration timeout) {
         return propose(command, key, timeout);

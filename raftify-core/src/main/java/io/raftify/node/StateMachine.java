@@ -1,6 +1,7 @@
 package io.raftify.node;
 
 import java.io.IOException;
+import java.util.Set;
 
 /**
  * What the log drives. {@link #apply}, {@link #snapshot} and {@link #restore} are called by one thread at a time, in
@@ -87,6 +88,17 @@ public interface StateMachine {
      * @since 0.1.0
      */
     default void acceptState() {}
+
+    /**
+     * Whether a command may enter the log on a full disk, after an operator has {@linkplain RaftNode#openDiskReserve opened the reserve}.
+     * Called on the leader, from any thread; it must not read the state, block or throw. By default, no command may.
+     *
+     * @param chosen the names that the operator has given
+     * @since 0.1.0
+     */
+    default boolean mayUseDiskReserve(byte[] command, Set<String> chosen) {
+        return false;
+    }
 
     /**
      * Replaces the whole state by what {@link StateSnapshot#writeTo} wrote, here or on another member. It may be read more

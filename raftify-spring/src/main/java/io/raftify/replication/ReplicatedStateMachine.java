@@ -244,6 +244,17 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         return MigratedCommands.keyName(command);
     }
 
+    /** The commands that record finished effects and cancel timers are always included. */
+    @Override
+    public boolean mayUseDiskReserve(byte[] command, Set<String> chosen) {
+        try {
+            String name = CommandEnvelope.parseFrom(command).getCommand();
+            return chosen.contains(name) || name.startsWith(AppliedCommands.Applied.TIMER_COMMANDS);
+        } catch (InvalidProtocolBufferException unreadable) {
+            return false;
+        }
+    }
+
     /** The name by which a command was declared that the log holds. */
     public static String commandName(CommittedCommand committed) {
         return read(committed).getCommand();

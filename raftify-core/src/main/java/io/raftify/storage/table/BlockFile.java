@@ -29,6 +29,11 @@ public interface BlockFile extends AutoCloseable {
         return Space.NONE;
     }
 
+    /** How many bytes of rows one {@link #write} may add without filling the disk. May block. */
+    default long writableBytes() {
+        return Long.MAX_VALUE;
+    }
+
     /** Waits for operations in progress; later ones throw. Idempotent. */
     @Override
     void close();

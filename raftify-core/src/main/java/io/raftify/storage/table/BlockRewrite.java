@@ -11,6 +11,8 @@ final class BlockRewrite {
     /** Larger transactions delay the log's fsync on the same disk. */
     private static final int TRANSACTION_BYTES = 4 << 20;
 
+    private static final int MIN_TRANSACTION_BYTES = 64 << 10;
+
     /** Replaced blocks are scattered over the file, so each is a disk write of its own. */
     private static final int REPLACED_BYTES_UNLESS_URGENT = 512 << 10;
 
@@ -23,13 +25,16 @@ final class BlockRewrite {
     private final List<Block> removed = new ArrayList<>();
     private final List<Block> added = new ArrayList<>();
     private final List<Row> applied = new ArrayList<>();
+    private final int maxBytes;
     private final int maxRemovedBytes;
     private long removedBytes;
     private long addedBytes;
 
-    BlockRewrite(BlockScan.Blocks blocks, Block.Encoder encoder, Rows changes, boolean urgent) throws IOException {
+    BlockRewrite(BlockScan.Blocks blocks, Block.Encoder encoder, Rows changes, boolean urgent, long writableBytes)
+            throws IOException {
         this.blocks = blocks;
-        this.maxRemovedBytes = urgent ? TRANSACTION_BYTES : REPLACED_BYTES_UNLESS_URGENT;
+        this.maxBytes = (int) Math.max(MIN_TRANSACTION_BYTES, Math.min(TRANSACTION_BYTES, writableBytes));
+        this.maxRemovedBytes = urgent ? maxBytes : Math.min(maxBytes, REPLACED_BYTES_UNLESS_URGENT);
         this.encoder = encoder;
         for (Row next = changes.peek(); next != null && !isFull(); next = changes.peek()) {
             rewrite(blocks.covering(next.key()), changes);
@@ -50,7 +55,7 @@ final class BlockRewrite {
     }
 
     private boolean isFull() {
-        return removedBytes >= maxRemovedBytes || addedBytes >= TRANSACTION_BYTES;
+        return removedBytes >= maxRemovedBytes || addedBytes >= maxBytes;
     }
 
     /** A block that is nearly empty absorbs its successors. */
@@ -71,7 +76,7 @@ final class BlockRewrite {
         byte[] high = block.high();
         int at = block.start();
         Row change = changes.peek();
-        while (change != null && !Keys.isBelow(high, change.key()) && buffer.size() < TRANSACTION_BYTES) {
+        while (change != null && !Keys.isBelow(high, change.key()) && buffer.size() < maxBytes) {
             int found = block.seek(change.key(), at);
             buffer.copy(block.encoded(), at, found);
             at = block.skip(change.key(), found);

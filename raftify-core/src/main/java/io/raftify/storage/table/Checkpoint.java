@@ -151,7 +151,7 @@ public final class Checkpoint {
         loaded = ids;
     }
 
-    /** Deletes the rows of dropped tables and of abandoned loads. Only after {@link #merge}. */
+    /** Deletes the rows of dropped tables and of abandoned loads. Only after the snapshot is committed. */
     void collectGarbage(RoomCheck room, BooleanSupplier hurry) throws IOException {
         Generation generation = set.generation();
         NavigableSet<Long> kept = new TreeSet<>(tables.values());

@@ -155,7 +155,7 @@ final class Generation implements AutoCloseable {
             }
             FileHeader before = header;
             Block.Encoder encoder = new Block.Encoder(id, before.sequence() + 1, file.blockBytes());
-            BlockRewrite rewrite = new BlockRewrite(this::covering, encoder, changes, urgent);
+            BlockRewrite rewrite = new BlockRewrite(this::covering, encoder, changes, urgent, file.writableBytes());
             for (PinnedView view : views) {
                 view.preserve(before, rewrite.removed());
             }

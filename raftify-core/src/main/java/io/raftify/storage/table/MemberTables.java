@@ -32,6 +32,16 @@ public final class MemberTables implements AutoCloseable {
         @Override
         default void check() throws IOException {}
 
+        /** Like {@link #check}, before a transaction of a merge, which can reuse free pages. */
+        default void checkMerge() throws IOException {
+            check();
+        }
+
+        /** Like {@link #check}, before a transaction that only deletes rows. */
+        default void checkDeletion() throws IOException {
+            check();
+        }
+
         @Override
         default Thread newThread(Runnable merge) {
             return new Thread(merge, "raftify-merge");
@@ -69,7 +79,7 @@ public final class MemberTables implements AutoCloseable {
         this.onDisk = provider != null && provider.seemsUsable(this.directory.dataDir());
         this.owner = owner;
         this.checkpointBytes = checkpointBytes;
-        this.merger = new Merger(owner, owner, this::isFull);
+        this.merger = new Merger(owner, owner::checkMerge, owner::checkDeletion, this::isFull);
         this.current = new TableSet(this.directory, owner, checkpointBytes);
         leftovers.addAll(this.directory.files());
     }
@@ -247,6 +257,12 @@ public final class MemberTables implements AutoCloseable {
 
     public boolean isMerging() {
         return merger.unmerged() != null;
+    }
+
+    /** The heap size of the changes that are not merged yet. */
+    public long overlayBytes() {
+        TableSet set = current;
+        return set.activeBytes() + set.frozenBytes();
     }
 
     /** Why the merge waits for disk space; null if it does not. */

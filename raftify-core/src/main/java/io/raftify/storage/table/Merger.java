@@ -18,15 +18,17 @@ final class Merger {
 
     private final ThreadFactory threads;
     private final RoomCheck room;
+    private final RoomCheck roomToDelete;
     private final BooleanSupplier urgent;
     private final AtomicReference<@Nullable Checkpoint> unmerged = new AtomicReference<>();
     private @Nullable Thread thread;
     private volatile @Nullable String blocked;
 
     /** @param urgent whether commands wait for the merge */
-    Merger(ThreadFactory threads, RoomCheck room, BooleanSupplier urgent) {
+    Merger(ThreadFactory threads, RoomCheck room, RoomCheck roomToDelete, BooleanSupplier urgent) {
         this.threads = threads;
         this.room = room;
+        this.roomToDelete = roomToDelete;
         this.urgent = urgent;
     }
 
@@ -90,8 +92,8 @@ final class Merger {
         }
     }
 
-    private void merge(Checkpoint checkpoint) throws IOException {
-        RoomCheck step = () -> {
+    private static RoomCheck step(Checkpoint checkpoint, RoomCheck room) {
+        return () -> {
             checkpoint.set().requireOpen();
             try {
                 room.check();
@@ -99,8 +101,15 @@ final class Merger {
                 throw new BlockFile.NoSpaceException(String.valueOf(full.getMessage()), full);
             }
         };
+    }
+
+    private void merge(Checkpoint checkpoint) throws IOException {
+        RoomCheck step = step(checkpoint, roomToDelete);
+        if (blocked != null) {
+            checkpoint.collectGarbage(step, () -> true); // Its pages may be all the space that there is.
+        }
         long start = System.nanoTime();
-        checkpoint.merge(step, urgent);
+        checkpoint.merge(step(checkpoint, room), urgent);
         log.debug(
                 "Merged a checkpoint into {} in {} ms",
                 checkpoint.set().directory().path(),
