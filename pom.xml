@@ -33,6 +33,7 @@
     <module>sample-app</module>
     <module>raftify-system-tests</module>
     <module>tutorial</module>
+    <module>sample-kotlin</module>
     <module>raftify-compatibility</module>
   </modules>
 
