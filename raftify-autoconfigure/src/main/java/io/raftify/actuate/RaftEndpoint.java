@@ -5,6 +5,7 @@ import io.raftify.actuate.RaftDescriptor.CommandDescriptor;
 import io.raftify.actuate.RaftDescriptor.EntryDescriptor;
 import io.raftify.node.ClusterChange;
 import io.raftify.node.CommittedCommand;
+import io.raftify.node.CompactionReport;
 import io.raftify.node.InvalidSettingException;
 import io.raftify.node.OutcomeUnknownException;
 import io.raftify.node.PeerAddress;
@@ -49,6 +50,7 @@ public final class RaftEndpoint {
     private final Function<CommittedCommand, String> commandName;
     private final ApplicationEventPublisher events;
     private final OperatorCheck operators;
+    private final Supplier<List<String>> retained;
 
     /** @param commandName the name of a command that the log holds */
     public RaftEndpoint(
@@ -66,6 +68,23 @@ public final class RaftEndpoint {
             Function<CommittedCommand, String> commandName,
             ApplicationEventPublisher events,
             OperatorCheck operators) {
+        this(node, commands, commandName, events, operators, List::of);
+    }
+
+    /**
+     * Creates an endpoint that reports more of what a compaction does not erase.
+     *
+     * @param retained sentences that are added to {@link CompactionReport#retained()}
+     * @since 0.1.0
+     */
+    public RaftEndpoint(
+            RaftNode node,
+            Supplier<List<CommandDescriptor>> commands,
+            Function<CommittedCommand, String> commandName,
+            ApplicationEventPublisher events,
+            OperatorCheck operators,
+            Supplier<List<String>> retained) {
+        this.retained = retained;
         this.operators = operators;
         this.node = node;
         this.commands = commands;
@@ -139,7 +158,13 @@ public final class RaftEndpoint {
          *
          * @since 0.1.0
          */
-        RESERVE
+        RESERVE,
+        /**
+         * Returns unused disk space on every member, and erases removed data from their directories.
+         *
+         * @since 0.1.0
+         */
+        COMPACT
     }
 
     /** The status, with {@code "changed": false}. */
@@ -159,7 +184,7 @@ public final class RaftEndpoint {
         return act(caller, action, nodeId, address, learner, null);
     }
 
-    /** Performs an action without the parameters of {@link Action#RESERVE}. */
+    /** Performs an action without the parameters of {@link Action#RESERVE} and {@link Action#COMPACT}. */
     public WebEndpointResponse<Object> act(
             SecurityContext caller,
             Action action,
@@ -167,7 +192,7 @@ public final class RaftEndpoint {
             @Nullable String address,
             @Nullable Boolean learner,
             @Nullable Long timeoutMillis) {
-        return act(caller, action, nodeId, address, learner, timeoutMillis, null, null);
+        return act(caller, action, nodeId, address, learner, timeoutMillis, null, null, null);
     }
 
     /**
@@ -176,9 +201,10 @@ public final class RaftEndpoint {
      * @param nodeId the member that is meant
      * @param address of the member to be added, as host:port
      * @param learner whether the member to be added is not to vote
-     * @param timeoutMillis how long to wait for a change, repair, trust or upgrade; 20 seconds at most, and by default
+     * @param timeoutMillis how long to wait for a change, repair, trust, upgrade or compaction; 20 seconds at most, and by default
      * @param commands the names, separated by commas, for which the reserve is opened
      * @param duration how long the reserve stays open, such as {@code 30m}; one hour by default
+     * @param index continues the compaction whose response 503 had this {@code index}
      * @return status 200; 409 if it was refused, 503 if not all of it is done yet, both with the reason
      */
     @WriteOperation
@@ -190,18 +216,21 @@ public final class RaftEndpoint {
             @Nullable Boolean learner,
             @Nullable Long timeoutMillis,
             @Nullable String commands,
-            @Nullable String duration) {
+            @Nullable String duration,
+            @Nullable Long index) {
         String rejection = operators.rejection(caller);
         if (rejection != null) {
             return new WebEndpointResponse<>(Map.of("detail", rejection), 403);
         }
+        CompactRequest compaction = new CompactRequest(node, index, retained);
         CompletableFuture<?> done = begin(
                 action,
                 nodeId,
                 address,
                 Boolean.TRUE.equals(learner),
                 timeout(timeoutMillis),
-                () -> ReserveRequest.parse(commands, duration, this.commands.get()));
+                () -> ReserveRequest.parse(commands, duration, this.commands.get()),
+                compaction);
         Map<String, Object> details = new TreeMap<>(Map.of("action", action));
         if (nodeId != null) {
             details.put("nodeId", nodeId);
@@ -214,21 +243,27 @@ public final class RaftEndpoint {
         }
         WebEndpointResponse<Object> response;
         try {
-            boolean changed = !Boolean.FALSE.equals(done.join());
-            response = new WebEndpointResponse<>(
-                    changed ? raft() : new Unchanged(raft(), false, whyUnchanged(action, nodeId)));
+            response = new WebEndpointResponse<>(body(done.join(), action, nodeId));
         } catch (CompletionException failed) {
             Throwable why = failed.getCause();
             boolean open = why instanceof OutcomeUnknownException;
             String reason = why == null ? "unknown" : String.valueOf(why.getMessage());
             details.put("failure", reason);
-            response = new WebEndpointResponse<>(Map.of("detail", reason), open ? 503 : 409);
+            response = new WebEndpointResponse<>(
+                    open ? compaction.unfinished(reason) : Map.of("detail", reason), open ? 503 : 409);
         }
         String principal = caller.getPrincipal() == null
                 ? "anonymous"
                 : caller.getPrincipal().getName();
         events.publishEvent(new AuditApplicationEvent(new AuditEvent(principal, "RAFT_OPERATION", details)));
         return response;
+    }
+
+    private Object body(@Nullable Object result, Action action, @Nullable String nodeId) {
+        if (result instanceof CompactionReport report) {
+            return report;
+        }
+        return Boolean.FALSE.equals(result) ? new Unchanged(raft(), false, whyUnchanged(action, nodeId)) : raft();
     }
 
     private static Duration timeout(@Nullable Long millis) {
@@ -258,7 +293,8 @@ public final class RaftEndpoint {
             @Nullable String address,
             boolean learner,
             Duration timeout,
-            Supplier<ReserveRequest> reserve) {
+            Supplier<ReserveRequest> reserve,
+            CompactRequest compaction) {
         Function<ClusterChange, CompletableFuture<Boolean>> change = wanted -> node.changeIfNeeded(wanted, timeout);
         try {
             return switch (action) {
@@ -281,6 +317,7 @@ public final class RaftEndpoint {
                 case REPAIR -> repair(nodeId, timeout);
                 case TRUST -> trust(given("nodeId", nodeId), timeout);
                 case UPGRADE -> node.upgradeFormat(timeout);
+                case COMPACT -> compaction.begin(nodeId, timeout);
             };
         } catch (IllegalArgumentException | InvalidSettingException malformed) {
             throw invalid(String.valueOf(malformed.getMessage()));

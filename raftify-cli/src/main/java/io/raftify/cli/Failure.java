@@ -15,10 +15,21 @@ final class Failure extends RuntimeException {
     static final int NO_ANSWER = 4;
 
     private final int exitCode;
+    private final long index;
 
     Failure(int exitCode, String message) {
+        this(exitCode, message, 0);
+    }
+
+    Failure(int exitCode, String message, long index) {
         super(message);
         this.exitCode = exitCode;
+        this.index = index;
+    }
+
+    /** The parameter {@code index} with which the next request continues this one; 0 if it needs none. */
+    long index() {
+        return index;
     }
 
     int exitCode() {

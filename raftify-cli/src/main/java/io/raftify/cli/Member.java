@@ -208,7 +208,11 @@ final class Member {
         return switch (response.statusCode()) {
             case 200 -> parse(response.body());
             case 400, 409 -> throw new Failure(Failure.REFUSED, reason(response));
-            case 503 -> throw new Failure(Failure.NOT_YET, reason(response));
+            case 503 ->
+                throw new Failure(
+                        Failure.NOT_YET,
+                        reason(response),
+                        parse(response.body()).path("index").asLong(0));
             default -> throw new Failure(Failure.NO_ANSWER, explain(response, endpointId, "unrestricted"));
         };
     }

@@ -17,10 +17,10 @@ final class Retry {
     static void untilDone(Raftify cli, String action, Map<String, ?> arguments, BiConsumer<JsonNode, Boolean> show) {
         long deadline = System.nanoTime() + cli.timeout().toNanos();
         String told = "";
+        Map<String, Object> request = new TreeMap<>(arguments);
         while (true) {
             long nextRequest = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS);
             try {
-                Map<String, Object> request = new TreeMap<>(arguments);
                 request.put("timeoutMillis", Math.max(PAUSE_MILLIS, millisUntil(deadline)));
                 JsonNode status = cli.member().post(action, request);
                 boolean retried = !told.isEmpty();
@@ -29,6 +29,9 @@ final class Retry {
             } catch (Failure notYet) {
                 if (notYet.exitCode() != Failure.NOT_YET || millisUntil(deadline) <= PAUSE_MILLIS) {
                     throw notYet;
+                }
+                if (notYet.index() > 0) {
+                    request.put("index", notYet.index());
                 }
                 String reason = String.valueOf(notYet.getMessage());
                 if (!reason.equals(told)) {

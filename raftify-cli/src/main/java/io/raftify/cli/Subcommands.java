@@ -16,6 +16,7 @@ final class Subcommands {
     private static final List<Class<?>> ALL = List.of(
             Backup.class,
             Call.class,
+            Compact.class,
             Describe.class,
             LockCommands.class,
             Keys.class,

@@ -174,7 +174,8 @@ public abstract class ErasureContract {
     @Test
     @Tag("extended")
     protected void failsIfTheStoreCannotErase() throws Exception {
-        try (TestCluster cluster = cluster(1).withStores(ErasureContract::withoutPurge).startAll()) {
+        try (TestCluster cluster =
+                cluster(1).withStores(ErasureContract::withoutPurge).startAll()) {
             assertThatThrownBy(() -> cluster.leader().node.compact(DEADLINE).get())
                     .hasCauseInstanceOf(CompactionFailedException.class)
                     .hasMessageContaining("n1: its log store '" + storageType() + "' cannot erase");
@@ -196,7 +197,9 @@ public abstract class ErasureContract {
                         root,
                         settings -> settings.storageType(storageType())
                                 .electionTimeout(
-                                        size == 1 ? TestCluster.ELECTION_TIMEOUT : TestCluster.PATIENT_ELECTION_TIMEOUT))
+                                        size == 1
+                                                ? TestCluster.ELECTION_TIMEOUT
+                                                : TestCluster.PATIENT_ELECTION_TIMEOUT))
                 .withStateMachines(member -> states.compute(member.name, (name, old) -> new Customers()));
     }
 

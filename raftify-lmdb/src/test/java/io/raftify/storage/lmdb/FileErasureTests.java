@@ -42,7 +42,8 @@ class FileErasureTests extends ErasureContract {
 
             await().atMost(Duration.ofMinutes(2))
                     .ignoreExceptions()
-                    .until(() -> FileUtils.sizeOfDirectory(root.resolve("n1/tables").toFile()) < 100_000);
+                    .until(() ->
+                            FileUtils.sizeOfDirectory(root.resolve("n1/tables").toFile()) < 100_000);
             cluster.stop("n1");
             assertThat(run(cluster.start("n1").node, "remove orders kept")).isEqualTo("value");
         }
