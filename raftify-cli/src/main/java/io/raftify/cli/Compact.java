@@ -23,6 +23,9 @@ final class Compact extends Subcommand {
 
     @Override
     void run(Raftify cli) {
+        if (index != null && index < 1) {
+            throw new Failure(Failure.REFUSED, "--index must be at least 1, but is " + index + ".");
+        }
         Retry.untilDone(
                 cli,
                 "compact",

@@ -166,6 +166,7 @@ class SecurityTests {
             for (String command : List.of(
                     "snapshot",
                     "upgrade",
+                    "compact",
                     "repair",
                     "recover --keep=n1",
                     "trust --keep=n1",

@@ -29,7 +29,7 @@ final class IoErrorSweep {
     private static final int MAX_OPERATIONS = 5_000;
     private static final int MAX_PROBLEMS = 5;
     private static final Set<Scenario> USING_BLOCK_FILES =
-            EnumSet.of(Scenario.RESTART, Scenario.SNAPSHOT, Scenario.INSTALLATION, Scenario.RECOVERY);
+            EnumSet.of(Scenario.RESTART, Scenario.SNAPSHOT, Scenario.ERASURE, Scenario.INSTALLATION, Scenario.RECOVERY);
 
     private final Path root;
     private final String store;

@@ -34,7 +34,8 @@ class IoErrorSweepTests {
     @Test
     void rocksDbLosesNothingWhenAnyOperationFails() throws Exception {
         // The other scenarios mostly repeat operations on snapshots, which are the same for every store.
-        assertThat(sweep("rocksdb", "FIRST_START|RESTART|APPEND|COMPACTION")).contains("nothing lost");
+        assertThat(sweep("rocksdb", "FIRST_START|RESTART|APPEND|COMPACTION|ERASURE"))
+                .contains("nothing lost");
     }
 
     @Test

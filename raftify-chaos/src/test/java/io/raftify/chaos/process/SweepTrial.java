@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.apache.commons.io.FileUtils;
@@ -27,6 +28,7 @@ final class SweepTrial implements AutoCloseable {
         APPEND,
         SNAPSHOT,
         COMPACTION,
+        ERASURE,
         INSTALLATION,
         SENDING_A_SNAPSHOT,
         BACKUP,
@@ -100,6 +102,7 @@ final class SweepTrial implements AutoCloseable {
             case APPEND -> append(running(disk.path));
             case SNAPSHOT -> snapshot(running(disk.path));
             case COMPACTION -> compaction(running(disk.path));
+            case ERASURE -> erasure(running(disk.path));
             case INSTALLATION -> installation(disk.healthy, disk.path);
             case SENDING_A_SNAPSHOT -> installation(disk.path, disk.healthy);
             case BACKUP -> backup(running(disk.path));
@@ -117,6 +120,9 @@ final class SweepTrial implements AutoCloseable {
         write(restarted, "after the restart");
         if (scenario == Scenario.INSTALLATION) {
             catchUp(start("n2", disk.path), restarted);
+        }
+        if (scenario == Scenario.ERASURE) {
+            requireOneCopy();
         }
         // The marker only helps to detect damage, and is written again with every frame.
         assertThat(disk.retriedSync()).as("file whose failed sync was retried").isIn("", "/log/synced");
@@ -151,6 +157,44 @@ final class SweepTrial implements AutoCloseable {
             member.compact();
             write(member, "f");
         });
+    }
+
+    /** Runs {@code raftify compact}, which copies the table file and the log. */
+    private void erasure(SweptMember member) throws IOException {
+        member.result(member.node.change(ClusterChange.remove("n2"), SweptMember.DEADLINE));
+        List<Path> before = filesWithRows();
+        failing(() -> {
+            member.result(member.node.compact(SweptMember.DEADLINE));
+            assertThat(filesWithRows().stream().filter(before::contains))
+                    .as("old files after a compaction that reported success")
+                    .isEmpty();
+            write(member, "f");
+        });
+        if (!persistent) {
+            assertThat(tolerating(() -> member.result(member.node.compact(SweptMember.DEADLINE))) || member.failed())
+                    .as("compaction works again, or the member has stopped")
+                    .isTrue();
+        }
+    }
+
+    /** Unlike {@link Files#list}, this does not throw when the injected failure hits it. */
+    private List<Path> filesIn(String directory, String pattern) {
+        String[] names = disk.path.resolve(directory).toFile().list();
+        return Stream.of(names == null ? new String[0] : names)
+                .filter(name -> name.matches(pattern))
+                .map(name -> Path.of(directory, name))
+                .toList();
+    }
+
+    private List<Path> filesWithRows() {
+        return Stream.of(filesIn("tables", ".*"), filesIn("snapshots", "snapshot_.*"), filesIn("log", ".*\\.log"))
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    private void requireOneCopy() {
+        assertThat(filesIn("tables", ".*")).as("table files").hasSizeLessThan(2);
+        assertThat(filesIn("log", ".*\\.new.*")).as("copies of the log").isEmpty();
     }
 
     private void installation(Path leaderDirectory, Path learnerDirectory) throws IOException {

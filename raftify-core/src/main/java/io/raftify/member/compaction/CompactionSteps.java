@@ -23,7 +23,7 @@ final class CompactionSteps {
     private static final Duration STEP_TIMEOUT = Duration.ofMinutes(10);
     private static final Duration ENTRY_RETRY = Duration.ofSeconds(1);
 
-    /** How long the log is kept for a lagging peer, which otherwise needs a snapshot. */
+    /** How long the log and older snapshots are kept for a lagging peer, which then needs the newest snapshot. */
     private static final Duration RETENTION_GRACE = Duration.ofSeconds(10);
 
     private static final long POLL_MILLIS = 5;
@@ -97,10 +97,9 @@ final class CompactionSteps {
         long second = snapshot();
 
         step = "waiting for a transfer, backup or query that reads the old files";
-        require(
-                STEP_TIMEOUT,
-                () -> !compactor.holdsOldFile() && files.snapshotsBefore(second).isEmpty());
-        files.syncSnapshots();
+        require(STEP_TIMEOUT, () -> !compactor.holdsOldFile());
+        await(RETENTION_GRACE, () -> files.snapshotsBefore(second).isEmpty());
+        files.deleteSnapshotsBefore(second);
         oldTables.finish();
 
         if (context.store().status().sizeBytes() > SHORT_LOG_BYTES) {

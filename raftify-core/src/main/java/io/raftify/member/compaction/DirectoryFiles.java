@@ -67,7 +67,14 @@ final class DirectoryFiles {
                 .toList();
     }
 
-    void syncSnapshots() throws IOException {
+    /** Their transfers fail, and begin again with the newest snapshot. */
+    void deleteSnapshotsBefore(long index) throws IOException {
+        for (Path snapshot : snapshotsBefore(index)) {
+            for (Path file : DurableFiles.list(snapshot)) {
+                Files.deleteIfExists(file);
+            }
+            Files.deleteIfExists(snapshot);
+        }
         DataDirectory.sync(snapshots);
     }
 
