@@ -8,10 +8,12 @@ import io.raftify.actuate.RaftEndpointWebExtension;
 import io.raftify.actuate.RaftKeysEndpoint;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.HoldBack;
+import io.raftify.replication.PendingTimers;
 import io.raftify.replication.ReplicatedBeans;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.ReplicatedStateMachine;
 import io.raftify.replication.observe.BeanStatistics;
+import java.util.stream.Stream;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.autoconfigure.endpoint.expose.EndpointExposure;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
@@ -39,7 +41,20 @@ public final class RaftifyEndpointAutoConfiguration {
                         .toList(),
                 ReplicatedStateMachine::commandName,
                 context,
-                OperatorCheck.of(context));
+                OperatorCheck.of(context),
+                () -> context.getBeanProvider(PendingTimers.class).stream()
+                        .flatMap(RaftifyEndpointAutoConfiguration::retainedArguments)
+                        .toList());
+    }
+
+    private static Stream<String> retainedArguments(PendingTimers timers) {
+        return timers.tasks().stream().flatMap(task -> {
+            long rows = (long) task.pending() + timers.details(task.task()).deadLetters();
+            return rows == 0
+                    ? Stream.empty()
+                    : Stream.of("Pending timers, effects or dead letters of '" + task.task() + "' (" + rows
+                            + ") keep their keys and arguments. See 'raftify timers'.");
+        });
     }
 
     @Bean
