@@ -11,6 +11,7 @@ import io.raftify.node.StateTables;
 import io.raftify.replication.StoredMap;
 import io.raftify.replication.encoding.CborFormat;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.function.Supplier;
@@ -34,7 +35,7 @@ class StoredMapContractTests {
         ResolvableType text = ResolvableType.forClass(String.class);
         RowFormat format = new RowFormat(text, text, new CborFormat().forState());
         check(() -> {
-            CommandChanges changes = new CommandChanges(StateAccess.UNSHARED);
+            CommandChanges changes = new CommandChanges(StateAccess.UNSHARED, new MapSnapshots(List.of()));
             changes.begin(true);
             RangeMap<String, String> map = new RangeMap<>();
             map.bind(new TableEntries("map", format, changes, MapTable.empty(StateTables.inMemory(), "map")));
