@@ -26,6 +26,10 @@ public final class ImmutableTypes {
         if (raw == Optional.class) {
             return contains(type.getGeneric(0), within);
         }
+        if (SealedTypes.isSealed(raw)) {
+            return SealedTypes.subtypesOf(type).stream()
+                    .allMatch(subtype -> !subtype.isOpen() && contains(subtype.type(), within));
+        }
         if (!raw.isRecord()) {
             return false;
         }

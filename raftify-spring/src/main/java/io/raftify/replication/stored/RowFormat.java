@@ -6,6 +6,7 @@ import io.raftify.replication.bytecode.ConstructorFingerprint;
 import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.encoding.ImmutableTypes;
 import io.raftify.replication.encoding.Redacted;
+import io.raftify.replication.encoding.SealedTypes;
 import io.raftify.replication.encoding.StateSchema;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.ValueChecks;
@@ -72,6 +73,9 @@ final class RowFormat {
     }
 
     private static Stream<Class<?>> records(ResolvableType type) {
+        if (SealedTypes.isSealed(type.toClass())) {
+            return SealedTypes.typesOf(type).flatMap(RowFormat::records);
+        }
         return type.toClass().isRecord()
                 ? Stream.concat(
                         Stream.of(type.toClass()),

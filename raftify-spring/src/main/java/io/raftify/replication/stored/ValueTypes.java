@@ -2,6 +2,7 @@ package io.raftify.replication.stored;
 
 import io.raftify.replication.bytecode.DefensiveCopies;
 import io.raftify.replication.encoding.ImmutableTypes;
+import io.raftify.replication.encoding.SealedTypes;
 import io.raftify.replication.encoding.WrittenField;
 import java.lang.reflect.Field;
 import java.util.HashSet;
@@ -33,6 +34,10 @@ final class ValueTypes {
         }
         if (raw == Optional.class) {
             check(type.getGeneric(0), place);
+        } else if (SealedTypes.isSealed(raw)) {
+            SealedTypes.typesOf(type)
+                    .forEach(subtype ->
+                            check(subtype, "the subtype " + subtype.toClass().getSimpleName() + " of " + place));
         } else if (raw.isRecord()) {
             checkRecord(type);
         } else {

@@ -1,0 +1,224 @@
+package io.raftify.replication.encoding;
+
+import io.raftify.annotation.Formerly;
+import java.lang.reflect.GenericArrayType;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.lang.reflect.TypeVariable;
+import java.lang.reflect.WildcardType;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.ResolvableType;
+
+/**
+ * The closed set of classes that a sealed interface or an abstract sealed class stands for.
+ *
+ * @since 0.1.0
+ */
+@NullMarked
+public final class SealedTypes {
+
+    /** Deeper type arguments become {@code Object}, which ends a hierarchy whose arguments grow with each level. */
+    private static final int MAX_GENERIC_DEPTH = 8;
+
+    private static final ResolvableType UNKNOWN = ResolvableType.forClass(Object.class);
+
+    /**
+     * One class that a value of a sealed type can have.
+     *
+     * @param name under which it is stored
+     * @param type with the type arguments that follow from those of the sealed type
+     * @param original whether the sealed type replaced this class, whose values are therefore still stored without a name
+     */
+    public record Subtype(String name, ResolvableType type, boolean original) {
+
+        /** The name that is stored with each value; empty for the original subtype. */
+        public String tag() {
+            return original ? "" : name;
+        }
+
+        /** Whether the class is {@code non-sealed}. */
+        public boolean isOpen() {
+            Class<?> raw = type.toClass();
+            return !raw.isEnum() && !raw.isSealed() && !Modifier.isFinal(raw.getModifiers());
+        }
+    }
+
+    private SealedTypes() {}
+
+    /** Whether a declaration of this type stands for its subtypes. A concrete sealed class stands only for itself. */
+    public static boolean isSealed(Class<?> type) {
+        return Modifier.isAbstract(type.getModifiers())
+                && type.isSealed()
+                && !type.isEnum()
+                && !type.getName().startsWith("java.")
+                && !isContainer(type);
+    }
+
+    /** The subtypes at all levels of the hierarchy, each once, sorted by name; empty unless the type {@link #isSealed}. */
+    public static List<Subtype> subtypesOf(ResolvableType type) {
+        if (!isSealed(type.toClass())) {
+            return List.of();
+        }
+        Map<Class<?>, ResolvableType> found = new HashMap<>();
+        collect(type, found);
+        String original = originalName(type.toClass());
+        return found.values().stream()
+                .map(each -> {
+                    String name = nameOf(each.toClass());
+                    return new Subtype(name, each, name.equals(original));
+                })
+                .sorted(Comparator.comparing(Subtype::name)
+                        .thenComparing(each -> each.type().toClass().getName()))
+                .toList();
+    }
+
+    /** The types of {@link #subtypesOf}. */
+    public static Stream<ResolvableType> typesOf(ResolvableType type) {
+        return subtypesOf(type).stream().map(Subtype::type);
+    }
+
+    /** The class by which a value is matched to a subtype. An enum constant with a body has a class of its own. */
+    public static Class<?> classOf(Object value) {
+        return value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
+    }
+
+    /** The clause for a value whose class extends a {@code non-sealed} subtype. */
+    public static String notPermitted(Class<?> sealed, Object value) {
+        return "an object of " + value.getClass().getName() + " is not one of the permitted subtypes of "
+                + sealed.getName() + ", and would be deserialized as another class; seal its superclass and permit it";
+    }
+
+    /** The clause for stored data with a {@linkplain Subtype#tag() tag} that the declared type does not have. */
+    public static String unknownTag(Class<?> declared, String tag) {
+        if (tag.isEmpty()) {
+            return "a value was stored without a subtype, and " + declared.getName()
+                    + " is sealed; if it replaced a class, mark it @Formerly with the name of that subtype";
+        }
+        // Data of another type may have a user's text here.
+        String name = tag.matches("\\p{Lu}\\p{javaJavaIdentifierPart}{0,99}") ? tag : "OldName";
+        return "a value was stored as a subtype" + (name.equals(tag) ? " '" + tag + "'" : "") + " that "
+                + declared.getName() + " does not permit; deploy a version that has it, or, if it was renamed,"
+                + " mark it @Formerly(\"" + name + "\")";
+    }
+
+    /** Why the subtypes cannot be told apart or created, as a clause; null if they can. */
+    static @Nullable String problemWith(ResolvableType type) {
+        String sealed = type.toClass().getSimpleName();
+        Map<String, Class<?>> byName = new HashMap<>();
+        for (Subtype subtype : subtypesOf(type)) {
+            Class<?> raw = subtype.type().toClass();
+            Class<?> other = byName.put(subtype.name(), raw);
+            if (other != null) {
+                return sealed + " would store both " + other.getName() + " and " + raw.getName() + " as '"
+                        + subtype.name() + "'; give the newer one another name, or mark it @Formerly(\"OtherName\")";
+            }
+            if (subtype.name().isBlank()) {
+                return raw.getName() + " has an empty name in @Formerly; give the name under which it was first stored";
+            }
+            if (isContainer(raw)) {
+                return sealed + " permits " + raw.getSimpleName()
+                        + ", which is a collection or map; use a record that holds one";
+            }
+            if (!raw.isEnum() && Modifier.isAbstract(raw.getModifiers())) {
+                return sealed + " permits " + raw.getSimpleName()
+                        + ", which is non-sealed and does not say which class to create; seal it";
+            }
+        }
+        String original = originalName(type.toClass());
+        return original == null || byName.containsKey(original)
+                ? null
+                : sealed + " is marked @Formerly(\"" + original + "\"), but has no subtype that is stored under that"
+                        + " name; name the subtype that it replaced, or remove the annotation if it was only renamed";
+    }
+
+    private static boolean isContainer(Class<?> type) {
+        return Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type);
+    }
+
+    private static String nameOf(Class<?> subtype) {
+        Formerly formerly = subtype.getAnnotation(Formerly.class);
+        return formerly != null ? formerly.value() : subtype.getSimpleName();
+    }
+
+    private static @Nullable String originalName(Class<?> sealed) {
+        Formerly formerly = sealed.getAnnotation(Formerly.class);
+        return formerly != null ? formerly.value() : null;
+    }
+
+    private static void collect(ResolvableType type, Map<Class<?>, ResolvableType> found) {
+        Class<?> raw = type.toClass();
+        boolean closed = raw.isSealed() && !raw.isEnum();
+        if (!closed || !Modifier.isAbstract(raw.getModifiers())) {
+            // Of two paths to a class, one may leave its type arguments unknown.
+            found.merge(raw, type, (one, other) -> unknowns(other) < unknowns(one) ? other : one);
+        }
+        if (closed) {
+            for (Class<?> permitted : raw.getPermittedSubclasses()) {
+                collect(specialize(permitted, type), found);
+            }
+        }
+    }
+
+    private static long unknowns(ResolvableType type) {
+        return Stream.of(type.getGenerics())
+                .filter(argument -> argument.toClass() == Object.class)
+                .count();
+    }
+
+    /** Derives {@code Ok<String>} from {@code Result<String>}. */
+    private static ResolvableType specialize(Class<?> subtype, ResolvableType parent) {
+        if (subtype.getTypeParameters().length == 0) {
+            return ResolvableType.forClass(subtype);
+        }
+        Map<Type, ResolvableType> arguments = new HashMap<>();
+        Stream.concat(Stream.ofNullable(subtype.getGenericSuperclass()), Stream.of(subtype.getGenericInterfaces()))
+                .filter(each -> each instanceof ParameterizedType generic && generic.getRawType() == parent.toClass())
+                .forEach(each -> bind(each, parent, arguments));
+        return ResolvableType.forClassWithGenerics(
+                subtype,
+                Stream.of(subtype.getTypeParameters())
+                        .map(variable -> resolved(arguments.getOrDefault(variable, UNKNOWN), MAX_GENERIC_DEPTH))
+                        .toArray(ResolvableType[]::new));
+    }
+
+    private static void bind(Type pattern, ResolvableType actual, Map<Type, ResolvableType> arguments) {
+        if (pattern instanceof TypeVariable<?>) {
+            arguments.putIfAbsent(pattern, actual);
+        } else if (pattern instanceof GenericArrayType array) {
+            bind(array.getGenericComponentType(), actual.getComponentType(), arguments);
+        } else if (pattern instanceof WildcardType wildcard) {
+            bind(wildcard.getUpperBounds()[0], actual, arguments);
+        } else if (pattern instanceof ParameterizedType generic && generic.getRawType() == actual.toClass()) {
+            Type[] patterns = generic.getActualTypeArguments();
+            for (int i = 0; i < patterns.length; i++) {
+                bind(patterns[i], actual.getGeneric(i), arguments);
+            }
+        }
+    }
+
+    /** The type without variables, which would mean something else within the subtype. */
+    private static ResolvableType resolved(ResolvableType type, int depth) {
+        Class<?> raw = type.toClass();
+        if (depth == 0) {
+            return UNKNOWN;
+        }
+        if (raw.isArray()) {
+            return ResolvableType.forArrayComponent(resolved(type.getComponentType(), depth - 1));
+        }
+        ResolvableType[] arguments = new ResolvableType[raw.getTypeParameters().length];
+        for (int i = 0; i < arguments.length; i++) {
+            arguments[i] = resolved(type.getGeneric(i), depth - 1);
+        }
+        return arguments.length == 0
+                ? ResolvableType.forClass(raw)
+                : ResolvableType.forClassWithGenerics(raw, arguments);
+    }
+}
