@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.google.protobuf.ByteString;
 import io.raftify.replication.encoding.SupportedValues;
 import io.raftify.replication.encoding.SupportedValues.Supported;
@@ -98,7 +99,14 @@ class ValuePositionsTests {
     private static final JsonMapper CLIENT = APPLICATION
             .rebuild()
             .changeDefaultVisibility(visibility -> visibility.withFieldVisibility(Visibility.ANY))
+            .addMixIn(SupportedValues.Payment.Card.class, Named.class)
+            .addMixIn(SupportedValues.Payment.Free.class, Named.class)
+            .addMixIn(SupportedValues.Parcel.class, Named.class)
             .build();
+
+    /** Makes the client send the name of a subtype. */
+    @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
+    private interface Named {}
 
     private static final Set<Class<?>> COPYABLE = Set.of(List.class, Set.class, Map.class);
 
@@ -209,6 +217,7 @@ class ValuePositionsTests {
                     && !COPYABLE.contains(raw)
                     && (raw.isArray()
                             || raw == SupportedValues.Account.class
+                            || raw == SupportedValues.Parcel.class
                             || type.type().getGenerics().length > 0);
         }
 

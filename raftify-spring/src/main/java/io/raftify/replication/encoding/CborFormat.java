@@ -182,6 +182,7 @@ public final class CborFormat {
         return CBORMapper.builder(factory)
                 .addModule(module)
                 .addModule(Locales.storedForms())
+                .addModule(SealedValues.module())
                 .annotationIntrospector(new FieldsOnlyIntrospector())
                 .addHandler(new UnknownFields.Handler())
                 .changeDefaultVisibility(visibility -> visibility

@@ -156,7 +156,9 @@ public final class Conversions {
             if (stored.isNull() ? !raw.isPrimitive() : isCommonAndUnchanged(stored)) {
                 return;
             }
-            if (raw == Optional.class || raw == AtomicReference.class) {
+            if (SealedTypes.isSealed(raw)) {
+                checkSubtype(stored, place, origin);
+            } else if (raw == Optional.class || raw == AtomicReference.class) {
                 content().check(stored, place, origin);
             } else if (stored.isContainer() && Map.class.isAssignableFrom(raw)) {
                 checkMap(stored, place, origin);
@@ -181,6 +183,18 @@ public final class Conversions {
                 return value != null && SameScalar.holds(stored, value, serialize(value));
             } catch (JacksonException unreadable) {
                 return false;
+            }
+        }
+
+        private void checkSubtype(JsonNode stored, Place place, Origin origin) {
+            if (stored.isArray()) {
+                // The constant of an enum subtype was matched by its name.
+                if (stored.path(1).isObject()) {
+                    part(stored.path(0).asString())
+                            .check(stored.path(1), new Place(place, null, 1, place.toString()), origin);
+                }
+            } else {
+                part("").check(stored, place, origin);
             }
         }
 
@@ -271,7 +285,13 @@ public final class Conversions {
             Map<String, Part> known = parts;
             if (known == null) {
                 known = new HashMap<>();
-                if (hasFields()) {
+                if (SealedTypes.isSealed(raw)) {
+                    for (SealedTypes.Subtype subtype : SealedTypes.subtypesOf(type)) {
+                        Part part = new Part(to(subtype.type()), "");
+                        known.put(subtype.name(), part);
+                        known.put(subtype.tag(), part);
+                    }
+                } else if (hasFields()) {
                     for (WrittenField field : WrittenField.of(type)) {
                         String label = raw.getSimpleName() + "." + field.field().getName();
                         known.putIfAbsent(field.name(), new Part(to(field.type()), label));

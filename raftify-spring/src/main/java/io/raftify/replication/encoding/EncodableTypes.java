@@ -44,7 +44,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
@@ -157,8 +156,28 @@ final class EncodableTypes {
         if (Map.class.isAssignableFrom(raw) || Collection.class.isAssignableFrom(raw)) {
             return walkContainer(type, raw, seen);
         }
+        return SealedTypes.isSealed(raw) ? walkSubtypes(type, seen) : walkClass(type, raw, seen);
+    }
+
+    private @Nullable String walkClass(ResolvableType type, Class<?> raw, Set<String> seen) {
         String refused = refusal(type, raw);
         return refused != null ? refused : walkFields(type, raw, seen);
+    }
+
+    private @Nullable String walkSubtypes(ResolvableType type, Set<String> seen) {
+        String conflict = SealedTypes.problemWith(type);
+        if (conflict != null || !seen.add(type.toString())) {
+            return conflict;
+        }
+        for (SealedTypes.Subtype subtype : SealedTypes.subtypesOf(type)) {
+            Class<?> raw = subtype.type().toClass();
+            // A type argument that the sealed type leaves open matters only if a field has it.
+            String problem = isEnum(raw) ? walk(subtype.type(), seen) : walkClass(subtype.type(), raw, seen);
+            if (problem != null) {
+                return "its subtype " + raw.getSimpleName() + ": " + problem;
+            }
+        }
+        return null;
     }
 
     private @Nullable String walkContainer(ResolvableType type, Class<?> raw, Set<String> seen) {
@@ -208,7 +227,7 @@ final class EncodableTypes {
         }
         if (raw.isInterface() || Modifier.isAbstract(raw.getModifiers())) {
             return name(type) + " is " + (raw.isInterface() ? "an interface" : "abstract")
-                    + " and does not say which class to create; use a concrete class or a record";
+                    + " and does not say which class to create; use a concrete class or a record, or seal it";
         }
         if (raw.isAnonymousClass()
                 || raw.isLocalClass() && !raw.isRecord()
@@ -274,17 +293,8 @@ final class EncodableTypes {
         }
     }
 
-    /** The type with every variable resolved, which its own {@code Type} need not have. */
     JavaType javaType(ResolvableType type) {
-        Class<?> raw = type.toClass();
-        if (raw.isArray()) {
-            return mapper.getTypeFactory().constructArrayType(javaType(type.getComponentType()));
-        }
-        if (raw.getTypeParameters().length == 0) {
-            return mapper.constructType(raw);
-        }
-        JavaType[] generics = Stream.of(type.getGenerics()).map(this::javaType).toArray(JavaType[]::new);
-        return mapper.getTypeFactory().constructParametricType(raw, generics);
+        return JacksonTypes.of(type, mapper.getTypeFactory());
     }
 
     private static boolean isEnum(Class<?> raw) {

@@ -39,7 +39,8 @@ final class ExactClassSerializer extends ValueSerializer<Object> {
             throw InvalidDefinitionException.from(
                     generator,
                     "an object of " + value.getClass().getName() + " was given for the declared class " + type.getName()
-                            + ", and would be read back as that one",
+                            + ", and would be read back as that one"
+                            + SealedTypes.adviceFor(type),
                     context.constructType(type));
         }
         fields.serialize(value, generator, context);

@@ -7,15 +7,22 @@ import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;
 import java.lang.reflect.WildcardType;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
+import org.springframework.util.StringUtils;
 
 /**
  * The closed set of classes that a sealed interface or an abstract sealed class stands for.
@@ -27,6 +34,9 @@ public final class SealedTypes {
 
     /** Deeper type arguments become {@code Object}, which ends a hierarchy whose arguments grow with each level. */
     private static final int MAX_GENERIC_DEPTH = 8;
+
+    /** Bounds the search through a class whose type arguments grow with each level, in types and in characters of one. */
+    private static final int MAX_TYPES = 5_000;
 
     private static final ResolvableType UNKNOWN = ResolvableType.forClass(Object.class);
 
@@ -85,6 +95,37 @@ public final class SealedTypes {
         return subtypesOf(type).stream().map(Subtype::type);
     }
 
+    /**
+     * The sealed types that a value of this type can hold at any depth, in the order in which they are found.
+     *
+     * @param allArguments whether a class is assumed to hold values of its type arguments even if no field does
+     */
+    public static List<ResolvableType> within(ResolvableType root, boolean allArguments) {
+        List<ResolvableType> found = new ArrayList<>();
+        Set<String> seen = new HashSet<>();
+        Deque<ResolvableType> pending = new ArrayDeque<>(List.of(root));
+        for (ResolvableType type = pending.poll(); type != null && seen.size() < MAX_TYPES; type = pending.poll()) {
+            Class<?> raw = type.toClass();
+            String description = type.toString();
+            if (EncodableTypes.isScalar(raw) || description.length() > MAX_TYPES || !seen.add(description)) {
+                continue;
+            }
+            boolean opaque = raw.getName().startsWith("java.") || isContainer(raw);
+            if (raw.isArray()) {
+                pending.add(type.getComponentType());
+            } else if (isSealed(raw)) {
+                found.add(type);
+                typesOf(type).forEach(pending::add);
+            } else if (!opaque) {
+                WrittenField.of(type).forEach(field -> pending.add(field.type()));
+            }
+            if (opaque || allArguments) {
+                Collections.addAll(pending, type.getGenerics());
+            }
+        }
+        return found;
+    }
+
     /** The class by which a value is matched to a subtype. An enum constant with a body has a class of its own. */
     public static Class<?> classOf(Object value) {
         return value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
@@ -96,17 +137,21 @@ public final class SealedTypes {
                 + sealed.getName() + ", and would be deserialized as another class; seal its superclass and permit it";
     }
 
+    /** What to add to the rejection of a subclass of this declared class; empty unless it is sealed. */
+    public static String adviceFor(Class<?> concrete) {
+        return concrete.isSealed() ? "; make the sealed class abstract, or declare a sealed interface above it" : "";
+    }
+
     /** The clause for stored data with a {@linkplain Subtype#tag() tag} that the declared type does not have. */
     public static String unknownTag(Class<?> declared, String tag) {
         if (tag.isEmpty()) {
             return "a value was stored without a subtype, and " + declared.getName()
                     + " is sealed; if it replaced a class, mark it @Formerly with the name of that subtype";
         }
-        // Data of another type may have a user's text here.
-        String name = tag.matches("\\p{Lu}\\p{javaJavaIdentifierPart}{0,99}") ? tag : "OldName";
-        return "a value was stored as a subtype" + (name.equals(tag) ? " '" + tag + "'" : "") + " that "
-                + declared.getName() + " does not permit; deploy a version that has it, or, if it was renamed,"
-                + " mark it @Formerly(\"" + name + "\")";
+        String name = StringUtils.truncate(tag);
+        return "a value was stored as the subtype '" + name + "', which " + declared.getName()
+                + " does not permit; deploy a version that has it, or, if it was renamed, mark it @Formerly(\"" + name
+                + "\")";
     }
 
     /** Why the subtypes cannot be told apart or created, as a clause; null if they can. */
@@ -162,7 +207,10 @@ public final class SealedTypes {
         }
         if (closed) {
             for (Class<?> permitted : raw.getPermittedSubclasses()) {
-                collect(specialize(permitted, type), found);
+                ResolvableType subtype = specialize(permitted, type);
+                if (subtype != null) {
+                    collect(subtype, found);
+                }
             }
         }
     }
@@ -173,15 +221,18 @@ public final class SealedTypes {
                 .count();
     }
 
-    /** Derives {@code Ok<String>} from {@code Result<String>}. */
-    private static ResolvableType specialize(Class<?> subtype, ResolvableType parent) {
+    /** Derives {@code Ok<String>} from {@code Result<String>}; null if the subtype implements only a {@code Result<List<T>>}. */
+    private static @Nullable ResolvableType specialize(Class<?> subtype, ResolvableType parent) {
         if (subtype.getTypeParameters().length == 0) {
             return ResolvableType.forClass(subtype);
         }
         Map<Type, ResolvableType> arguments = new HashMap<>();
-        Stream.concat(Stream.ofNullable(subtype.getGenericSuperclass()), Stream.of(subtype.getGenericInterfaces()))
+        boolean possible = Stream.concat(Stream.ofNullable(subtype.getGenericSuperclass()), Stream.of(subtype.getGenericInterfaces()))
                 .filter(each -> each instanceof ParameterizedType generic && generic.getRawType() == parent.toClass())
-                .forEach(each -> bind(each, parent, arguments));
+                .allMatch(each -> bind(each, parent, arguments));
+        if (!possible) {
+            return null;
+        }
         return ResolvableType.forClassWithGenerics(
                 subtype,
                 Stream.of(subtype.getTypeParameters())
@@ -189,19 +240,27 @@ public final class SealedTypes {
                         .toArray(ResolvableType[]::new));
     }
 
-    private static void bind(Type pattern, ResolvableType actual, Map<Type, ResolvableType> arguments) {
+    /** Returns false if the pattern has type arguments of its own, and its class is unrelated to the actual one. */
+    private static boolean bind(Type pattern, ResolvableType actual, Map<Type, ResolvableType> arguments) {
         if (pattern instanceof TypeVariable<?>) {
             arguments.putIfAbsent(pattern, actual);
         } else if (pattern instanceof GenericArrayType array) {
-            bind(array.getGenericComponentType(), actual.getComponentType(), arguments);
+            return actual.isArray() && bind(array.getGenericComponentType(), actual.getComponentType(), arguments);
         } else if (pattern instanceof WildcardType wildcard) {
-            bind(wildcard.getUpperBounds()[0], actual, arguments);
-        } else if (pattern instanceof ParameterizedType generic && generic.getRawType() == actual.toClass()) {
+            return bind(wildcard.getUpperBounds()[0], actual, arguments);
+        } else if (pattern instanceof ParameterizedType generic) {
+            if (generic.getRawType() != actual.toClass()) {
+                // Kotlin's variance allows a subclass here.
+                return actual.toClass().isAssignableFrom((Class<?>) generic.getRawType());
+            }
             Type[] patterns = generic.getActualTypeArguments();
             for (int i = 0; i < patterns.length; i++) {
-                bind(patterns[i], actual.getGeneric(i), arguments);
+                if (!bind(patterns[i], actual.getGeneric(i), arguments)) {
+                    return false;
+                }
             }
         }
+        return true;
     }
 
     /** The type without variables, which would mean something else within the subtype. */

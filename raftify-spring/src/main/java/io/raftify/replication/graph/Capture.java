@@ -1,6 +1,7 @@
 package io.raftify.replication.graph;
 
 import io.raftify.replication.encoding.ContainerKind;
+import io.raftify.replication.encoding.SealedTypes;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.graph.Shape.Part;
 import java.lang.reflect.Array;
@@ -145,7 +146,11 @@ public final class Capture {
         if (value == null || shape.isValue()) {
             return;
         }
-        if (shape.isFlat()) {
+        if (shape.kind() == Shape.Kind.SEALED) {
+            int subtype = shape.subtypeOf(value);
+            tape.add((long) subtype);
+            place(shape.parts().get(subtype).shape(), value);
+        } else if (shape.isFlat()) {
             content(shape, value);
         } else if (shape.isSmall() && Contents.size(value) <= Shape.FEW) {
             // To look up whether it was captured before would take longer; the reader does.
@@ -175,7 +180,7 @@ public final class Capture {
                 kind(shape, value);
                 map(shape, (Map<?, ?>) value);
             }
-            case VALUE -> throw new UnfitValueException("a value has no content");
+            case VALUE, SEALED -> throw new UnfitValueException("a value has no content");
         }
     }
 
@@ -183,7 +188,7 @@ public final class Capture {
         if (object.getClass() != shape.raw()) {
             throw new UnfitValueException(
                     "an object of " + object.getClass().getName() + " is where the declared class is "
-                            + shape.raw().getName() + ", and would be read back as that one");
+                            + shape.raw().getName() + ", and would be read back as that one" + SealedTypes.adviceFor(shape.raw()));
         }
         List<Part> parts = shape.parts();
         try {

@@ -85,6 +85,10 @@ public final class GraphDigest {
             out.writeNull();
         } else if (shape.isValue()) {
             shapes.write(shape, value, out);
+        } else if (shape.kind() == Kind.SEALED) {
+            Part subtype = shape.subtypeAt(at);
+            out.writeString(subtype.name());
+            place(subtype.shape(), at, depth, out);
         } else if (shape.isFlat()) {
             shape.parts().forEach(part -> part(part, at, depth, out));
         } else if (shape.kind() == Kind.OBJECT) {

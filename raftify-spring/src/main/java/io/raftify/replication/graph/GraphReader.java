@@ -18,6 +18,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -76,6 +77,9 @@ public final class GraphReader {
         /** Whether the class now has fields that were not written. */
         private boolean hasNewFields;
 
+        /** Of a sealed type: what the places that declared it declare now. */
+        private final Set<Shape> readAs = new HashSet<>();
+
         Written(Kind kind, String[] names, int[] parts) {
             this.kind = kind;
             this.names = names;
@@ -126,6 +130,7 @@ public final class GraphReader {
     private final Shapes shapes;
     private final Roots roots;
     private final JsonParser in;
+    private final Subtypes subtypes;
     private final List<@Nullable Object> objects = new ArrayList<>();
 
     /** By the number of the object; a container may be behind a view by which others see it. */
@@ -144,6 +149,8 @@ public final class GraphReader {
     private final Map<Integer, Head> empties = new HashMap<>();
 
     private final Map<Shape, Conversions.Target> targets = new HashMap<>();
+    private final Map<Shape, Shape> optionalContents = new HashMap<>();
+
     private Written[] table = {};
 
     /** Null unless some root is converted. */
@@ -156,6 +163,7 @@ public final class GraphReader {
         this.shapes = shapes;
         this.roots = roots;
         this.in = in;
+        this.subtypes = new Subtypes(shapes);
     }
 
     /**
@@ -227,6 +235,19 @@ public final class GraphReader {
 
     /** What a type is today follows from the roots, by the names of fields. */
     private void resolve(Written written, Shape now) {
+        if (written.kind == Kind.SEALED) {
+            // Each place may declare another type now.
+            if (written.readAs.add(now)) {
+                for (int i = 0; i < written.parts.length; i++) {
+                    resolveSubtype(table[written.parts[i]], now, written.names[i]);
+                }
+            }
+            return;
+        }
+        if (written.kind == Kind.OBJECT && now.isSealed()) {
+            resolveSubtype(written, now, "");
+            return;
+        }
         if (written.now != null) {
             if (written.kind == Kind.OBJECT && written.now != now) {
                 throw readTwice(written.now, now);
@@ -258,6 +279,14 @@ public final class GraphReader {
             resolve(table[written.parts[0]], now);
         } else if (written.kind == Kind.OPTIONAL && now.raw() == Optional.class) {
             resolve(table[written.parts[0]], shapes.of(now.type().getGeneric(0)));
+        }
+    }
+
+    /** A subtype that is gone matters only if a place holds it. */
+    private void resolveSubtype(Written written, Shape declared, String tag) {
+        Shape now = subtypes.find(declared, tag);
+        if (now != null) {
+            resolve(written, now);
         }
     }
 
@@ -308,7 +337,7 @@ public final class GraphReader {
             case OBJECT -> Blueprint.createsEmpty(shape.raw());
             case COLLECTION, MAP -> ContainerKind.of(origin) != ContainerKind.FIXED_SIZE_LIST;
             case HOLDER -> true;
-            case VALUE, VALUES, OPTIONAL, ARRAY -> false;
+            case VALUE, VALUES, OPTIONAL, ARRAY, SEALED -> false;
         };
     }
 
@@ -416,6 +445,9 @@ public final class GraphReader {
         JsonToken token = in.nextToken();
         if (table[owner.parts[field]].kind == Kind.VALUE) {
             UnknownFields.skip(owner.now().raw(), owner.names[field], in);
+        } else if (token != JsonToken.VALUE_NULL && table[owner.parts[field]].kind == Kind.SEALED) {
+            place(table[owner.parts[field]].parts[in.getIntValue()], null);
+            UnknownFields.skipped(owner.now().raw(), owner.names[field]);
         } else if (token != JsonToken.VALUE_NULL && !empties.containsKey(in.getIntValue())) {
             UnknownFields.skipped(owner.now().raw(), owner.names[field]);
         }
@@ -488,7 +520,8 @@ public final class GraphReader {
         }
         // An Optional of what has become immutable is a value, and has no parts.
         Shape content = now.isValue()
-                ? table[written.part(0)].now()
+                ? optionalContents.computeIfAbsent(
+                        now, optional -> shapes.of(optional.type().getGeneric(0)))
                 : now.parts().get(0).shape();
         return Optional.ofNullable(place(written.part(0), content));
     }
@@ -503,8 +536,14 @@ public final class GraphReader {
         if (object < 0) {
             return null;
         }
-        if (now != null && origins.get(object) != table[writtenShape]) {
-            share(object, table[writtenShape], now);
+        Written written = table[writtenShape];
+        if (written.kind == Kind.SEALED) {
+            // The number is that of a subtype.
+            return place(written.parts[object], now == null ? null : subtypes.require(now, written.names[object]));
+        }
+        Shape exact = now != null && written.kind == Kind.OBJECT ? subtypes.require(now, "") : now;
+        if (exact != null && origins.get(object) != written) {
+            share(object, written, exact);
         }
         return objects.get(object);
     }

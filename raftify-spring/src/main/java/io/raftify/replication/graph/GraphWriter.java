@@ -28,6 +28,7 @@ import tools.jackson.core.exc.JacksonIOException;
  * head    = nothing for an object | kind root count for collection, map and holder | count for others; the root is the one that began
  *           with it, counted from 1, or 0
  * place  = value | null | object                 as the part's shape says: the value itself, or the object's number
+ *        | part place                            of a sealed type: the subtype among the shape's parts, counted from 0, and its place
  * </pre>
  *
  * <p>An object stands behind all that it refers to, so that it can be created whole. Where objects refer to each other in a circle, one
@@ -141,6 +142,10 @@ public final class GraphWriter {
         if (value == null || shape.isValue()) {
             return;
         }
+        if (shape.kind() == Kind.SEALED) {
+            visit(shape.subtypeAt(at).shape(), at);
+            return;
+        }
         if (shape.isFlat()) {
             if (flat.putIfAbsent(value, at.lastReference(), written) < 0) {
                 written++;
@@ -223,6 +228,10 @@ public final class GraphWriter {
             NullValues.write(shape, out);
         } else if (shape.isValue()) {
             shapes.writeExactly(shape, value, out);
+        } else if (shape.kind() == Kind.SEALED) {
+            int subtype = (int) at.number();
+            out.writeNumber(subtype);
+            place(shape.parts().get(subtype).shape(), at);
         } else if (shape.isFlat()) {
             out.writeNumber(flat.get(value));
             shape.pass(at);

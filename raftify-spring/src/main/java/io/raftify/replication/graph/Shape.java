@@ -1,6 +1,8 @@
 package io.raftify.replication.graph;
 
 import io.raftify.replication.encoding.ImmutableTypes;
+import io.raftify.replication.encoding.SealedTypes;
+import io.raftify.replication.encoding.UnfitValueException;
 import java.lang.reflect.Field;
 import java.util.Collection;
 import java.util.List;
@@ -25,7 +27,9 @@ public final class Shape {
         COLLECTION(5),
         MAP(6),
         /** An {@link AtomicHolder}, with the one value in it. */
-        HOLDER(7);
+        HOLDER(7),
+        /** A sealed type that is not a value. It is no object itself: a place of it holds one of its parts. */
+        SEALED(8);
 
         private final int number;
 
@@ -59,6 +63,9 @@ public final class Shape {
             if (Collection.class.isAssignableFrom(raw)) {
                 return COLLECTION;
             }
+            if (SealedTypes.isSealed(raw)) {
+                return SEALED;
+            }
             return AtomicHolder.of(raw) != null ? HOLDER : OBJECT;
         }
     }
@@ -66,7 +73,7 @@ public final class Shape {
     /**
      * What stands at one place in an object.
      *
-     * @param name of the field; empty for all elements, keys or values of a container
+     * @param name of the field; empty for all elements, keys or values of a container; of a subtype, its tag
      * @param field null if there is none
      */
     record Part(String name, Shape shape, @Nullable Field field, Primitive primitive) {
@@ -105,6 +112,7 @@ public final class Shape {
     private final Kind kind;
     private final ResolvableType type;
     private final Class<?> raw;
+    private final boolean sealed;
     private List<Part> parts = List.of();
     private boolean flat;
 
@@ -116,6 +124,7 @@ public final class Shape {
         this.kind = Kind.of(type);
         this.type = type;
         this.raw = type.toClass();
+        this.sealed = SealedTypes.isSealed(raw);
     }
 
     /** Later than the constructor, since a class may refer to itself. */
@@ -123,7 +132,9 @@ public final class Shape {
         parts = all;
         flat = kind == Kind.OBJECT && all.stream().allMatch(part -> part.shape.kind == Kind.VALUE);
         int sum = all.stream().mapToInt(part -> part.shape.most).sum();
-        most = Math.min(LARGE, 1 + (kind == Kind.OBJECT ? sum : FEW * sum));
+        most = kind == Kind.SEALED
+                ? all.stream().mapToInt(part -> part.shape.most).max().orElse(1)
+                : Math.min(LARGE, 1 + (kind == Kind.OBJECT ? sum : FEW * sum));
     }
 
     int number() {
@@ -150,6 +161,27 @@ public final class Shape {
     /** The part at a place, of which a container has as many as it has elements. */
     Part part(int place) {
         return kind == Kind.OBJECT ? parts.get(place) : parts.get(place % parts.size());
+    }
+
+    /** Of a sealed type: the place among its parts of the value's subtype. */
+    int subtypeOf(Object value) {
+        Class<?> actual = SealedTypes.classOf(value);
+        for (int i = 0; i < parts.size(); i++) {
+            if (parts.get(i).shape.raw == actual) {
+                return i;
+            }
+        }
+        throw new UnfitValueException(SealedTypes.notPermitted(raw, value));
+    }
+
+    /** Of a sealed type: reads the subtype that follows a reference. A place of that subtype is next. */
+    Part subtypeAt(Tape.Reader at) {
+        return parts.get((int) at.number());
+    }
+
+    /** Whether the type is sealed, also if it is a value. */
+    boolean isSealed() {
+        return sealed;
     }
 
     boolean isValue() {
@@ -185,7 +217,13 @@ public final class Shape {
 
     /** Reads over what follows a reference to such an object. */
     void passReferred(Tape.Reader at) {
-        if (flat || at.number() == Capture.HERE) {
+        if (kind == Kind.SEALED) {
+            Shape subtype = subtypeAt(at).shape;
+            at.reference();
+            if (!subtype.isValue()) {
+                subtype.passReferred(at);
+            }
+        } else if (flat || at.number() == Capture.HERE) {
             pass(at);
         }
     }

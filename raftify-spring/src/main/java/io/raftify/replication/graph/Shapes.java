@@ -4,6 +4,7 @@ import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.encoding.Locales;
 import io.raftify.replication.encoding.RecordChecks;
 import io.raftify.replication.encoding.Redacted;
+import io.raftify.replication.encoding.SealedTypes;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.ValueChecks;
 import io.raftify.replication.encoding.WrittenField;
@@ -53,7 +54,7 @@ public final class Shapes {
         }
         Shape shape = new Shape(all.size(), type);
         all.add(shape);
-        if (shape.isValue() || shape.kind() == Shape.Kind.OBJECT) {
+        if (shape.isValue() || shape.isSealed() || shape.kind() == Shape.Kind.OBJECT) {
             byType.put(type.toString(), shape);
         }
         shape.consistsOf(partsOf(shape));
@@ -65,6 +66,7 @@ public final class Shapes {
         return switch (shape.kind()) {
             case VALUE, VALUES -> List.of();
             case OBJECT -> fieldsOf(type);
+            case SEALED -> subtypesOf(type);
             case ARRAY -> List.of(element(type.getComponentType()));
             case OPTIONAL -> List.of(element(type.getGeneric(0)));
             case COLLECTION -> List.of(element(type.as(Collection.class).getGeneric(0)));
@@ -80,6 +82,12 @@ public final class Shapes {
 
     private Part element(ResolvableType type) {
         return new Part("", of(type), null, Primitive.NONE);
+    }
+
+    private List<Part> subtypesOf(ResolvableType type) {
+        return SealedTypes.subtypesOf(type).stream()
+                .map(subtype -> new Part(subtype.tag(), of(subtype.type()), null, Primitive.NONE))
+                .toList();
     }
 
     /** Those of an object, also if its type never changes. */

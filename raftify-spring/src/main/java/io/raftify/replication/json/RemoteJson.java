@@ -33,6 +33,7 @@ public final class RemoteJson {
                         .addDeserializer(OptionalDouble.class, ExactScalars.optionalDoubles())
                         .setDeserializerModifier(new ExactScalars())
                         .setSerializerModifier(new LossyResults()))
+                .addModule(new SimpleModule("raftify-sealed").setDeserializerModifier(new SealedArguments()))
                 .addModule(new SimpleModule("raftify-unsettable")
                         .setDeserializerModifier(new FieldAccess.UnsettableFields()))
                 .build();

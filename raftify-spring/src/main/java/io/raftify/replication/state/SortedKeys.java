@@ -1,5 +1,6 @@
 package io.raftify.replication.state;
 
+import io.raftify.replication.encoding.SealedTypes;
 import io.raftify.replication.encoding.SerializedNames;
 import io.raftify.replication.encoding.WrittenField;
 import io.raftify.replication.stored.RangeMap;
@@ -83,6 +84,11 @@ final class SortedKeys {
             for (int i = 0; i < generics.length; i++) {
                 search(generics[i], generics[i].toClass(), path + "/" + i);
             }
+        } else if (SealedTypes.isSealed(raw)) {
+            if (visited.add(type.toString())) {
+                SealedTypes.subtypesOf(type)
+                        .forEach(each -> search(each.type(), each.type().toClass(), pathOf(each, path)));
+            }
         } else if (visited.add(type.toString())) {
             byName(type).forEach(field -> search(field.type(), field.type().toClass(), path + "." + field.name()));
         }
@@ -93,6 +99,10 @@ final class SortedKeys {
         List<String> order = new ArrayList<>(List.of(kind(raw)));
         if (raw.isEnum()) {
             Stream.of(raw.getEnumConstants()).forEach(constant -> order.add(SerializedNames.of((Enum<?>) constant)));
+        } else if (SealedTypes.isSealed(raw)) {
+            if (visited.add("<" + type)) {
+                SealedTypes.subtypesOf(type).forEach(each -> addKey(each.type(), pathOf(each, path)));
+            }
         } else if (hasFields(raw) && stored) {
             for (WrittenField component : WrittenField.all(type)) {
                 order.add(component.name());
@@ -102,7 +112,12 @@ final class SortedKeys {
             // Its compareTo or a comparator may use any field.
             byName(type).forEach(field -> addKey(field.type(), path + "." + field.name()));
         }
-        found.put(path, order);
+        found.putIfAbsent(path, order);
+    }
+
+    /** The original subtype keeps the path that it had before the sealed type replaced it. */
+    private static String pathOf(SealedTypes.Subtype subtype, String path) {
+        return subtype.original() ? path : path + "|" + subtype.name();
     }
 
     /** Types of one kind sort equal values alike. */

@@ -113,7 +113,7 @@ class EncodableTypesTests {
         @Says("is an interface")
         Function<String, String> function();
 
-        @Says("is an interface")
+        @Says("is non-sealed")
         Shape sealed();
 
         @Says("is an inner class")
@@ -153,7 +153,9 @@ class EncodableTypesTests {
         List<Tree> children = new ArrayList<>();
     }
 
-    sealed interface Shape permits Circle {}
+    sealed interface Shape permits Circle, Polygon {}
+
+    non-sealed interface Polygon extends Shape {}
 
     record Circle(int radius) implements Shape {}
 

@@ -120,9 +120,30 @@ public final class SupportedValues {
         }
     }
 
+    /** A sealed type whose subtypes are all immutable. */
+    public sealed interface Payment {
+
+        record Card(String number, long limit) implements Payment {}
+
+        record Free() implements Payment {}
+
+        enum Cash implements Payment {
+            COINS,
+            NOTES {}
+        }
+    }
+
+    /** A sealed type that is recursive and has a mutable subtype. */
+    public sealed interface Parcel {
+
+        record Letter(int grams) implements Parcel {}
+
+        record Bundle(List<Parcel> parts) implements Parcel {}
+    }
+
     /** All of the following. */
     public static List<Supported> all() {
-        return Stream.of(scalars(), primitives(), arrays(), composites(), collections())
+        return Stream.of(scalars(), primitives(), arrays(), composites(), sealed(), collections())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -387,6 +408,21 @@ public final class SupportedValues {
                 of(Money.class, new Money(700, "EUR"), new Money(Long.MIN_VALUE, "")),
                 of(Account.class, new Account(700, "ann"), new Account(0, null)),
                 of(generic(Optional.class, String.class), Optional.of("tea"), Optional.of(""), Optional.empty()));
+    }
+
+    /** Sealed types, with a value of each subtype. */
+    public static List<Supported> sealed() {
+        return List.of(
+                of(
+                        Payment.class,
+                        new Payment.Card("4111", 700),
+                        new Payment.Free(),
+                        Payment.Cash.COINS,
+                        Payment.Cash.NOTES),
+                of(
+                        Parcel.class,
+                        new Parcel.Letter(20),
+                        new Parcel.Bundle(List.of(new Parcel.Letter(7), new Parcel.Bundle(List.of())))));
     }
 
     /** Each collection and map type that is not an ordinary concrete class, with strings or enums in it. */
