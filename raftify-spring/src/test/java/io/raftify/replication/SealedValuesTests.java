@@ -50,6 +50,7 @@ class SealedValuesTests {
 
     record Ok<V>(V value) implements Result<V> {}
 
+    @SuppressWarnings("UnusedTypeParameter")
     record Failed<T, U>(String reason) implements Result<T> {}
 
     sealed interface Batch<T> {}
@@ -83,7 +84,11 @@ class SealedValuesTests {
     static final class Kitten extends Cat {}
 
     record Everywhere(
-            List<Payment> list, Set<Payment> set, Map<String, Payment> map, Optional<Payment> optional, @Nullable Payment none) {}
+            List<Payment> list,
+            Set<Payment> set,
+            Map<String, Payment> map,
+            Optional<Payment> optional,
+            @Nullable Payment none) {}
 
     @ParameterizedTest
     @EnumSource(names = {"FIELD", "COMPONENT", "CLASS_FIELD", "ELEMENT", "KEY", "STORED_VALUE", "ARGUMENT", "RESULT"})
@@ -136,7 +141,8 @@ class SealedValuesTests {
 
         int depth = 0;
         for (Object read = version.read(version.write(chain)); read instanceof Sum sum; read = sum.left()) {
-            assertThat(sum.left() instanceof Literal || sum.left() == sum.right()).isTrue();
+            assertThat(sum.left() instanceof Literal || sum.left() == sum.right())
+                    .isTrue();
             depth++;
         }
         assertThat(depth).isEqualTo(20_000);
@@ -230,6 +236,7 @@ class SealedValuesTests {
         @Nullable Object unserializable;
     }
 
+    @SuppressWarnings("UnusedTypeParameter")
     record Id<T>(long value) {}
 
     @Test

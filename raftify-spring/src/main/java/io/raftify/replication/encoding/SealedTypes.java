@@ -227,7 +227,8 @@ public final class SealedTypes {
             return ResolvableType.forClass(subtype);
         }
         Map<Type, ResolvableType> arguments = new HashMap<>();
-        boolean possible = Stream.concat(Stream.ofNullable(subtype.getGenericSuperclass()), Stream.of(subtype.getGenericInterfaces()))
+        boolean possible = Stream.concat(
+                        Stream.ofNullable(subtype.getGenericSuperclass()), Stream.of(subtype.getGenericInterfaces()))
                 .filter(each -> each instanceof ParameterizedType generic && generic.getRawType() == parent.toClass())
                 .allMatch(each -> bind(each, parent, arguments));
         if (!possible) {

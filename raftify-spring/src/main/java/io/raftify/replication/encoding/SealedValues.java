@@ -175,7 +175,9 @@ final class SealedValues {
         }
 
         private DatabindException malformed(DeserializationContext context) {
-            return unfit(context, "a value was not stored as a subtype of " + handledType().getName());
+            return unfit(
+                    context,
+                    "a value was not stored as a subtype of " + handledType().getName());
         }
 
         /** The cause tells {@link Redacted} that the message has no value in it. */

@@ -186,9 +186,9 @@ public final class Capture {
 
     private void fields(Shape shape, Object object) {
         if (object.getClass() != shape.raw()) {
-            throw new UnfitValueException(
-                    "an object of " + object.getClass().getName() + " is where the declared class is "
-                            + shape.raw().getName() + ", and would be read back as that one" + SealedTypes.adviceFor(shape.raw()));
+            throw new UnfitValueException("an object of " + object.getClass().getName()
+                    + " is where the declared class is " + shape.raw().getName()
+                    + ", and would be read back as that one" + SealedTypes.adviceFor(shape.raw()));
         }
         List<Part> parts = shape.parts();
         try {

@@ -93,7 +93,8 @@ public final class JsonResults {
             long namesakes = all.stream()
                     .filter(other -> other.name().equals(subtype.name()))
                     .count();
-            byName.put(namesakes == 1 ? subtype.name() : subtype.type().toClass().getName(), subtype);
+            byName.put(
+                    namesakes == 1 ? subtype.name() : subtype.type().toClass().getName(), subtype);
         }
         return byName;
     }
@@ -156,8 +157,7 @@ public final class JsonResults {
                 BeanDescription.Supplier description,
                 ValueSerializer<?> serializer) {
             Class<?> raw = type.getRawClass();
-            String name = config.getAnnotationIntrospector()
-                                    .findPolymorphicTypeInfo(config, description.getClassInfo())
+            String name = config.getAnnotationIntrospector().findPolymorphicTypeInfo(config, description.getClassInfo())
                             == null
                     ? names.get(raw.isEnum() ? raw : raw.getSuperclass())
                     : null;

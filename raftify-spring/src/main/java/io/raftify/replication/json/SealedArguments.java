@@ -68,7 +68,8 @@ final class SealedArguments extends ValueDeserializerModifier {
             // The fields before the type are read again once it is known.
             TokenBuffer before = context.bufferForInputBuffering(in);
             before.writeStartObject();
-            while (in.nextToken() == JsonToken.PROPERTY_NAME && !in.currentName().equals(JsonResults.TYPE)) {
+            while (in.nextToken() == JsonToken.PROPERTY_NAME
+                    && !in.currentName().equals(JsonResults.TYPE)) {
                 before.copyCurrentStructure(in);
             }
             Subtype subtype;
