@@ -10,6 +10,7 @@ import io.raftify.chaos.round.Reply;
 import io.raftify.chaos.round.Subject;
 import io.raftify.chaos.round.WatchedCall;
 import io.raftify.node.NodeStatus;
+import io.raftify.node.RaftException;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeListener;
 import java.io.BufferedReader;
@@ -34,6 +35,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.Banner;
@@ -56,10 +58,13 @@ public final class MemberMain implements SmartLifecycle {
     /** Of the Unix socket at which the rig finds this member. */
     static final String SOCKET = "chaos.socket";
 
+    private static final Duration MAINTENANCE = Duration.ofSeconds(4);
+
     private final RaftNode node;
     private final SharedObjects objects;
     private final KeyedChanges changes;
     private final Path socket;
+    private final AtomicReference<@Nullable String> indexOffence = new AtomicReference<>();
     private final Set<Long> led = new ConcurrentSkipListSet<>();
     // Calls end on the member's threads, which must wait neither for the rig to read nor for a cold JVM's first JSON.
     private final ExecutorService answers = Executors.newSingleThreadExecutor();
@@ -147,12 +152,46 @@ public final class MemberMain implements SmartLifecycle {
         }
     }
 
+    /** Compacts the cluster again and again for some seconds, beside snapshot queries. Faults may make either fail. */
+    private CompletableFuture<Boolean> maintain() {
+        long end = System.nanoTime() + MAINTENANCE.toNanos();
+        new Thread(
+                        () -> {
+                            while (System.nanoTime() - end < 0) {
+                                CompletableFuture<?> compaction = node.compact(MAINTENANCE);
+                                do {
+                                    checkIndex();
+                                } while (!compaction.isDone());
+                            }
+                        },
+                        "chaos-maintenance")
+                .start();
+        return CompletableFuture.completedFuture(true);
+    }
+
+    private void checkIndex() {
+        try {
+            indexOffence.compareAndSet(null, objects.indexOffence());
+        } catch (RaftException unavailable) {
+            // As when the member installs a snapshot.
+        }
+    }
+
+    private Subject.Applied applied() {
+        Subject.Applied applied = objects.applied();
+        indexOffence.compareAndSet(null, objects.indexOffence());
+        return indexOffence.get() == null
+                ? applied
+                : new Subject.Applied(applied.ids(), applied.twice(), indexOffence.get());
+    }
+
     private void handle(Request request, SocketChannel channel) {
         long number = request.number();
         switch (request.kind()) {
             case CALL -> answer(number, call(request, Objects.requireNonNull(request.action())), channel);
             case RESET -> answer(number, whetherDone(objects.reset(request.id(), null)), channel);
             case SNAPSHOT -> answer(number, whetherDone(node.snapshot()), channel);
+            case MAINTAIN -> answer(number, whetherDone(maintain()), channel);
             case RECOVER -> answer(number, whetherDone(node.recover()), channel);
             case CHANGE ->
                 answer(
@@ -224,7 +263,7 @@ public final class MemberMain implements SmartLifecycle {
                         null);
             }
             case DIGESTS -> new Answer(number, null, null, null, null, null, objects.digests(), null, null, null);
-            case APPLIED -> new Answer(number, null, null, null, null, null, null, objects.applied(), null, null);
+            case APPLIED -> new Answer(number, null, null, null, null, null, null, applied(), null, null);
             default -> new Answer(number, null, null, null, null, null, null, null, gauges(), null);
         };
     }

@@ -164,6 +164,11 @@ public final class ProcessCluster implements OperatorRound.Cluster, AutoCloseabl
         return succeeds(member, Kind.RECOVER);
     }
 
+    /** Starts some seconds of compactions and snapshot queries. */
+    boolean maintain(String member) {
+        return succeeds(member, Kind.MAINTAIN);
+    }
+
     private boolean succeeds(String member, Kind kind) {
         Answer answer = ask(member, number -> new Request(number, kind, 0, null, 0));
         return answer != null && answer.fate() == Fate.RETURNED;

@@ -21,6 +21,7 @@ public final class ProcessFaults {
                 Fault.of("member killed", random -> killed(cluster.some(1, random))),
                 Fault.of("two killed", random -> killed(cluster.some(2, random))),
                 allKilled(),
+                killedWhileCompacting(),
                 Fault.of("disk lost", random -> diskLost(cluster.some(1, random).get(0))),
                 Fault.of(
                         "bytes flipped",
@@ -48,6 +49,17 @@ public final class ProcessFaults {
 
     Fault allKilled() {
         return Fault.of("all killed", random -> killed(cluster.members()));
+    }
+
+    Fault killedWhileCompacting() {
+        return Fault.of("killed while compacting", random -> {
+            List<String> compacting =
+                    cluster.members().stream().filter(cluster::maintain).toList();
+            List<String> victims = cluster.some(1 + random.nextInt(2), random);
+            return Fault.ongoing(
+                    "compaction by " + compacting + ", then kill -9 " + victims,
+                    () -> killed(victims).end());
+        });
     }
 
     /** At the same moment, not one after the other. */

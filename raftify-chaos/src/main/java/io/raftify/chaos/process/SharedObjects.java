@@ -9,8 +9,10 @@ import io.raftify.annotation.ReplicatedState;
 import io.raftify.chaos.history.Action;
 import io.raftify.chaos.history.ObjectKind.Step;
 import io.raftify.chaos.round.Subject;
+import io.raftify.replication.StoredIndex;
 import io.raftify.replication.StoredMap;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -71,6 +73,10 @@ class SharedObjects {
     /** Never reset, so that rows outlive many snapshots. The two heap fields below hold its sums. */
     @ReplicatedState
     private final StoredMap<Long, Slot> slots = StoredMap.create();
+
+    record ByIndex(long index) {}
+
+    private final StoredIndex<ByIndex, Long, Slot> slotsByIndex = slots.index(ByIndex.class);
 
     @ReplicatedState
     private long slotWrites;
@@ -138,6 +144,20 @@ class SharedObjects {
                 ? null
                 : "the stored map has %d writes with index sum %d, but the heap has %d with %d"
                         .formatted(writes, indexes, slotWrites, slotIndexes);
+    }
+
+    /** Null unless the index disagrees with the map, or the two passes saw different commands. */
+    @ReplicatedQuery(value = ReadConsistency.LOCAL, snapshot = true)
+    public @Nullable String indexOffence() {
+        List<Map.Entry<Long, Slot>> sorted = slots.entrySet().stream()
+                .map(entry -> Map.entry(entry.getKey(), entry.getValue()))
+                .sorted(Comparator.comparingLong(entry -> entry.getValue().index()))
+                .toList();
+        List<Map.Entry<Long, Slot>> indexed = slotsByIndex.ascending().toList();
+        return indexed.equals(sorted)
+                ? null
+                : "the " + indexed.size() + " entries of the index differ from the " + sorted.size()
+                        + " of the stored map";
     }
 
     /** Which object is not the same one wherever it is held; null if all are. */

@@ -21,6 +21,7 @@ final class Wire {
         RESET,
         CHANGE,
         SNAPSHOT,
+        MAINTAIN,
         RECOVER,
         LOOK,
         DIGESTS,

@@ -2,6 +2,7 @@ package io.raftify.chaos.process;
 
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -16,5 +17,14 @@ class ProcessRigTest {
                         "loopback",
                         new Loopback(3, Files.createTempDirectory("chaos")),
                         cluster -> new ProcessFaults(cluster).all());
+    }
+
+    @Test
+    void storedMapAndIndexSurviveKillsDuringCompaction() throws Exception {
+        ProcessRounds.of(Duration.ofMillis(3000))
+                .play(
+                        "compaction",
+                        new Loopback(3, Files.createTempDirectory("chaos")),
+                        cluster -> List.of(new ProcessFaults(cluster).killedWhileCompacting()));
     }
 }
