@@ -109,7 +109,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         this.histories = parts::history;
         this.dataLoss = parts.dataLoss;
         this.reader = parts.commandReader();
-        this.application = parts.commandApplication();
+        this.application = parts.commandApplication(this::formatLevel);
         this.digests = new StateDigests(applicationState);
         this.checkpoints = new Checkpoints(digests, divergence, HASHING);
         this.origin = new StateOrigin(checkpoints);

@@ -8,6 +8,7 @@ import io.raftify.replication.apply.CommandApplication;
 import io.raftify.replication.apply.CommandReader;
 import io.raftify.replication.apply.KnownCommands;
 import io.raftify.replication.atomic.AtomicScopes;
+import io.raftify.replication.atomic.StoredWriteRules;
 import io.raftify.replication.call.BeanCalls;
 import io.raftify.replication.call.CallRules;
 import io.raftify.replication.call.CommandCaller;
@@ -46,6 +47,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
+import java.util.function.IntSupplier;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
@@ -69,7 +71,7 @@ final class ReplicationParts {
             ObjectProvider<CommandListener> listeners) {}
 
     /** The parts that are derived from the beans, and so exist only after the start. */
-    private record Analysis(ApplicationBuild build, AtomicScopes scopes) {}
+    private record Analysis(ApplicationBuild build, AtomicScopes scopes, StoredWriteRules storedWrites) {}
 
     final BeanCatalog catalog = new BeanCatalog();
     final StateGate gate = new StateGate();
@@ -141,7 +143,7 @@ final class ReplicationParts {
         ApplicationBuild build =
                 ApplicationBuild.of(beanFactory, found.commands(), found.beans(), codecs, state.format());
         tasks.names().forEach(task -> build.names().put(TaskHandlers.announcedName(task), ""));
-        analysis = new Analysis(build, scopes);
+        analysis = new Analysis(build, scopes, new StoredWriteRules(found.beans()));
         catalog.publish(found);
         admission.announce();
         afterStart.forEach(Runnable::run);
@@ -184,9 +186,9 @@ final class ReplicationParts {
         return new CommandReader(catalog, codecs, this::build, dataLoss, watch);
     }
 
-    CommandApplication commandApplication() {
+    CommandApplication commandApplication(IntSupplier formatLevel) {
         TimerAccess timers = new TimerAccess(tasks, appliedCommands, admission::isAnnouncedByPeer);
-        return new CommandApplication(state, gate, () -> analysis().scopes(), timers, thrownHere, watch);
+        return new CommandApplication(state, gate, () -> analysis().scopes(), () -> analysis().storedWrites(), formatLevel, timers, thrownHere, watch);
     }
 
     History history(StateDigests digests, Checkpoints checkpoints) {
@@ -196,7 +198,7 @@ final class ReplicationParts {
 
     private CommandCaller newCommandCaller() {
         CommandWriter writer =
-                new CommandWriter(codecs.primary(), state, admission, analysis().scopes(), build());
+                new CommandWriter(codecs.primary(), state, admission, analysis().scopes(), analysis().storedWrites(), build());
         return new CommandCaller(
                         context.node().getIfAvailable(),
                         admission,

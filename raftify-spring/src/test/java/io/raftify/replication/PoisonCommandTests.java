@@ -119,7 +119,7 @@ class PoisonCommandTests {
     void theStateOfACommandThatFailsThisMemberIsCondemnedBeforeTheNextQueryCanSeeIt() {
         context(Cabinet.class).run(context -> {
             ReplicatedBeans beans = context.getBean(ReplicatedBeans.class);
-            CommandApplication application = beans.parts().commandApplication();
+            CommandApplication application = beans.parts().commandApplication(() -> 1);
             CommandReader.Prepared exhaust = beans.parts()
                     .commandReader()
                     .prepare(

@@ -5,6 +5,7 @@ import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.ResultTooLargeException;
 import io.raftify.replication.apply.CommandReader.Prepared;
 import io.raftify.replication.atomic.AtomicScopes;
+import io.raftify.replication.atomic.StoredWriteRules;
 import io.raftify.replication.codec.CborCommandCodec;
 import io.raftify.replication.encoding.WrittenForms;
 import io.raftify.replication.model.Signatures;
@@ -19,11 +20,16 @@ import io.raftify.replication.state.MigratedRollback;
 import io.raftify.replication.state.StateImage;
 import io.raftify.replication.state.UnwritableStateException;
 import io.raftify.replication.stored.StoredMaps;
+import io.raftify.replication.stored.ValueSize;
+import io.raftify.replication.stored.WriteBudget;
+import io.raftify.replication.stored.WriteBudget.Consequence;
 import io.raftify.replication.support.MemberBreakdownError;
 import io.raftify.replication.timers.TimerAccess;
 import io.raftify.replication.wire.CommandOutcome;
+import io.raftify.replication.wire.StoredWrites;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,6 +53,8 @@ public final class CommandApplication {
     private final ApplicationState state;
     private final StateGate gate;
     private final Supplier<AtomicScopes> scopes;
+    private final Supplier<StoredWriteRules> storedWrites;
+    private final IntSupplier formatLevel;
     private final TimerAccess timers;
     private final ThrownHere thrownHere;
     private final CommandWatch watch;
@@ -56,12 +64,16 @@ public final class CommandApplication {
             ApplicationState state,
             StateGate gate,
             Supplier<AtomicScopes> scopes,
+            Supplier<StoredWriteRules> storedWrites,
+            IntSupplier formatLevel,
             TimerAccess timers,
             ThrownHere thrownHere,
             CommandWatch watch) {
         this.state = state;
         this.gate = gate;
         this.scopes = scopes;
+        this.storedWrites = storedWrites;
+        this.formatLevel = formatLevel;
         this.timers = timers;
         this.thrownHere = thrownHere;
         this.watch = watch;
@@ -131,10 +143,19 @@ public final class CommandApplication {
 
     private byte[] withStoredMaps(Prepared command, AppliedContext context) throws ThrownException {
         StoredMaps maps = state.storedMaps();
-        maps.begin(command.atomic() && !command.migrated());
+        StoredWrites rules = command.envelope().getStoredWrites();
+        Consequence consequence = consequenceOfExcess(command);
+        WriteBudget budget = new WriteBudget(
+                command.method().command(), new ValueSize(rules.getValueWidth(), rules.getElementWidth()), consequence);
+        boolean reversible = consequence == Consequence.ROLLBACK;
+        maps.begin(reversible || (command.atomic() && !command.migrated()));
         byte[] result;
         try {
-            result = command.atomic() ? allOrNothing(command, context) : call(command, context);
+            if (command.atomic()) {
+                result = allOrNothing(command, context, budget);
+            } else {
+                result = reversible ? callReversibly(command, context, budget) : call(command, context, budget);
+            }
         } catch (ThrownException thrown) {
             maps.end();
             throw thrown;
@@ -143,7 +164,31 @@ public final class CommandApplication {
         return result;
     }
 
-    private byte[] allOrNothing(Prepared command, AppliedContext context) throws ThrownException {
+    private Consequence consequenceOfExcess(Prepared command) {
+        if (formatLevel.getAsInt() < WriteBudget.FORMAT_LEVEL || command.migrated()) {
+            return Consequence.WARNING;
+        }
+        return command.atomic() || command.envelope().getStoredWrites().getReversible()
+                ? Consequence.ROLLBACK
+                : Consequence.FAILURE;
+    }
+
+    /** Rolls a command that is not atomic back if it is too large. Its changes survive any other exception. */
+    private byte[] callReversibly(Prepared command, AppliedContext context, WriteBudget budget) throws ThrownException {
+        Runnable restoreFields = storedWrites.get().saveImmutableFields();
+        try {
+            return call(command, context, budget);
+        } catch (ThrownException thrown) {
+            if (budget.rejection() != null) {
+                context.effects().rollBack();
+                state.storedMaps().rollBack();
+                restoreFields.run();
+            }
+            throw thrown;
+        }
+    }
+
+    private byte[] allOrNothing(Prepared command, AppliedContext context, WriteBudget budget) throws ThrownException {
         StateImage.Replacement before;
         try {
             before = command.migrated()
@@ -154,7 +199,7 @@ public final class CommandApplication {
             throw new ThrownException(cannotBePutBack);
         }
         try {
-            return call(command, context);
+            return call(command, context, budget);
         } catch (ThrownException thrown) {
             context.effects().rollBack();
             // First, because a StreamedState may rebuild itself from a stored map.
@@ -173,8 +218,8 @@ public final class CommandApplication {
         }
     }
 
-    private byte[] call(Prepared command, AppliedContext context) throws ThrownException {
-        Object result = invoke(command, context);
+    private byte[] call(Prepared command, AppliedContext context, WriteBudget budget) throws ThrownException {
+        Object result = invoke(command, context, budget);
         byte[] value = encode(command, result);
         if (command.codec() instanceof CborCommandCodec cbor) {
             context.effects().resultProblem(cbor.problemWithResult(command.method(), result, value));
@@ -182,16 +227,26 @@ public final class CommandApplication {
         return value;
     }
 
-    private @Nullable Object invoke(Prepared command, AppliedContext context) throws ThrownException {
-        try {
-            return command.target().invoke(Signatures.called(command.method(), command.arguments(), context));
+    private @Nullable Object invoke(Prepared command, AppliedContext context, WriteBudget budget) throws ThrownException {
+        Object result = null;
+        Throwable cause = null;
+        try (budget) {
+            budget.open();
+            result = command.target().invoke(Signatures.called(command.method(), command.arguments(), context));
         } catch (InvocationTargetException thrown) {
-            Throwable cause = thrown.getTargetException();
+            cause = thrown.getTargetException();
             stopAtBreakdown(command, cause);
-            // Before an atomic command is undone: it says what there was.
-            thrownHere.threw(command.seed(), cause);
-            throw new ThrownException(cause);
         }
+        if (budget.rejection() != null) {
+            // Also if the method caught the exception, or replaced it by another.
+            cause = new IllegalStateException(budget.rejection());
+        }
+        if (cause == null) {
+            return result;
+        }
+        // Before an atomic command is undone: it says what there was.
+        thrownHere.threw(command.seed(), cause);
+        throw new ThrownException(cause);
     }
 
     /** The application's own text of it is left out: it may throw once more. */

@@ -57,7 +57,10 @@ public final class AtomicScopes {
             }
         }
         this.state = whole.only(application);
-        List<BeanFootprint> footprints = footprintsOf(beans);
+        List<BeanFootprint> footprints =
+                beans.stream().flatMap(bean -> bean.commands().values().stream()).anyMatch(ReplicatedMethod::atomic)
+                        ? footprintsOf(beans)
+                        : List.of();
         footprints.forEach(bean -> marked.addAll(bean.marked()));
         this.everything = new Scope(
                 RollbackScope.getDefaultInstance(), new RollbackCopy(state, name -> true, marked::isFixed), List.of());
@@ -71,10 +74,8 @@ public final class AtomicScopes {
         }
     }
 
-    private static List<BeanFootprint> footprintsOf(Collection<ReplicatedBean> beans) {
-        if (beans.stream().flatMap(bean -> bean.commands().values().stream()).noneMatch(ReplicatedMethod::atomic)) {
-            return List.of();
-        }
+    /** Empty if the beans cannot be inspected. */
+    static List<BeanFootprint> footprintsOf(Collection<ReplicatedBean> beans) {
         try {
             // Commands cannot change the timer table while they run.
             return beans.stream()

@@ -1,6 +1,7 @@
 package io.raftify.replication.atomic;
 
 import io.raftify.replication.ReplicatedMethod;
+import io.raftify.replication.StoredMap;
 import io.raftify.replication.bytecode.CallGraph;
 import io.raftify.replication.bytecode.CallGraph.Access;
 import io.raftify.replication.bytecode.FrameworkClasses;
@@ -48,8 +49,14 @@ public final class CommandReach {
         }
     }
 
-    /** The names of the beans, sorted. */
-    public record Result(List<String> beans, List<Assumption> assumptions, boolean mayUseOrder) {}
+    /**
+     * What a command can reach.
+     *
+     * @param beans their names, sorted
+     * @param usesMutableObjects whether it may change anything but stored maps and replicated fields of immutable types
+     */
+    public record Result(
+            List<String> beans, List<Assumption> assumptions, boolean mayUseOrder, boolean usesMutableObjects) {}
 
     private final IdentityHashMap<Object, BeanFootprint> byTarget = new IdentityHashMap<>();
     private final CallGraph code;
@@ -64,6 +71,7 @@ public final class CommandReach {
     private boolean changesUnmarkedState;
 
     private boolean reachesStreamedState;
+    private boolean usesMutableField;
 
     private CommandReach(List<BeanFootprint> beans, CallGraph.ClassFiles files, FrameworkClasses framework) {
         this.framework = framework;
@@ -91,7 +99,7 @@ public final class CommandReach {
                 }
             }
         } while (reach.reached.size() > before);
-        return new Result(List.copyOf(reach.reached), List.copyOf(reach.assumptions), reach.code.mayUseOrder());
+        return new Result(List.copyOf(reach.reached), List.copyOf(reach.assumptions), reach.code.mayUseOrder(), reach.usesMutableField || reach.changesUnmarkedState || reach.reachesStreamedState);
     }
 
     private boolean mayShareWith(BeanFootprint bean) {
@@ -188,13 +196,14 @@ public final class CommandReach {
 
     private void accessOn(Object owner, Access access) {
         Field field = access.field();
-        if (Modifier.isStatic(field.getModifiers())
-                || !field.getDeclaringClass().isInstance(owner)
-                || (BeanFootprint.isMarked(field) && byTarget.containsKey(owner))) {
+        if (Modifier.isStatic(field.getModifiers()) || !field.getDeclaringClass().isInstance(owner)) {
             return;
         }
         ResolvableType type = ResolvableType.forField(field, owner.getClass());
-        if (access.write()) {
+        if (BeanFootprint.isMarked(field) && byTarget.containsKey(owner)) {
+            usesMutableField |=
+                    !ImmutableTypes.contains(type) && !(BeanFootprint.valueOf(field, owner) instanceof StoredMap<?, ?>);
+        } else if (access.write()) {
             mayChange(owner);
         } else if (isConstant(type)) {
             addValuesOf(type);

@@ -10,6 +10,7 @@ import io.raftify.replication.UnsupportedArgumentException;
 import io.raftify.replication.admission.ApplicationBuild;
 import io.raftify.replication.admission.CommandAdmission;
 import io.raftify.replication.atomic.AtomicScopes;
+import io.raftify.replication.atomic.StoredWriteRules;
 import io.raftify.replication.codec.CborCommandCodec;
 import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.model.Signatures;
@@ -48,6 +49,7 @@ public final class CommandWriter {
     private final ApplicationState state;
     private final CommandAdmission admission;
     private final AtomicScopes scopes;
+    private final StoredWriteRules storedWrites;
     private final ApplicationBuild build;
     private final KeyedCalls keyed = new KeyedCalls(new CborFormat());
 
@@ -56,11 +58,13 @@ public final class CommandWriter {
             ApplicationState state,
             CommandAdmission admission,
             AtomicScopes scopes,
+            StoredWriteRules storedWrites,
             ApplicationBuild build) {
         this.codec = codec;
         this.state = state;
         this.admission = admission;
         this.scopes = scopes;
+        this.storedWrites = storedWrites;
         this.build = build;
     }
 
@@ -104,6 +108,7 @@ public final class CommandWriter {
         command.setArgumentsForm(build.upcasters().form(method));
         command.setKeyOrders(build.keyOrders().recordedBy(method));
         scopes.describe(method, command, node);
+        storedWrites.describe(method, command);
         boolean shortLivedKey = key != null && declaredKey == null && KeyedCalls.isShortLived(CallScope.key());
         return new Entry(command.build().toByteArray(), key, shortLivedKey);
     }

@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
 /** Tracks what the running command does to the stored maps, and keeps all other code from changing them. */
 final class CommandChanges {
 
-    /** Changes stay in the heap until the command ends. A count, unlike a size, is the same in every application version. */
+    /** The only limit below the format level of the {@link WriteBudget}. */
     static final int MAX_WRITES = 1_000_000;
 
     private final StateAccess access;
     private final MapSnapshots snapshots;
     private final List<MapTable> cleared = new ArrayList<>();
 
-    /** Null unless the command is atomic. */
+    /** Null unless the command can be rolled back. */
     private @Nullable Deque<Runnable> undo;
 
     private long commands;
@@ -66,13 +66,27 @@ final class CommandChanges {
                             + " times. Split the work into commands for ranges of keys.");
         }
         writes++;
+        WriteBudget budget = WriteBudget.current();
+        if (budget != null) {
+            budget.countWrite(field);
+        }
     }
 
     /** Called before a value is serialized for a put. */
-    void countValue(String field, RowFormat format, Object value) {}
+    void countValue(String field, RowFormat format, Object value) {
+        WriteBudget budget = WriteBudget.current();
+        if (budget != null) {
+            budget.countValue(field, value);
+        }
+    }
 
     /** Called once before each put or removal of an entry, whether or not it changes the row. Index rows do not count. */
-    void countWrite(String field, RowFormat format, byte[] position, @Nullable Object previous) {}
+    void countWrite(String field, RowFormat format, byte[] position, @Nullable Object previous) {
+        WriteBudget budget = WriteBudget.current();
+        if (budget != null) {
+            budget.countReplaced(field, position.length, previous);
+        }
+    }
 
     void onRollback(Runnable action) {
         if (undo != null) {

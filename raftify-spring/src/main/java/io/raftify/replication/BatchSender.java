@@ -1,0 +1,113 @@
+package io.raftify.replication;
+
+import io.raftify.node.NoLeaderException;
+import io.raftify.node.OutcomeUnknownException;
+import io.raftify.node.OverloadedException;
+import io.raftify.node.ProposalTooLargeException;
+import io.raftify.replication.BulkImport.Batch;
+import io.raftify.replication.BulkProgress.State;
+import io.raftify.replication.stored.BulkStep;
+import io.raftify.replication.stored.ValueSize;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Function;
+
+/** The caller's side of a {@link BulkImport}. It has one batch in flight, so other commands run between the batches. */
+final class BatchSender<T> {
+
+    private static final long TARGET_BYTES = 512 << 10;
+    private static final int MAX_RETRIES = 10;
+    private static final long BACKOFF_MILLIS = 100;
+
+    private final String job;
+    private final Iterator<? extends T> source;
+    private final Function<Batch<T>, BulkProgress> command;
+
+    /** Read from the source, and not known to be imported. */
+    private final List<T> pending = new ArrayList<>();
+
+    /** The number of items before the pending ones. */
+    private long offset;
+
+    /** Adapts, because only the member knows the serialized size of a batch and its limit. */
+    private int maxItems = 16;
+
+    BatchSender(String job, Iterator<? extends T> source, Function<Batch<T>, BulkProgress> command) {
+        this.job = job;
+        this.source = source;
+        this.command = command;
+    }
+
+    BulkProgress send() {
+        BulkProgress progress = call(new Batch<>(job, 0, List.of(), false));
+        skipTo(progress.entries());
+        while (progress.state() != State.DONE || !pending.isEmpty() || source.hasNext()) {
+            Batch<T> batch = nextBatch();
+            try {
+                progress = call(batch);
+            } catch (ProposalTooLargeException tooLarge) {
+                if (batch.items().size() <= 1) {
+                    throw tooLarge;
+                }
+                maxItems = batch.items().size() / 2;
+                continue;
+            }
+            if (progress.entries() <= offset && progress.state() == State.RUNNING) {
+                throw new IllegalStateException("The job '" + job
+                        + "' makes no progress. The command must pass each batch to BulkImport.accept and return its result.");
+            }
+            skipTo(progress.entries());
+            maxItems = Math.min(BulkStep.MAX_ENTRIES, maxItems + maxItems / 4 + 1);
+        }
+        return progress;
+    }
+
+    private Batch<T> nextBatch() {
+        int count = 0;
+        long bytes = 0;
+        while (count < maxItems && (count < pending.size() || source.hasNext())) {
+            if (count == pending.size()) {
+                pending.add(source.next());
+            }
+            bytes += ValueSize.NARROW.of(pending.get(count));
+            if (count > 0 && bytes > TARGET_BYTES) {
+                break;
+            }
+            count++;
+        }
+        return new Batch<>(job, offset, pending.subList(0, count), count == pending.size() && !source.hasNext());
+    }
+
+    private void skipTo(long imported) {
+        int sent = (int) Math.min(pending.size(), imported - offset);
+        pending.subList(0, sent).clear();
+        for (offset += sent; offset < imported; offset++) {
+            if (!source.hasNext()) {
+                throw new IllegalStateException("The job '" + job + "' cannot be resumed: it has imported " + imported
+                        + " items, but the source has only " + offset
+                        + ". Send the same items as before, or use a new name for other items.");
+            }
+            source.next();
+        }
+    }
+
+    /** A batch is safe to repeat, because its offset identifies its items. */
+    private BulkProgress call(Batch<T> batch) {
+        for (int retries = 0; ; retries++) {
+            try {
+                return command.apply(batch);
+            } catch (OutcomeUnknownException | NoLeaderException | OverloadedException temporary) {
+                if (retries == MAX_RETRIES) {
+                    throw temporary;
+                }
+                try {
+                    Thread.sleep(BACKOFF_MILLIS * retries);
+                } catch (InterruptedException interrupted) {
+                    Thread.currentThread().interrupt();
+                    throw temporary;
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,136 @@
+package io.raftify.replication.stored;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Bounds the size of one command's writes to stored maps, which stay in the heap until it ends. It is open on the apply thread while
+ * the command's method runs. The limits and messages are part of the log format, so a message names nothing that an application
+ * version can change.
+ */
+public final class WriteBudget implements AutoCloseable {
+
+    /** The first format level that rejects a command. */
+    public static final int FORMAT_LEVEL = 3;
+
+    private static final Logger log = LoggerFactory.getLogger(WriteBudget.class);
+    private static final ThreadLocal<@Nullable WriteBudget> OPEN = new ThreadLocal<>();
+
+    private static final long MAX_BYTES = 32 << 20;
+
+    /** Serializing and checking a value briefly takes several times its size. */
+    private static final long MAX_VALUE_BYTES = 8 << 20;
+
+    /** A row of the overlay and its undo action. */
+    private static final int WRITE_BYTES = 256;
+
+    private static final int SHORT_KEY_BYTES = 128;
+
+    /** What happens to a command that exceeds a limit. */
+    public enum Consequence {
+        WARNING,
+        ROLLBACK,
+        /** The command fails like one that throws and is not atomic. */
+        FAILURE
+    }
+
+    private final String command;
+    private final ValueSize sizes;
+    private final Consequence consequence;
+    private long bytes;
+    private boolean replacedOversized;
+    private boolean exceeded;
+    private @Nullable String rejection;
+
+    public WriteBudget(String command, ValueSize sizes, Consequence consequence) {
+        this.command = command;
+        this.sizes = sizes;
+        this.consequence = consequence;
+    }
+
+    /** The budget of the command that this thread runs. */
+    static @Nullable WriteBudget current() {
+        return OPEN.get();
+    }
+
+    public void open() {
+        OPEN.set(this);
+    }
+
+    @Override
+    public void close() {
+        OPEN.remove();
+    }
+
+    /** Why the command is rejected, even if it caught the exception; null if it is not. */
+    public @Nullable String rejection() {
+        return rejection;
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    ValueSize sizes() {
+        return sizes;
+    }
+
+    void countWrite(String field) {
+        add(field, WRITE_BYTES);
+    }
+
+    void countValue(String field, Object value) {
+        long size = sizes.of(value);
+        if (size > MAX_VALUE_BYTES) {
+            exceed(
+                    field,
+                    "it puts a value of more than 8 MiB into a stored map",
+                    "Split the value into several entries, and write many of them in steps with BulkChange or BulkImport.");
+        }
+        add(field, size);
+    }
+
+    /** Counts the key, and the previous value that a rollback needs. */
+    void countReplaced(String field, int keyBytes, @Nullable Object previous) {
+        long size = sizes.of(previous);
+        // A value that was stored before the limits applied must remain removable, whatever its size.
+        long counted = replacedOversized ? size : Math.min(size, MAX_VALUE_BYTES);
+        replacedOversized |= size > MAX_VALUE_BYTES;
+        add(field, counted + 2L * Math.max(0, keyBytes - SHORT_KEY_BYTES));
+    }
+
+    private void add(String field, long size) {
+        bytes += size;
+        if (bytes > MAX_BYTES) {
+            exceed(
+                    field,
+                    "its writes to stored maps exceed 32 MiB, counting the values that they replace or remove",
+                    "Run the work in steps with BulkChange or BulkImport.");
+        }
+        if (rejection != null) {
+            throw new IllegalStateException(rejection);
+        }
+    }
+
+    private void exceed(String field, String cause, String action) {
+        if (exceeded) {
+            return;
+        }
+        exceeded = true;
+        if (consequence == Consequence.WARNING) {
+            log.warn(
+                    "The command '{}' may exhaust the heap while it writes to '{}': {}. {} After 'raftify upgrade', such a command is rejected.",
+                    command,
+                    field,
+                    cause,
+                    action);
+            return;
+        }
+        String state = consequence == Consequence.ROLLBACK
+                ? "It changed nothing."
+                : "Its earlier changes remain, because it is not atomic and may have changed objects in the heap.";
+        rejection = "The command was rejected: " + cause + ". " + state + " " + action;
+        log.warn("The command '{}' reached a limit while writing to '{}'. {}", command, field, rejection);
+    }
+}
