@@ -54,8 +54,9 @@ final class BatchSender<T> {
                 continue;
             }
             if (progress.entries() <= offset && progress.state() == State.RUNNING) {
-                throw new IllegalStateException("The job '" + job
-                        + "' makes no progress. The command must pass each batch to BulkImport.accept and return its result.");
+                throw new IllegalStateException(
+                        "The job '" + job
+                                + "' makes no progress. The command must pass each batch to BulkImport.accept and return its result.");
             }
             skipTo(progress.entries());
             maxItems = Math.min(BulkStep.MAX_ENTRIES, maxItems + maxItems / 4 + 1);

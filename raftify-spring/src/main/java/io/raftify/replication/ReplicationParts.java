@@ -46,8 +46,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Supplier;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
@@ -188,7 +188,15 @@ final class ReplicationParts {
 
     CommandApplication commandApplication(IntSupplier formatLevel) {
         TimerAccess timers = new TimerAccess(tasks, appliedCommands, admission::isAnnouncedByPeer);
-        return new CommandApplication(state, gate, () -> analysis().scopes(), () -> analysis().storedWrites(), formatLevel, timers, thrownHere, watch);
+        return new CommandApplication(
+                state,
+                gate,
+                () -> analysis().scopes(),
+                () -> analysis().storedWrites(),
+                formatLevel,
+                timers,
+                thrownHere,
+                watch);
     }
 
     History history(StateDigests digests, Checkpoints checkpoints) {
@@ -197,8 +205,13 @@ final class ReplicationParts {
     }
 
     private CommandCaller newCommandCaller() {
-        CommandWriter writer =
-                new CommandWriter(codecs.primary(), state, admission, analysis().scopes(), analysis().storedWrites(), build());
+        CommandWriter writer = new CommandWriter(
+                codecs.primary(),
+                state,
+                admission,
+                analysis().scopes(),
+                analysis().storedWrites(),
+                build());
         return new CommandCaller(
                         context.node().getIfAvailable(),
                         admission,

@@ -12,9 +12,9 @@ import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.node.OutcomeUnknownException;
 import io.raftify.node.ProposalTooLargeException;
-import io.raftify.testnode.SingleMemberNode;
 import io.raftify.replication.BulkImport.Batch;
 import io.raftify.replication.BulkProgress.State;
+import io.raftify.testnode.SingleMemberNode;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -168,9 +168,10 @@ class BulkJobTests {
             assertThat(texts.removeOddBelow(1_500)).isFalse();
 
             assertThat(texts.lengths()).hasSize(850);
-            assertThat(commands(node)).last().satisfies(step -> assertThat(
-                            step.getRollbackScope().getBeansList())
-                    .hasSize(1));
+            assertThat(commands(node))
+                    .last()
+                    .satisfies(step ->
+                            assertThat(step.getRollbackScope().getBeansList()).hasSize(1));
         });
     }
 

@@ -143,7 +143,8 @@ class BulkChangeClusterTests {
         assertThat(bank.balances()).containsExactly(1_000L);
 
         bank.startRaise("raise-2027", null);
-        long visited = await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(1)).until(bank::visited, n -> n > 0);
+        long visited =
+                await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(1)).until(bank::visited, n -> n > 0);
         cluster.kill(leader);
         assertThat(visited).as("a command ran between the steps").isLessThan(ACCOUNTS);
         cluster.awaitLeader();

@@ -90,7 +90,9 @@ final class SmallHeapMember {
                 assertThatIllegalStateException().isThrownBy(texts::replaceAll);
             }
             try (ConfigurableApplicationContext context = start(arguments)) {
-                assertThat(context.getBean(Texts.class).lengths()).contains(PAGE_LENGTH + 1).doesNotContain(PAGE_LENGTH + 2);
+                assertThat(context.getBean(Texts.class).lengths())
+                        .contains(PAGE_LENGTH + 1)
+                        .doesNotContain(PAGE_LENGTH + 2);
             }
         } catch (RuntimeException | Error failure) {
             failure.printStackTrace();

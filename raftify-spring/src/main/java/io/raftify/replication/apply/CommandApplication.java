@@ -227,7 +227,8 @@ public final class CommandApplication {
         return value;
     }
 
-    private @Nullable Object invoke(Prepared command, AppliedContext context, WriteBudget budget) throws ThrownException {
+    private @Nullable Object invoke(Prepared command, AppliedContext context, WriteBudget budget)
+            throws ThrownException {
         Object result = null;
         Throwable cause = null;
         try (budget) {

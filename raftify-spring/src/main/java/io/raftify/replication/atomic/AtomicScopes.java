@@ -57,10 +57,11 @@ public final class AtomicScopes {
             }
         }
         this.state = whole.only(application);
-        List<BeanFootprint> footprints =
-                beans.stream().flatMap(bean -> bean.commands().values().stream()).anyMatch(ReplicatedMethod::atomic)
-                        ? footprintsOf(beans)
-                        : List.of();
+        List<BeanFootprint> footprints = beans.stream()
+                        .flatMap(bean -> bean.commands().values().stream())
+                        .anyMatch(ReplicatedMethod::atomic)
+                ? footprintsOf(beans)
+                : List.of();
         footprints.forEach(bean -> marked.addAll(bean.marked()));
         this.everything = new Scope(
                 RollbackScope.getDefaultInstance(), new RollbackCopy(state, name -> true, marked::isFixed), List.of());

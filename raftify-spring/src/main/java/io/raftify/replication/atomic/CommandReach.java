@@ -99,7 +99,11 @@ public final class CommandReach {
                 }
             }
         } while (reach.reached.size() > before);
-        return new Result(List.copyOf(reach.reached), List.copyOf(reach.assumptions), reach.code.mayUseOrder(), reach.usesMutableField || reach.changesUnmarkedState || reach.reachesStreamedState);
+        return new Result(
+                List.copyOf(reach.reached),
+                List.copyOf(reach.assumptions),
+                reach.code.mayUseOrder(),
+                reach.usesMutableField || reach.changesUnmarkedState || reach.reachesStreamedState);
     }
 
     private boolean mayShareWith(BeanFootprint bean) {
@@ -196,7 +200,8 @@ public final class CommandReach {
 
     private void accessOn(Object owner, Access access) {
         Field field = access.field();
-        if (Modifier.isStatic(field.getModifiers()) || !field.getDeclaringClass().isInstance(owner)) {
+        if (Modifier.isStatic(field.getModifiers())
+                || !field.getDeclaringClass().isInstance(owner)) {
             return;
         }
         ResolvableType type = ResolvableType.forField(field, owner.getClass());
