@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.zip.CRC32C;
@@ -158,6 +159,25 @@ final class Block {
     byte @Nullable [] get(byte[] key) {
         int at = seek(key, start());
         return skip(key, at) == at ? null : Row.valueAt(bytes, at);
+    }
+
+    /** As {@link #rows} in ascending order, but decodes only the rows that are read. */
+    Iterator<Row> ascending(byte[] from) {
+        return new Iterator<>() {
+            private int at = seek(from, start());
+
+            @Override
+            public boolean hasNext() {
+                return at < end();
+            }
+
+            @Override
+            public Row next() {
+                Row row = Row.decode(bytes, at);
+                at = Row.after(bytes, at);
+                return row;
+            }
+        };
     }
 
     /** The rows from a key onwards, inclusive. */
