@@ -1,7 +1,9 @@
 package io.raftify.coordination;
 
+import io.raftify.node.ProposalOptions;
 import io.raftify.node.RaftException;
 import io.raftify.node.RaftNode;
+import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -9,6 +11,10 @@ import org.slf4j.LoggerFactory;
 final class ValueSweep implements Runnable {
 
     private static final int IDLE_RUNS_BETWEEN_CHECKS = 20;
+
+    /** Longer than a command's timeout, so that sweeps do not pile up behind a slow command. */
+    private static final Duration PATIENCE = Duration.ofDays(1);
+
     private static final Logger log = LoggerFactory.getLogger(ValueSweep.class);
 
     private final ValueTable table;
@@ -29,7 +35,8 @@ final class ValueSweep implements Runnable {
         idleRuns = IDLE_RUNS_BETWEEN_CHECKS;
         try {
             if (node.formatLevel() >= ValueTable.STORED_LEVEL && node.status().leading() && table.needsSweep()) {
-                table.apply(ValueTable.SWEEP, null);
+                // With priority, it also runs on a full disk while the reserve is open.
+                var unused = ProposalOptions.withPriority(PATIENCE, () -> table.apply(ValueTable.SWEEP, null));
                 idleRuns = 0;
             }
         } catch (RaftException unavailable) {

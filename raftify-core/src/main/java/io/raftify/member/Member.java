@@ -323,6 +323,13 @@ final class Member implements RaftNode {
     }
 
     @Override
+    public CompletableFuture<Void> openDiskReserve(Set<String> commands, Duration duration) {
+        return serve(
+                member -> member.openDiskReserve(commands, duration),
+                absent -> new NodeStoppedException("Disk reserve not changed: " + absent + "."));
+    }
+
+    @Override
     public CompletableFuture<byte[]> proposeWithShortLivedKey(byte[] command, CallKey key, Duration timeout) {
         Duration patience = bounded(timeout);
         return serve(

@@ -7,27 +7,39 @@ import io.raftify.member.consensus.ReplicaTables;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.StateTables;
 import io.raftify.node.StoredSnapshot;
+import io.raftify.storage.table.BlockFile;
 import io.raftify.storage.table.DamagedTablesException;
 import io.raftify.storage.table.MemberTables;
 import io.raftify.storage.table.SnapshotTables;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Connects the tables to the member: makes checkpoints due, and holds commands back while the overlay is full. */
-public final class Checkpoints implements ReplicaTables, MemberTables.Owner {
+public final class Checkpoints implements ReplicaTables, MemberTables.Owner, DiskRoom.Tables {
 
     private static final Logger log = LoggerFactory.getLogger(Checkpoints.class);
 
     private static final long MIN_BYTES = 256 << 10;
     private static final long DEFAULT_BYTES = 64 << 20;
     private static final int HEAP_SHARE = 16;
+
+    /** The overlays reach four times the checkpoint size, and are written twice: to a snapshot, and to the block file. */
+    private static final int DISK_SHARE = 16;
+
+    /** Between the checkpoints that return the space of deleted data, plus a second for so many bytes of heap state. */
+    private static final long RECLAIM_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final long RECLAIM_BYTES_PER_SECOND = 8 << 20;
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final long HAND_OVER_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -47,6 +59,19 @@ public final class Checkpoints implements ReplicaTables, MemberTables.Owner {
     private final boolean hasDisk;
     private final MemberTables tables;
 
+    private final Path snapshotDirectory;
+
+    private volatile long heapStateBytes;
+    private volatile long freeBytes = Long.MAX_VALUE;
+    private volatile long storedAt = System.nanoTime();
+
+    /** The size of the stored rows when they ran out of space; negative while they have some. Of the merging thread. */
+    private volatile long storedWhenFull = -1;
+
+    /** The size of the overlay when a permission to use the reserve first met an obstacle. Guarded by this, like the sequence. */
+    private long overlayWhenBlocked;
+
+    private long blockedSequence;
     private boolean pausing;
     private volatile boolean stalled;
     private volatile boolean warnedOfHeap;
@@ -72,6 +97,8 @@ public final class Checkpoints implements ReplicaTables, MemberTables.Owner {
         Path parent = Objects.requireNonNullElse(settings.dataDir(), snapshots.path());
         this.tables = new MemberTables(
                 parent.resolve(SnapshotTables.NAME).toAbsolutePath().normalize(), hasDisk, leastDueBytes, this);
+        this.snapshotDirectory = snapshots.path();
+        room.attach(this);
     }
 
     /** The overlay size that makes a checkpoint due, given the setting for the log; that may be 0. */
@@ -106,7 +133,9 @@ public final class Checkpoints implements ReplicaTables, MemberTables.Owner {
     /** A snapshot was written or restored. Each checkpoint writes its heap state again, so a large one makes them rarer. */
     void snapshotStored(long heapStateBytes) {
         snapshotFailure = null;
-        tables.checkpointBytes(dueBytes(Math.max(leastDueBytes, heapStateBytes)));
+        storedAt = System.nanoTime();
+        this.heapStateBytes = heapStateBytes;
+        sizeCheckpoints();
         if (!tables.isOnDisk() && storedBytes() > dueBytes(0) && !warnedOfHeap) {
             warnedOfHeap = true;
             log.warn(
@@ -114,6 +143,38 @@ public final class Checkpoints implements ReplicaTables, MemberTables.Owner {
                             + " Keeping them on disk needs a store other than 'memory', and io.raftify:raftify-lmdb with its native library.",
                     self,
                     storedBytes() >> 20);
+        }
+    }
+
+    /** Rows that do not fit the disk could neither be stored nor be deleted again, so checkpoints shrink with the free space. */
+    private void sizeCheckpoints() {
+        long fitting = tables.isOnDisk() ? Math.max(MIN_BYTES, freeBytes / DISK_SHARE) : Long.MAX_VALUE;
+        tables.checkpointBytes(Math.min(fitting, dueBytes(Math.max(leastDueBytes, heapStateBytes))));
+    }
+
+    @Override
+    public void measured(long free) {
+        freeBytes = free;
+        sizeCheckpoints();
+    }
+
+    @Override
+    public BlockFile.Space space() {
+        return tables.space();
+    }
+
+    @Override
+    public long missingForSnapshot(long free, long kept) {
+        long size = heapStateBytes;
+        if (free >= size + kept || space().fileBytes() < size) {
+            return 0;
+        }
+        // The directory also holds the part of a snapshot that is being written.
+        try (Stream<Path> files = Files.find(snapshotDirectory, 2, (file, attributes) -> attributes.isRegularFile())) {
+            long written = files.mapToLong(file -> file.toFile().length()).sum();
+            return Math.max(0, 2 * size + kept - Math.max(size, written) - free);
+        } catch (IOException | UncheckedIOException beingReplaced) {
+            return room.refusal() == null ? 0 : size + kept - free;
         }
     }
 
@@ -133,7 +194,17 @@ public final class Checkpoints implements ReplicaTables, MemberTables.Owner {
     }
 
     boolean wantsSnapshot() {
-        return isCheckpointDue() && (snapshotFailure == null || System.nanoTime() - failedAt > RETRY_NANOS);
+        return (isCheckpointDue() || mayReturnSpace())
+                && (snapshotFailure == null || System.nanoTime() - failedAt > RETRY_NANOS);
+    }
+
+    /** Deleted data keeps its space until the next snapshot, and on a full disk no further commands make one due. */
+    private boolean mayReturnSpace() {
+        long pause = RECLAIM_NANOS * (1 + heapStateBytes / RECLAIM_BYTES_PER_SECOND);
+        return room.refusal() != null
+                && (space().fileBytes() > heapStateBytes || room.reserve().isOpen())
+                && !postponesSnapshots()
+                && System.nanoTime() - storedAt > pause;
     }
 
     private boolean isFull() {
@@ -173,6 +244,19 @@ public final class Checkpoints implements ReplicaTables, MemberTables.Owner {
                 : null;
     }
 
+    /** Whether the open reserve overrides a {@link #refusal}: clearing a map drops its overlay, and may be the only remedy. */
+    public synchronized boolean hasSpaceInOverlay() {
+        DiskReserve reserve = room.reserve();
+        if (!reserve.isOpen() || room.refusal() == null) {
+            return false;
+        }
+        if (blockedSequence != reserve.sequence()) {
+            blockedSequence = reserve.sequence();
+            overlayWhenBlocked = tables.overlayBytes();
+        }
+        return tables.overlayBytes() <= overlayWhenBlocked + room.tolerance();
+    }
+
     /** Whether another member should lead. True only at intervals, because the others may have the same problem. For one thread. */
     public boolean isHandOverDue() {
         long now = System.nanoTime();
@@ -186,7 +270,7 @@ public final class Checkpoints implements ReplicaTables, MemberTables.Owner {
     @Override
     public boolean acceptsCommands(long backlog) {
         return isFull()
-                ? backlog <= MAX_BACKLOG_WHILE_FULL && obstacle() == null
+                ? backlog <= MAX_BACKLOG_WHILE_FULL && (obstacle() == null || hasSpaceInOverlay())
                 : backlog <= MAX_BACKLOG || storedBytes() == 0;
     }
 
@@ -223,10 +307,29 @@ public final class Checkpoints implements ReplicaTables, MemberTables.Owner {
         return format.current() >= FormatLevel.STORED_STATE;
     }
 
-    /** Snapshots and merges call this as they write, so it also shows their progress. */
+    /** Snapshots and loads call this as they write, so it also shows their progress. */
     @Override
     public void check() throws IOException {
         room.checkForSnapshot();
+        progressAt = System.nanoTime();
+    }
+
+    @Override
+    public void checkMerge() throws IOException {
+        long stored = storedBytes();
+        if (room.tablesMayGrow(space().freeBytes())) {
+            storedWhenFull = -1;
+        } else if (storedWhenFull < 0) {
+            storedWhenFull = stored;
+        } else if (stored > storedWhenFull + room.tolerance()) {
+            throw room.tooLittle();
+        }
+        checkDeletion();
+    }
+
+    @Override
+    public void checkDeletion() throws IOException {
+        room.checkForDeletion();
         progressAt = System.nanoTime();
     }
 

@@ -4,6 +4,7 @@ import io.raftify.member.consensus.Membership;
 import io.raftify.member.consensus.PeerMessage;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.storage.MemberStore;
+import io.raftify.storage.table.BlockFile;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -28,6 +29,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>When it gets short because of the log, a snapshot is due, and with it the log becomes shorter.
  *
+ * <p>Free pages of the table file stand in for up to half of what is kept free; the log and snapshots need the rest. While the
+ * {@link DiskReserve} is open, the commands that it admits and their snapshots may use all but the last part.
+ *
  * <p>It is measured, not reserved: what others write between two looks can still fill it.
  */
 public final class DiskRoom implements SnapshotSchedule.Room {
@@ -45,7 +49,29 @@ public final class DiskRoom implements SnapshotSchedule.Room {
 
     private static final long WARNED_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    /** Snapshots and compactions take space for a moment, so chosen commands wait this long before they are rejected. */
+    private static final long USED_UP_AFTER_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** What a snapshot writes between two checks. */
+    private static final long LEAST_BYTES = 1 << 20;
+
+    private static final String WAY_OUT = "Free or add space, or let the commands that delete data run with"
+            + " 'raftify reserve COMMAND...' (docs/full-disk.md)";
+
+    /** The member's tables. Called by the thread that measures. */
+    interface Tables {
+
+        BlockFile.Space space();
+
+        /** How much more must be free, so that the next snapshot fits and leaves so many bytes; 0 if it does. */
+        long missingForSnapshot(long free, long kept);
+
+        void measured(long free);
+    }
+
     private final String self;
+    private final DiskReserve diskReserve;
+    private volatile @Nullable Tables tables;
     /** Null if nothing is measured. */
     private final @Nullable Path directory;
 
@@ -62,6 +88,16 @@ public final class DiskRoom implements SnapshotSchedule.Room {
 
     /** Like {@link #left}, plus what the log can reuse within its own files. */
     private volatile long leftForLog = Long.MAX_VALUE;
+
+    /** What the log may take while the reserve is open. */
+    private volatile long leftInReserve = Long.MAX_VALUE;
+
+    private volatile long reserveLeftAt = System.nanoTime();
+
+    /** What is kept free, less the share of the table file's free pages. */
+    private volatile long kept;
+
+    private volatile boolean logRetained;
 
     /** Bytes of commands since the last look. */
     private final AtomicLong taken = new AtomicLong();
@@ -86,18 +122,45 @@ public final class DiskRoom implements SnapshotSchedule.Room {
         this.peersShortOfRoom = peersShortOfRoom;
         this.store = store;
         this.reserve = settings.minFreeSpace();
+        this.kept = reserve;
+        this.diskReserve = new DiskReserve(self);
+    }
+
+    void attach(Tables attached) {
+        tables = attached;
+    }
+
+    public DiskReserve reserve() {
+        return diskReserve;
     }
 
     /** Measures; to be called some times a second, by one thread. May block while the disk hangs. */
     public void look() {
         taken.set(0);
         long free = free();
-        left = free - reserve;
+        Tables attached = tables;
+        BlockFile.Space table = attached == null ? BlockFile.Space.NONE : attached.space();
+        long needed = reserve - Math.min(table.freeBytes(), reserve / 2);
+        kept = needed;
+        left = free - needed;
         // Snapshots cannot use the store's free pages, and without snapshots the log is never truncated.
         long forLog = free >= leastForSnapshots() && free < ENDLESS ? free + store.reusableBytes() : free;
-        leftForLog = forLog - reserve;
+        leftForLog = forLog - needed;
+        leftInReserve = forLog - Math.max(reserve / 8, lastPart() + reserve / 32);
+        if (leftInReserve > 0) {
+            reserveLeftAt = System.nanoTime();
+        }
+        long missing = forLog < needed ? needed - free : 0;
+        if (attached != null && free < ENDLESS) {
+            attached.measured(free);
+            if (table.fileBytes() > 0) {
+                // Nor can the tables use those pages, and no row is deleted from their file without a snapshot.
+                missing = Math.max(missing, reserve / 8 * 3 - table.freeBytes() - free);
+                missing = Math.max(missing, attached.missingForSnapshot(free, needed / 2));
+            }
+        }
         Shortage before = shortage;
-        if (forLog >= reserve) {
+        if (missing == 0) {
             takenByLog = false;
             if (before != null) {
                 shortage = null;
@@ -108,8 +171,8 @@ public final class DiskRoom implements SnapshotSchedule.Room {
             }
             return;
         }
-        String reason = "only " + mebibytes(free) + " MiB are free for " + directory + ", and " + mebibytes(reserve)
-                + " MiB are to stay free";
+        String reason = "only " + mebibytes(free) + " MiB are free for " + directory + ", and "
+                + mebibytes(free + missing) + " MiB are to stay free";
         long now = System.nanoTime();
         warned &= before != null;
         // A disk that others keep nearly full has room and none by turns, as the log is cut and grows.
@@ -118,13 +181,14 @@ public final class DiskRoom implements SnapshotSchedule.Room {
             warnedAt = now;
             log.warn(
                     "Member {} takes no more commands: {}. It leaves leadership to others. Below half of that space, it"
-                            + " stops storing entries and falls behind, so its queries fail. Free or add space, which needs no"
-                            + " restart, or lower raftify.storage.min-free-space.",
+                            + " stops storing entries and falls behind, so its queries fail. {}. Neither needs a restart;"
+                            + " lowering raftify.storage.min-free-space does.",
                     self,
-                    reason);
+                    reason,
+                    WAY_OUT);
         }
         long since = before == null ? now : before.since;
-        shortage = new Shortage(reason, forLog < reserve / 2, since);
+        shortage = new Shortage(reason, forLog < needed / 2, since);
         takenByLog = free >= leastForSnapshots() && store.status().sizeBytes() > reserve / 8;
     }
 
@@ -134,7 +198,24 @@ public final class DiskRoom implements SnapshotSchedule.Room {
      */
     public boolean fits(int bytes) {
         long before = leftForLog;
-        return before > Long.MAX_VALUE / 2 || 2 * taken.addAndGet(bytes) <= before + reserve / 2;
+        return before > Long.MAX_VALUE / 2 || 2 * taken.addAndGet(bytes) <= before + kept / 2;
+    }
+
+    /** Like {@link #fits}, for a command that the open reserve admits. */
+    public boolean fitsReserve(int bytes) {
+        return 2 * taken.addAndGet(bytes) <= leftInReserve;
+    }
+
+    /** Why not even the commands that the reserve admits are taken, as a clause; null unless that has lasted. */
+    public @Nullable String refusalOfReserve() {
+        return leftInReserve <= 0 && System.nanoTime() - reserveLeftAt > USED_UP_AFTER_NANOS
+                ? "the disk reserve of member " + self + " is used up. Free or add space (docs/full-disk.md)"
+                : null;
+    }
+
+    /** Adds what an operator can do to the reason for a {@link io.raftify.node.DiskFullException}. */
+    public String withWayOut(String reason) {
+        return reason + (diskReserve.isOpen() ? "; the reserve is open, but not for this command. " : ". ") + WAY_OUT;
     }
 
     /** Whether another member should lead, since it has room, and this one has had none for some time. */
@@ -173,7 +254,17 @@ public final class DiskRoom implements SnapshotSchedule.Room {
 
     /** Less than what a follower leaves when it takes no more entries: a snapshot is how the log gets shorter. */
     private long leastForSnapshots() {
-        return reserve / 4;
+        return diskReserve.isOpen() ? lastPart() : Math.max(kept / 4, lastPart());
+    }
+
+    /** Left to terms, votes and what is in flight, also while the reserve is open. */
+    private long lastPart() {
+        return Math.min(reserve / 4, Math.max(reserve / 16, LEAST_BYTES));
+    }
+
+    /** Whether a peer that is about to catch up needs the log, so that a shortage must not compact it now. */
+    public void logRetained(boolean retained) {
+        logRetained = retained;
     }
 
     @Override
@@ -183,7 +274,7 @@ public final class DiskRoom implements SnapshotSchedule.Room {
 
     @Override
     public boolean isTakenByLog() {
-        return takenByLog;
+        return takenByLog && !logRetained;
     }
 
     private static long mebibytes(long bytes) {
@@ -217,10 +308,11 @@ public final class DiskRoom implements SnapshotSchedule.Room {
         if (now == null) {
             return null;
         }
+        boolean severe = now.severe && !(diskReserve.isOpen() && leftInReserve > 0);
         boolean refused = switch (request.kind()) {
             case TAKE_OVER -> true;
-            case INSTALL_SNAPSHOT -> now.severe;
-            case APPEND -> now.severe && request.bringsCommands();
+            case INSTALL_SNAPSHOT -> severe;
+            case APPEND -> severe && request.bringsCommands();
             case PRE_VOTE, VOTE, SNAPSHOT_PART -> false;
         };
         return refused ? now.reason : null;
@@ -240,7 +332,7 @@ public final class DiskRoom implements SnapshotSchedule.Room {
 
     void checkForTables(long bytes) throws IOException {
         long free = free();
-        if (free - leastForSnapshots() < bytes) {
+        if (free - Math.max(kept / 4, lastPart()) < bytes) {
             throw new IOException("Installing the snapshot needs another " + mebibytes(bytes) + " MiB, but only "
                     + mebibytes(free) + " MiB are free for " + directory + ". Free or add space.");
         }
@@ -248,10 +340,32 @@ public final class DiskRoom implements SnapshotSchedule.Room {
 
     /** Asked between the parts of a snapshot. */
     void checkForSnapshot() throws IOException {
-        long free = free();
-        if (free < leastForSnapshots()) {
-            throw new IOException("Only " + mebibytes(free) + " MiB are free for " + directory
-                    + ", and the last of them are kept for the log. Free or add space.");
+        requireFree(leastForSnapshots());
+    }
+
+    /** Asked before a transaction that does not add to the rows in the table file, and so reuses its pages. */
+    void checkForDeletion() throws IOException {
+        requireFree(lastPart());
+    }
+
+    /** Whether the rows in the table file may grow. They leave room for the commands and snapshots that would delete them. */
+    boolean tablesMayGrow(long freePageBytes) {
+        return free() >= reserve / 4 - freePageBytes;
+    }
+
+    /** What may be added to the tables, or to their overlay, where nothing should be. Deleting also writes a few rows. */
+    long tolerance() {
+        return reserve / 64;
+    }
+
+    private void requireFree(long bytes) throws IOException {
+        if (free() < bytes) {
+            throw tooLittle();
         }
+    }
+
+    IOException tooLittle() {
+        return new IOException("Only " + mebibytes(free()) + " MiB are free for " + directory
+                + ", and the last of them are kept for the log. Free or add space.");
     }
 }

@@ -175,6 +175,11 @@ public final class Calls {
         CompletableFuture<byte[]> unused = resolve(nobodys, Duration.ofSeconds(1));
     }
 
+    /** Like {@link #appendNothing}, but in this member's session, so that many of them displace no other session. */
+    CompletableFuture<byte[]> appendEmpty() {
+        return begin(new Call(Entry.newBuilder(), 0, false, PATIENCE_WITH_QUESTIONS));
+    }
+
     private CompletableFuture<byte[]> begin(Call call) {
         String refusal = failStop.refusal();
         if (refusal != null) {

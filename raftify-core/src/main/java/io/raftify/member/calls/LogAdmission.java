@@ -8,6 +8,7 @@ import io.raftify.member.consensus.Consensus;
 import io.raftify.member.consensus.Outcome;
 import io.raftify.member.peers.ClusterTime;
 import io.raftify.node.Role;
+import io.raftify.node.StateMachine;
 import java.util.function.Consumer;
 
 /** Decides on the leader whether an entry may enter the log, and stamps it with the time and format level. */
@@ -17,6 +18,7 @@ final class LogAdmission implements Calls.Leader {
     private final Parking parking;
     private final DiskRoom room;
     private final Checkpoints checkpoints;
+    private final StateMachine stateMachine;
     private final Consensus consensus;
     private final ClusterTime time;
     private final FormatUpgrade format;
@@ -26,6 +28,7 @@ final class LogAdmission implements Calls.Leader {
         this.parking = apply.parking();
         this.room = apply.room();
         this.checkpoints = apply.applier().checkpoints();
+        this.stateMachine = apply.applier().state().stateMachine();
         this.consensus = consensus;
         this.time = time;
         this.format = format;
@@ -38,19 +41,29 @@ final class LogAdmission implements Calls.Leader {
         String tooFewHaveRoom = room.refusalOfAll();
         String shortOfRoom = room.refusal();
         String overlayFull = checkpoints.refusal();
+        boolean chosen = (tooFewHaveRoom != null || shortOfRoom != null)
+                && room.reserve().admits(entry, stateMachine);
+        String usedUp = chosen && tooFewHaveRoom != null ? room.refusalOfReserve() : null;
         if (parked != null) {
             ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, parked));
-        } else if (tooFewHaveRoom != null) {
-            ended.accept(Outcome.of(Outcome.Kind.DISK_FULL, tooFewHaveRoom));
-        } else if (shortOfRoom != null) {
+        } else if (usedUp != null) {
+            ended.accept(Outcome.of(Outcome.Kind.DISK_FULL, usedUp));
+        } else if (tooFewHaveRoom != null && !chosen) {
+            ended.accept(Outcome.of(Outcome.Kind.DISK_FULL, room.withWayOut(tooFewHaveRoom)));
+        } else if (shortOfRoom != null && !chosen) {
             // Others have room, and one of them takes over.
             ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, shortOfRoom));
         } else if (consensus.role() != Role.LEADER) {
             // The engine would say so as well, but in the same words as of a command that it has appended.
             ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, "member " + self + " does not lead"));
-        } else if (overlayFull != null) {
+        } else if (overlayFull != null && !chosen) {
             ended.accept(Outcome.of(Outcome.Kind.OVERLOADED, overlayFull));
-        } else if (!room.fits(entry.length)) {
+        } else if (overlayFull != null && !checkpoints.hasSpaceInOverlay()) {
+            ended.accept(Outcome.of(
+                    Outcome.Kind.DISK_FULL,
+                    overlayFull + ". Free or add space, or run 'raftify reserve' again, only for a command that"
+                            + " clears a map (docs/full-disk.md)"));
+        } else if (!(chosen ? room.fitsReserve(entry.length) : room.fits(entry.length))) {
             ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, "the room on the disk is being measured"));
         } else {
             byte[] leveled = format.stamp(entry);

@@ -34,6 +34,9 @@ public final class LogRetention {
 
     private static final long MIN_RETAINED_BYTES = 64 << 20;
 
+    /** On a full disk, the log is kept for a peer that lags by at most one to two times this. */
+    private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     private final PeerWatch peers;
     private final Consensus consensus;
     private final MemberStore store;
@@ -44,6 +47,9 @@ public final class LogRetention {
     private final Map<String, Lag> lags = new HashMap<>();
     private SnapshotSchedule.Position transfersBegan;
     private long postponedAfter;
+    private long recentIndex;
+    private long sampledIndex;
+    private long sampledAt = System.nanoTime();
     private long tablesFetchedAt = System.nanoTime() - ACTIVE_NANOS;
 
     LogRetention(
@@ -109,7 +115,9 @@ public final class LogRetention {
             }
         });
         schedule.postpone(!waiting.isEmpty());
-        long retained = oldestNeeded(own, receiving);
+        long nearby = oldestOfNearbyPeers(own);
+        room.logRetained(nearby < own.lastIndex());
+        long retained = Math.min(nearby, oldestNeeded(own, receiving));
         consensus.retainLog(retained);
         if (waiting.isEmpty()) {
             postponedAfter = 0;
@@ -128,6 +136,29 @@ public final class LogRetention {
     /** The engine needs the term of the peer's last entry. Just before the log, it has that only until it learns of a later snapshot. */
     private static boolean isCompacted(long lastOfPeer, Consensus.State own, long retained) {
         return own.firstIndex() > lastOfPeer + (retained <= lastOfPeer ? 1 : 0);
+    }
+
+    /** When the log is compacted for lack of space, a peer's disk is likely as full, and has no space to install the tables. */
+    private long oldestOfNearbyPeers(Consensus.State own) {
+        if (System.nanoTime() - sampledAt > RECENT_NANOS) {
+            sampledAt = System.nanoTime();
+            recentIndex = sampledIndex;
+            sampledIndex = own.lastIndex();
+        }
+        long oldest = Long.MAX_VALUE;
+        long stored = tables.storedBytes();
+        long logBytes = stored == 0 ? 0 : store.status().sizeBytes();
+        if (stored > logBytes / 2 && logBytes > room.left()) {
+            for (String peer : own.members().all()) {
+                MemberReport report = peers.report(peer);
+                if (report != null
+                        && peers.isHeard(peer)
+                        && report.getLastIndex() >= Math.max(recentIndex, own.firstIndex() - 1)) {
+                    oldest = Math.min(oldest, report.getLastIndex());
+                }
+            }
+        }
+        return oldest;
     }
 
     /** The log is retained while it is cheaper to send than the tables, and longer for a peer that is already receiving them. */

@@ -35,8 +35,15 @@ public record PeerParts(
                 self, clock, () -> members.now().voters(), apply.applier().state()::logTime);
         ClockWarnings clockWarnings = new ClockWarnings(self, time);
         IncompatiblePeers incompatible = new IncompatiblePeers(self);
-        PeerWatch watch =
-                new PeerWatch(self, members, context.transport(), identity, announcements, time, incompatible);
+        PeerWatch watch = new PeerWatch(
+                self,
+                members,
+                context.transport(),
+                identity,
+                announcements,
+                time,
+                incompatible,
+                apply.room().reserve()::describe);
         ApplyBacklog backlog = new ApplyBacklog(self, watch);
         LogRetention retention = new LogRetention(
                 watch,

@@ -21,6 +21,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +46,7 @@ public final class PeerWatch {
     private final Announcements announcements;
     private final ClusterTime time;
     private final IncompatiblePeers incompatible;
+    private final Consumer<MemberQuery.Builder> reserve;
     private final Map<String, Heard> reports = new ConcurrentHashMap<>();
     private final Map<String, PeerRefusal> refusals = new ConcurrentHashMap<>();
 
@@ -55,7 +57,8 @@ public final class PeerWatch {
             DiskIdentity diskIdentity,
             Announcements announcements,
             ClusterTime time,
-            IncompatiblePeers incompatible) {
+            IncompatiblePeers incompatible,
+            Consumer<MemberQuery.Builder> reserve) {
         this.self = self;
         this.members = members;
         this.transport = transport;
@@ -63,6 +66,7 @@ public final class PeerWatch {
         this.announcements = announcements;
         this.time = time;
         this.incompatible = incompatible;
+        this.reserve = reserve;
     }
 
     /**
@@ -78,6 +82,11 @@ public final class PeerWatch {
         }
     }
 
+    /** Queries all connected members now, and completes when each has answered or timed out. */
+    public CompletableFuture<Void> refreshAll() {
+        return CompletableFuture.allOf(members.met().stream().map(this::refresh).toArray(CompletableFuture<?>[]::new));
+    }
+
     /** Requests a report, and completes with whether {@link #report} has a new one. */
     public CompletableFuture<Boolean> refresh(String peer) {
         if (!transport.connected(peer)) {
@@ -86,6 +95,7 @@ public final class PeerWatch {
         CompletableFuture<Boolean> refreshed = new CompletableFuture<>();
         MemberQuery.Builder query = members.describe(diskIdentity.query());
         announcements.ask(peer, query);
+        reserve.accept(query);
         ByteString payload = query.build().toByteString();
         long requestedAt = time.requestTime();
         transport.call(peer, MemberCall.REPORT, payload, PERIOD, (answer, failure) -> {

@@ -8,6 +8,7 @@ import io.raftify.member.apply.Snapshots;
 import io.raftify.member.calls.CallParts;
 import io.raftify.member.calls.Calls;
 import io.raftify.member.calls.FormatUpgrade;
+import io.raftify.member.calls.KeyCleanup;
 import io.raftify.member.calls.Proposals;
 import io.raftify.member.calls.Reads;
 import io.raftify.member.common.FailStop;
@@ -99,6 +100,7 @@ public final class RunningMember implements Replica, PeerRules {
     private final PeerParts peers;
     private final KeyRetentionWatch keys;
     private final CallParts calls;
+    private final KeyCleanup keyCleanup;
     private final ChangeParts changes;
     private final RecoveryParts recovery;
     private final CompactionParts compaction;
@@ -134,6 +136,7 @@ public final class RunningMember implements Replica, PeerRules {
         this.peers = PeerParts.create(context, consensus, apply, members, announcements, setup.clock());
         this.keys = new KeyRetentionWatch(self, applier.state()::keys, peers.time()::millis);
         this.calls = CallParts.create(context, consensus, apply, peers, formatLimit);
+        this.keyCleanup = new KeyCleanup(apply.room(), keys, calls.commands());
         this.changes = ChangeParts.create(context, consensus, peers, calls);
         this.recovery = RecoveryParts.create(context, consensus, apply, snapshots, peers, calls.commands());
         this.compaction = CompactionParts.create(context, consensus, apply, snapshots, peers, calls, keys::retention);
@@ -272,6 +275,9 @@ public final class RunningMember implements Replica, PeerRules {
             recovery.renewal().check(applier.snapshotIndex(), applier.appliedIndex());
             recovery.backups().replaceDamagedSnapshot();
             snapshots.look();
+            if (consensus.role() == Role.LEADER) {
+                keyCleanup.check();
+            }
             if (withFiles && !apply.directory().temporary()) {
                 checkFiles();
             }
@@ -315,6 +321,7 @@ public final class RunningMember implements Replica, PeerRules {
 
     private MemberReport.Builder report(String peer, MemberQuery query) {
         members.queried(peer, query);
+        apply.room().reserve().queried(query);
         MemberReport.Builder report =
                 view.report().setSupportedFormatLevel(calls.format().offered());
         announcements.asked(peer, query, report);
@@ -329,6 +336,7 @@ public final class RunningMember implements Replica, PeerRules {
             warnings.put("diverged", divergence);
         }
         warnings.compute("checkFailing", (name, none) -> apply.room().warning());
+        warnings.compute("reserveOpen", (name, none) -> apply.room().reserve().warning());
         warnings.compute("certificateNotRenewed", (name, none) -> transport.certificateWarning());
         return warnings;
     }
@@ -448,6 +456,11 @@ public final class RunningMember implements Replica, PeerRules {
 
     public CompletableFuture<CompactionReport> compact(long index, Duration timeout) {
         return compaction.cluster().compact(index, timeout);
+    }
+
+    public CompletableFuture<Void> openDiskReserve(Set<String> commands, Duration duration) {
+        apply.room().reserve().open(commands, duration, peers.time().millis());
+        return peers.watch().refreshAll();
     }
 
     private void membersChanged(Membership before, Membership now) {

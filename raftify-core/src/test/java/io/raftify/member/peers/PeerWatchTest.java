@@ -53,7 +53,8 @@ class PeerWatchTest {
             introductions,
             new Announcements(peer -> {}),
             new ClusterTime("n1", MemberClock.SYSTEM, settings.peers()::keySet, () -> 0),
-            new IncompatiblePeers("n1"));
+            new IncompatiblePeers("n1"),
+            query -> {});
 
     private static MemberReport inTerm(long term) {
         return MemberReport.newBuilder()

@@ -130,6 +130,12 @@ final class LmdbBlockFile implements BlockFile {
         return space;
     }
 
+    /** Pages may be half full, and free pages may be too scattered for large blocks. */
+    @Override
+    public long writableBytes() {
+        return platform.usableSpace(file) / 8;
+    }
+
     private void measure() {
         Stat stat = env.stat();
         EnvInfo info = env.info();

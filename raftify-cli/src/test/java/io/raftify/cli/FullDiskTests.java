@@ -1,0 +1,197 @@
+package io.raftify.cli;
+
+import static io.raftify.cli.FullDiskCluster.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftify.cli.FullDiskCluster.Orders;
+import io.raftify.node.DiskFullException;
+import io.raftify.node.OutcomeUnknownException;
+import io.raftify.node.ProposalRejectedException;
+import io.raftify.node.RaftNode;
+import io.raftify.replication.PendingTimers;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The steps of docs/full-disk.md. Skipped without the right to mount small file systems. */
+@NullMarked
+@Tag("slow")
+@EnabledOnOs(OS.LINUX)
+class FullDiskTests {
+
+    private static final String TEXT = "x".repeat(1_000);
+    private static final String SMALL_RESERVE = "raftify.storage.min-free-space=8MB";
+
+    private final FullDiskCluster cluster = new FullDiskCluster();
+
+    @TempDir
+    Path root;
+
+    @AfterEach
+    void stop() throws Exception {
+        cluster.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1,file,32,8", "1,lmdb,32,8", "1,rocksdb,128,64", "3,file,32,8", "3,lmdb,96,64"})
+    void clearingAMapEndsTheShortage(int members, String store, int diskMegabytes, int reserveMegabytes)
+            throws Exception {
+        cluster.start(
+                root,
+                members,
+                diskMegabytes,
+                "raftify.storage.type=" + store,
+                "raftify.storage.min-free-space=" + reserveMegabytes + "MB");
+        DiskFullException full = cluster.fill(FullDiskTests::add);
+        assertThatThrownBy(cluster.orders()::clear).isInstanceOf(DiskFullException.class);
+        assertThat(full).hasMessageContaining("raftify reserve");
+        int stored = cluster.orders().size();
+
+        cluster.restart("n1");
+        assertThat(cluster.orders().size()).isEqualTo(stored);
+        cluster.fill(FullDiskTests::add);
+        cluster.member("n" + members).succeeds("reserve", "orders.clear");
+        assertThatThrownBy(() -> add(cluster.orders())).isInstanceOf(DiskFullException.class);
+        cluster.orders().clear();
+
+        cluster.awaitSpaceOnAll();
+        cluster.member("n1").succeeds("reserve", "--close");
+        assertThat(cluster.orders().size()).isOne();
+        cluster.fill(FullDiskTests::add);
+        assertThat(cluster.orders().size()).isGreaterThan(stored / 2);
+    }
+
+    @Test
+    void freePagesCountAfterARestart() throws Exception {
+        cluster.start(root, 1, 32, SMALL_RESERVE);
+        cluster.fill(FullDiskTests::add);
+
+        cluster.restart("n1", "--raftify.storage.min-free-space=4MB");
+        cluster.orders().clear();
+        cluster.restart("n1");
+
+        cluster.awaitSpaceOnAll();
+        add(cluster.orders());
+        assertThat(cluster.orders().size()).isEqualTo(51);
+    }
+
+    @Test
+    void deletionsThatExceedTheReserveRunInSteps() throws Exception {
+        cluster.start(root, 3, 24, SMALL_RESERVE);
+        cluster.fill(orders -> orders.add(2_000, "small"));
+        int stored = cluster.orders().size();
+        // The deletions cannot end this shortage before many of them are merged.
+        for (String name : List.of("n1", "n2", "n3")) {
+            cluster.disk(name).leave(3 << 20);
+        }
+
+        cluster.member("n2").succeeds("reserve", "orders.thin");
+        for (long next = 0; next < stored; next += 500) {
+            long from = next;
+            retry(() -> cluster.orders().thin(from, 500));
+        }
+
+        assertThat(cluster.orders().size()).isEqualTo(stored / 10);
+        for (String name : List.of("n1", "n2", "n3")) {
+            cluster.disk(name).makeRoom();
+        }
+        cluster.awaitSpaceOnAll();
+    }
+
+    @Test
+    void choosingACommandThatAddsDataNeitherFillsTheDiskNorBlocksTheWayOut() throws Exception {
+        cluster.start(root, 1, 48, "raftify.storage.min-free-space=32MB");
+        cluster.fill(FullDiskTests::add);
+        int stored = cluster.orders().size();
+
+        cluster.member("n1").succeeds("reserve", "orders.add");
+        assertThat(cluster.fill(FullDiskTests::add)).hasMessageContaining("raftify reserve");
+        assertThat(cluster.orders().size()).isGreaterThan(stored);
+        assertThat(cluster.disk("n1").free()).isGreaterThan(1 << 20);
+
+        cluster.member("n1").succeeds("reserve", "orders.clear");
+        cluster.orders().clear();
+        cluster.awaitSpaceOnAll();
+    }
+
+    @Test
+    void spaceForASnapshotOfALargeHeapStateIsKept() throws Exception {
+        cluster.start(root, 1, 64, SMALL_RESERVE);
+        cluster.orders().growHeap(10 << 20);
+        node().snapshot().get();
+        cluster.fill(FullDiskTests::add);
+
+        cluster.member("n1").succeeds("reserve", "orders.clear");
+        cluster.orders().clear();
+
+        cluster.awaitSpaceOnAll();
+        assertThat(node().tableSpace())
+                .satisfies(space ->
+                        assertThat(space.fileBytes() - space.freeBytes()).isLessThan(20 << 20));
+    }
+
+    @Test
+    void effectsCompleteAndChosenTimersFire() throws Exception {
+        cluster.start(root, 1, 32, SMALL_RESERVE);
+        cluster.fill(FullDiskTests::add);
+        cluster.disk("n1").leave(5 << 20);
+        PendingTimers pending = cluster.member("n1").context().getBean(PendingTimers.class);
+        cluster.member("n1").succeeds("reserve", "orders.plan");
+        cluster.orders().plan(null);
+        cluster.member("n1").succeeds("reserve", "--close");
+
+        eventually().during(Duration.ofSeconds(2)).until(() -> cluster.mailer().sent() == 1);
+        cluster.member("n1").succeeds("reserve");
+        eventually().until(() -> pending.task("orders.mail").pending() == 0);
+        assertThat(pending.task("orders.expire").pending()).isOne();
+        cluster.member("n1").succeeds("reserve", "orders.expire");
+
+        eventually().until(() -> cluster.orders().size() == 0);
+        cluster.awaitSpaceOnAll();
+        assertThat(cluster.mailer().sent()).isOne();
+    }
+
+    @Test
+    void idempotencyKeysExpireWithoutCommands() throws Exception {
+        cluster.start(root, 1, 20, SMALL_RESERVE);
+        cluster.fill(orders -> orders.echo(UUID.randomUUID().toString(), TEXT.repeat(10)));
+        cluster.disk("n1").leave(5 << 20);
+        WebMember member = cluster.member("n1");
+        eventually().until(() -> node().status().storage().full() != null);
+        assertThat(member.run("keys", "--retention=1s", "--minimum=0s").err()).contains("raftify reserve");
+
+        member.succeeds("reserve");
+        member.succeeds("keys", "--retention=1s", "--minimum=0s");
+
+        cluster.awaitSpaceOnAll();
+        add(cluster.orders());
+    }
+
+    private RaftNode node() {
+        return cluster.nodes().get(0);
+    }
+
+    private static void add(Orders orders) {
+        orders.add(50, TEXT);
+    }
+
+    /** For a command that may be repeated. A leadership transfer can interrupt it. */
+    private static void retry(Runnable command) {
+        eventually()
+                .pollDelay(Duration.ZERO)
+                .ignoreExceptionsMatching(failure -> failure instanceof OutcomeUnknownException
+                        || (failure instanceof ProposalRejectedException && !(failure instanceof DiskFullException)))
+                .untilAsserted(command::run);
+    }
+}
