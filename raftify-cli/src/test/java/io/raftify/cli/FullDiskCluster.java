@@ -185,8 +185,9 @@ final class FullDiskCluster {
         }
 
         @ReplicatedCommand("orders.growHeap")
-        public void growHeap(int bytes) {
+        public int growHeap(int bytes) {
             heap += "h".repeat(bytes);
+            return heap.length();
         }
 
         @ReplicatedCommand("orders.plan")

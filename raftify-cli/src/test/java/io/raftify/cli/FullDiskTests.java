@@ -44,7 +44,7 @@ class FullDiskTests {
     }
 
     @ParameterizedTest
-    @CsvSource({"1,file,32,8", "1,lmdb,32,8", "1,rocksdb,128,64", "3,file,32,8", "3,lmdb,96,64"})
+    @CsvSource({"1,file,96,64", "1,lmdb,36,8", "1,rocksdb,128,64", "3,file,36,8", "3,lmdb,96,64"})
     void clearingAMapEndsTheShortage(int members, String store, int diskMegabytes, int reserveMegabytes)
             throws Exception {
         cluster.start(
@@ -68,6 +68,7 @@ class FullDiskTests {
         cluster.awaitSpaceOnAll();
         cluster.member("n1").succeeds("reserve", "--close");
         assertThat(cluster.orders().size()).isOne();
+        eventually().until(() -> cluster.nodes().stream().allMatch(node -> node.tableSpace().fileBytes() < 1 << 20));
         cluster.fill(FullDiskTests::add);
         assertThat(cluster.orders().size()).isGreaterThan(stored / 2);
     }

@@ -164,6 +164,11 @@ public final class Checkpoints implements ReplicaTables, MemberTables.Owner, Dis
     }
 
     @Override
+    public boolean holdsOldFile() {
+        return tables.compactor().holdsOldFile();
+    }
+
+    @Override
     public long missingForSnapshot(long free, long kept) {
         long size = heapStateBytes;
         if (free >= size + kept || space().fileBytes() < size) {

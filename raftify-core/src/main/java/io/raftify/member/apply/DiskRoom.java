@@ -63,6 +63,9 @@ public final class DiskRoom implements SnapshotSchedule.Room {
 
         BlockFile.Space space();
 
+        /** Whether a file that was compacted is about to be deleted. */
+        boolean holdsOldFile();
+
         /** How much more must be free, so that the next snapshot fits and leaves so many bytes; 0 if it does. */
         long missingForSnapshot(long free, long kept);
 
@@ -140,13 +143,14 @@ public final class DiskRoom implements SnapshotSchedule.Room {
         long free = free();
         Tables attached = tables;
         BlockFile.Space table = attached == null ? BlockFile.Space.NONE : attached.space();
-        long needed = reserve - Math.min(table.freeBytes(), reserve / 2);
+        long freePages = attached != null && attached.holdsOldFile() ? reserve : table.freeBytes();
+        long needed = reserve - Math.min(freePages, reserve / 2);
         kept = needed;
         left = free - needed;
         // Snapshots cannot use the store's free pages, and without snapshots the log is never truncated.
         long forLog = free >= leastForSnapshots() && free < ENDLESS ? free + store.reusableBytes() : free;
         leftForLog = forLog - needed;
-        leftInReserve = forLog - Math.max(reserve / 8, lastPart() + reserve / 32);
+        leftInReserve = forLog - leastForChosenCommands();
         if (leftInReserve > 0) {
             reserveLeftAt = System.nanoTime();
         }
@@ -155,7 +159,7 @@ public final class DiskRoom implements SnapshotSchedule.Room {
             attached.measured(free);
             if (table.fileBytes() > 0) {
                 // Nor can the tables use those pages, and no row is deleted from their file without a snapshot.
-                missing = Math.max(missing, reserve / 8 * 3 - table.freeBytes() - free);
+                missing = Math.max(missing, reserve / 8 * 3 - freePages - free);
                 missing = Math.max(missing, attached.missingForSnapshot(free, needed / 2));
             }
         }
@@ -172,7 +176,7 @@ public final class DiskRoom implements SnapshotSchedule.Room {
             return;
         }
         String reason = "only " + mebibytes(free) + " MiB are free for " + directory + ", and "
-                + mebibytes(free + missing) + " MiB are to stay free";
+                + mebibytes(free + missing + (1 << 20) - 1) + " MiB are to stay free";
         long now = System.nanoTime();
         warned &= before != null;
         // A disk that others keep nearly full has room and none by turns, as the log is cut and grows.
@@ -255,6 +259,15 @@ public final class DiskRoom implements SnapshotSchedule.Room {
     /** Less than what a follower leaves when it takes no more entries: a snapshot is how the log gets shorter. */
     private long leastForSnapshots() {
         return diskReserve.isOpen() ? lastPart() : Math.max(kept / 4, lastPart());
+    }
+
+    private long leastForChosenCommands() {
+        return Math.max(reserve / 8, lastPart() + reserve / 32);
+    }
+
+    /** What a copy of the table file must leave free, so that the entry and the snapshot that end the compaction are accepted. */
+    public long keptFromCompaction() {
+        return diskReserve.isOpen() && shortage != null ? leastForChosenCommands() : kept;
     }
 
     /** Left to terms, votes and what is in flight, also while the reserve is open. */
