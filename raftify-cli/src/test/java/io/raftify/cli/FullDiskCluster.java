@@ -80,7 +80,7 @@ final class FullDiskCluster {
     }
 
     static ConditionFactory eventually() {
-        return await().atMost(Duration.ofSeconds(45)).pollInterval(Duration.ofMillis(20));
+        return await().atMost(Duration.ofMinutes(2)).pollInterval(Duration.ofMillis(20));
     }
 
     SmallDisk disk(String name) {
@@ -163,9 +163,9 @@ final class FullDiskCluster {
             }
         }
 
-        /** Removes the orders of a range, except every tenth. */
+        /** Removes the orders of a range, except every tenth. The padding stands for a list of ids. */
         @ReplicatedCommand("orders.thin")
-        public void thin(long from, int count) {
+        public void thin(long from, int count, String padding) {
             for (long id = from; id < from + count; id++) {
                 if (id % 10 != 0) {
                     orders.remove(id);

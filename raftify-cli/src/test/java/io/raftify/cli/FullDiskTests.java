@@ -68,7 +68,9 @@ class FullDiskTests {
         cluster.awaitSpaceOnAll();
         cluster.member("n1").succeeds("reserve", "--close");
         assertThat(cluster.orders().size()).isOne();
-        eventually().until(() -> cluster.nodes().stream().allMatch(node -> node.tableSpace().fileBytes() < 1 << 20));
+        eventually()
+                .until(() -> cluster.nodes().stream()
+                        .allMatch(node -> node.tableSpace().fileBytes() < 1 << 20));
         cluster.fill(FullDiskTests::add);
         assertThat(cluster.orders().size()).isGreaterThan(stored / 2);
     }
@@ -90,24 +92,29 @@ class FullDiskTests {
     @Test
     void deletionsThatExceedTheReserveRunInSteps() throws Exception {
         cluster.start(root, 3, 24, SMALL_RESERVE);
-        cluster.fill(orders -> orders.add(2_000, "small"));
-        int stored = cluster.orders().size();
-        // The deletions cannot end this shortage before many of them are merged.
+        int stored = 50_000;
+        while (cluster.orders().size() < stored) {
+            cluster.orders().add(2_000, "x".repeat(100));
+        }
+        // Less than half of the reserve, so that followers store entries only while it is open.
         for (String name : List.of("n1", "n2", "n3")) {
-            cluster.disk(name).leave(3 << 20);
+            cluster.disk(name).leave(2 << 20);
         }
 
+        cluster.fill(orders -> orders.thin(0, 0, ""));
         cluster.member("n2").succeeds("reserve", "orders.thin");
         for (long next = 0; next < stored; next += 500) {
             long from = next;
-            retry(() -> cluster.orders().thin(from, 500));
+            retry(() -> cluster.orders().thin(from, 500, TEXT.repeat(100)));
         }
 
         assertThat(cluster.orders().size()).isEqualTo(stored / 10);
-        for (String name : List.of("n1", "n2", "n3")) {
-            cluster.disk(name).makeRoom();
-        }
-        cluster.awaitSpaceOnAll();
+        eventually()
+                .untilAsserted(() -> assertThat(cluster.nodes()).allSatisfy(node -> {
+                    assertThat(node.tableSpace().freeBytes()).isGreaterThan(2 << 20);
+                    assertThat(node.status().appliedIndex())
+                            .isEqualTo(node().status().commitIndex());
+                }));
     }
 
     @Test

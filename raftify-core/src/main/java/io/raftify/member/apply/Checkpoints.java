@@ -153,9 +153,25 @@ public final class Checkpoints implements ReplicaTables, MemberTables.Owner, Dis
     }
 
     @Override
-    public void measured(long free) {
-        freeBytes = free;
+    public long measured(long free) {
+        long size = heapStateBytes;
+        try {
+            boolean matters = size > MIN_BYTES
+                    && space().fileBytes() > size
+                    && free - size < DISK_SHARE * dueBytes(Math.max(leastDueBytes, size));
+            freeBytes = matters ? free - Math.max(0, 2 * size - Math.max(size, snapshotBytes())) : free;
+        } catch (IOException | UncheckedIOException beingReplaced) {
+            log.debug("Member {} cannot measure its snapshots, and keeps the last figure", self, beingReplaced);
+        }
         sizeCheckpoints();
+        return freeBytes;
+    }
+
+    /** Includes the part of a snapshot that is being written. */
+    private long snapshotBytes() throws IOException {
+        try (Stream<Path> files = Files.find(snapshotDirectory, 2, (file, attributes) -> attributes.isRegularFile())) {
+            return files.mapToLong(file -> file.toFile().length()).sum();
+        }
     }
 
     @Override
@@ -166,21 +182,6 @@ public final class Checkpoints implements ReplicaTables, MemberTables.Owner, Dis
     @Override
     public boolean holdsOldFile() {
         return tables.compactor().holdsOldFile();
-    }
-
-    @Override
-    public long missingForSnapshot(long free, long kept) {
-        long size = heapStateBytes;
-        if (free >= size + kept || space().fileBytes() < size) {
-            return 0;
-        }
-        // The directory also holds the part of a snapshot that is being written.
-        try (Stream<Path> files = Files.find(snapshotDirectory, 2, (file, attributes) -> attributes.isRegularFile())) {
-            long written = files.mapToLong(file -> file.toFile().length()).sum();
-            return Math.max(0, 2 * size + kept - Math.max(size, written) - free);
-        } catch (IOException | UncheckedIOException beingReplaced) {
-            return room.refusal() == null ? 0 : size + kept - free;
-        }
     }
 
     /** A snapshot during a merge would write that merge's delta again. */

@@ -66,10 +66,8 @@ public final class DiskRoom implements SnapshotSchedule.Room {
         /** Whether a file that was compacted is about to be deleted. */
         boolean holdsOldFile();
 
-        /** How much more must be free, so that the next snapshot fits and leaves so many bytes; 0 if it does. */
-        long missingForSnapshot(long free, long kept);
-
-        void measured(long free);
+        /** Returns what stays free beside the next snapshot, if rows could not be deleted without one; otherwise all that is free. */
+        long measured(long free);
     }
 
     private final String self;
@@ -156,11 +154,11 @@ public final class DiskRoom implements SnapshotSchedule.Room {
         }
         long missing = forLog < needed ? needed - free : 0;
         if (attached != null && free < ENDLESS) {
-            attached.measured(free);
+            long spare = attached.measured(free);
             if (table.fileBytes() > 0) {
                 // Nor can the tables use those pages, and no row is deleted from their file without a snapshot.
                 missing = Math.max(missing, reserve / 8 * 3 - freePages - free);
-                missing = Math.max(missing, attached.missingForSnapshot(free, needed / 2));
+                missing = Math.max(missing, spare < free ? needed / 2 - spare : 0);
             }
         }
         Shortage before = shortage;
