@@ -42,7 +42,18 @@ class IndexDeclarationTests {
         }
     }
 
-    record AlsoByBuyer(String buyer) {}
+    /** Has an exact equals method of its own, as a Kotlin record does. */
+    record AlsoByBuyer(String buyer) {
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof AlsoByBuyer that && buyer.equals(that.buyer);
+        }
+
+        @Override
+        public int hashCode() {
+            return buyer.hashCode();
+        }
+    }
 
     record ByCents(long cents) {}
 
@@ -93,7 +104,7 @@ class IndexDeclarationTests {
                 Arguments.of(ByDelay.class, "'delay'", "Use a string, number"),
                 Arguments.of(Lowered.class, "assigns 'buyer'", "store that form"),
                 Arguments.of(Defaulted.class, "assigns 'buyer'", "store that form"),
-                Arguments.of(IgnoringCase.class, "own equals", "store that form"));
+                Arguments.of(IgnoringCase.class, "equals", "store that form"));
     }
 
     @ParameterizedTest

@@ -95,10 +95,12 @@ final class IndexComponents {
                     "Remove the assignment. " + fix);
         }
         if (!GeneratedEquals.isIn(index)) {
-            throw rejected(
-                    index,
-                    "it has its own equals method, but entries are found only by identical components",
-                    "Remove equals and hashCode. " + fix);
+            // The Kotlin compiler's method looks handwritten too, so it is tried as that of a key is.
+            try {
+                var unused = new KeyType(ResolvableType.forClass(index));
+            } catch (UnfitMapException unfit) {
+                throw rejected(index, String.valueOf(unfit.getMessage()), "Remove equals and hashCode. " + fix);
+            }
         }
     }
 
