@@ -3,6 +3,7 @@ package io.raftify.replication;
 import io.raftify.replication.call.CallProgress;
 import io.raftify.replication.call.CallRules;
 import io.raftify.replication.json.JsonArguments;
+import io.raftify.replication.json.JsonResults;
 import io.raftify.replication.json.RemoteJson;
 import io.raftify.replication.model.BeanCatalog;
 import io.raftify.replication.model.ReactiveResult;
@@ -31,15 +32,16 @@ public final class JsonCalls {
 
     private final BeanCatalog catalog;
     private final BeanFactory beanFactory;
-    private final JsonMapper json;
+    private final JsonResults results;
     private final JsonArguments reader;
 
     /** @param json reads and writes, but never by types that the JSON names */
     public JsonCalls(ReplicatedBeans beans, BeanFactory beanFactory, JsonMapper json) {
         this.catalog = beans.parts().catalog;
         this.beanFactory = beanFactory;
-        this.json = RemoteJson.mapper(json);
-        this.reader = new JsonArguments(this.json);
+        JsonMapper remote = RemoteJson.mapper(json);
+        this.results = new JsonResults(remote);
+        this.reader = new JsonArguments(remote);
     }
 
     /**
@@ -117,7 +119,7 @@ public final class JsonCalls {
                     ? promise.toCompletableFuture().get()
                     : value;
             CallProgress.markSucceeded();
-            return RemoteJson.escapeSurrogates(json.writeValueAsString(result));
+            return results.write(method, beanClass, result);
         } catch (InvocationTargetException | ExecutionException thrown) {
             ReflectionUtils.rethrowException(thrown.getCause());
             throw thrown;
