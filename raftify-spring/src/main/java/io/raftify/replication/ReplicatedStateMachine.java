@@ -296,7 +296,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
                 committed.index());
         AppliedContext context =
                 new AppliedContext(committed, envelope.getSeed().toByteArray(), effects);
-        return CallerTrace.within(envelope, () -> application.run(command, context));
+        return CallerTrace.within(envelope, () -> application.run(command, context, formatLevel));
     }
 
     /** What the beans begin with here may be an id, a time or a setting of this member, or of a later build. */

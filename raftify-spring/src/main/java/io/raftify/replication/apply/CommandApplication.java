@@ -80,7 +80,7 @@ public final class CommandApplication {
     }
 
     /** Runs it, alone. */
-    public CommandOutcome run(Prepared command, AppliedContext context) {
+    public CommandOutcome run(Prepared command, AppliedContext context, int formatLevel) {
         ReplicatedMethod method = command.method();
         CommandOutcome.Builder outcome = CommandOutcome.newBuilder()
                 .setIndex(context.index())
@@ -94,11 +94,11 @@ public final class CommandApplication {
                 return runOrCondemn(command, context);
             });
             return outcome.setValue(UnsafeByteOperations.unsafeWrap(value))
-                    .setResultForm(forms.of(method.resultType()))
+                    .setResultForm(forms.of(method.resultType(), command.codec().id()))
                     .setResultProblem(context.effects().resultProblem())
                     .build();
         } catch (ThrownException thrown) {
-            return outcome.setException(BusinessExceptions.write(thrown.getCause()))
+            return outcome.setException(BusinessExceptions.write(thrown.getCause(), formatLevel))
                     .build();
         } finally {
             context.end();

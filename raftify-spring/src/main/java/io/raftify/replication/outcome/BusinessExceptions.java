@@ -25,14 +25,19 @@ public final class BusinessExceptions {
 
     /** Also of what is no {@link Exception}: its caller is told what it was. */
     public static BusinessException write(Throwable thrown) {
-        BusinessException.Builder builder = writeAlone(thrown);
+        return write(thrown, Integer.MAX_VALUE);
+    }
+
+    /** As every member writes it at this format level. */
+    public static BusinessException write(Throwable thrown, int formatLevel) {
+        BusinessException.Builder builder = writeAlone(thrown, formatLevel);
         Throwable cause = thrown instanceof LinkageError ? null : Breakdown.cause(thrown);
         return cause != null && cause != thrown
-                ? builder.setCause(writeAlone(cause)).build()
+                ? builder.setCause(writeAlone(cause, formatLevel)).build()
                 : builder.build();
     }
 
-    private static BusinessException.Builder writeAlone(Throwable thrown) {
+    private static BusinessException.Builder writeAlone(Throwable thrown, int formatLevel) {
         BusinessException.Builder builder = BusinessException.newBuilder().setType(typeName(thrown));
         String message = message(thrown);
         if (message != null) {
@@ -43,7 +48,9 @@ public final class BusinessExceptions {
                 builder.setMessageUtf16(ByteString.copyFrom(utf16(shortened)));
             }
         }
-        return thrown instanceof Exception ? builder.putAllFields(ExceptionFields.write(thrown)) : builder;
+        return thrown instanceof Exception && ExceptionFields.areWrittenAt(thrown.getClass(), formatLevel)
+                ? builder.putAllFields(ExceptionFields.write(thrown))
+                : builder;
     }
 
     /**

@@ -3,6 +3,7 @@ package io.raftify.replication.outcome;
 import com.google.protobuf.ByteString;
 import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.encoding.Conversions;
+import io.raftify.replication.encoding.SealedTypes;
 import io.raftify.replication.encoding.ValueChecks;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
@@ -23,6 +24,8 @@ public final class ExceptionFields {
     /** In bytes; it is kept with the outcome, as a message is. */
     private static final int LARGEST = 64 << 10;
 
+    private static final int SEALED_TYPES_LEVEL = 3;
+
     private static final CborFormat FORMAT = new CborFormat();
     private static final Conversions CONVERSIONS = new Conversions(FORMAT);
 
@@ -40,8 +43,9 @@ public final class ExceptionFields {
      * The fields of a class by name.
      *
      * @param complete whether all of them can be written; if not, none is
+     * @param sealed whether one of them holds a sealed type
      */
-    private record Own(Map<String, Field> fields, boolean complete) {}
+    private record Own(Map<String, Field> fields, boolean complete, boolean sealed) {}
 
     private static Own find(Class<?> type) {
         Map<String, Field> fields = new LinkedHashMap<>();
@@ -60,7 +64,15 @@ public final class ExceptionFields {
                 }
             }
         }
-        return new Own(complete ? fields : Map.of(), complete);
+        boolean sealed = fields.values().stream()
+                .anyMatch(field -> !SealedTypes.within(ResolvableType.forField(field), false)
+                        .isEmpty());
+        return new Own(complete ? fields : Map.of(), complete, sealed);
+    }
+
+    /** Preview 3 writes no fields of an exception that holds a sealed type, and all members must keep the same outcome. */
+    static boolean areWrittenAt(Class<?> type, int formatLevel) {
+        return formatLevel >= SEALED_TYPES_LEVEL || !OF.get(type).sealed();
     }
 
     /** Empty also if they cannot be written, would come back changed, or are too large. */

@@ -62,7 +62,7 @@ public final class OutcomeReader {
                             + "', which this member does not have.");
         }
         byte[] value = outcome.getValue().toByteArray();
-        boolean own = outcome.getResultForm() == forms.of(method.resultType());
+        boolean own = outcome.getResultForm() == forms.of(method.resultType(), codec.id());
         try {
             return own ? codec.decodeResult(method, value) : codec.decodeResultOfAnotherForm(method, value);
         } catch (IllegalArgumentException unreadable) {
