@@ -29,7 +29,8 @@ public record CompactionParts(LocalCompaction local, ClusterCompaction cluster) 
         Path dataDir = apply.directory().temporary() ? null : context.settings().dataDir();
         DirectoryFiles files =
                 new DirectoryFiles(Objects.requireNonNullElse(dataDir, snapshotDirectory), snapshotDirectory);
-        CompactionSteps steps = new CompactionSteps(context, consensus, apply.applier(), snapshots, calls, files);
+        CompactionSteps steps =
+                new CompactionSteps(context, consensus, apply.applier(), apply.room(), snapshots, calls, files);
         LocalCompaction local = new LocalCompaction(
                 context.self(), apply.applier().checkpoints().tables(), steps, files);
         return new CompactionParts(

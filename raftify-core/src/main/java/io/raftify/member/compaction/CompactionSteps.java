@@ -1,6 +1,7 @@
 package io.raftify.member.compaction;
 
 import io.raftify.member.apply.Applier;
+import io.raftify.member.apply.DiskRoom;
 import io.raftify.member.apply.Snapshots;
 import io.raftify.member.calls.CallParts;
 import io.raftify.member.common.MemberContext;
@@ -41,6 +42,7 @@ final class CompactionSteps {
     private final MemberContext context;
     private final Consensus consensus;
     private final Applier applier;
+    private final DiskRoom room;
     private final MemberTables tables;
     private final Snapshots snapshots;
     private final CallParts calls;
@@ -51,12 +53,14 @@ final class CompactionSteps {
             MemberContext context,
             Consensus consensus,
             Applier applier,
+            DiskRoom room,
             Snapshots snapshots,
             CallParts calls,
             DirectoryFiles files) {
         this.context = context;
         this.consensus = consensus;
         this.applier = applier;
+        this.room = room;
         this.tables = applier.checkpoints().tables();
         this.snapshots = snapshots;
         this.calls = calls;
@@ -93,7 +97,7 @@ final class CompactionSteps {
         MemberStore.Purge oldTables = compactor.beginPurge();
         // Below half of the reserve, a member takes no entries, and could not write the snapshot that frees the old
         // file.
-        copy(compactor, context.settings().minFreeSpace() / 2);
+        copy(compactor, Math.min(context.settings().minFreeSpace() / 2, room.keptFromCompaction()));
         long second = snapshot();
 
         step = "waiting for a transfer, backup or query that reads the old files";
@@ -111,11 +115,11 @@ final class CompactionSteps {
         files.requireNoRepairFiles();
     }
 
-    /** Shrinks the table file without touching the reserve, or completes an earlier attempt that lacks only its snapshot. */
+    /** Shrinks the table file without causing a shortage, or completes an earlier attempt that lacks only its snapshot. */
     void shrink() throws IOException {
         TableCompactor compactor = tables.compactor();
         if (!compactor.needsSnapshot()) {
-            copy(compactor, context.settings().minFreeSpace());
+            copy(compactor, room.keptFromCompaction());
         }
         if (compactor.needsSnapshot()) {
             snapshot();
