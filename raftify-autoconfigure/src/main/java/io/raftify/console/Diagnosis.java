@@ -186,7 +186,7 @@ final class Diagnosis {
                     "Too few voters have disk space",
                     quorum.healthy() + " of " + quorum.voters() + " voters are reachable and have space, and "
                             + quorum.needed() + " are needed. Commands fail, or soon will",
-                    "Free some space, and start any member that is down.",
+                    "Free some space or delete data with `raftify reserve`, and start any member that is down.",
                     "A disk is full or failing");
         } else if (quorum.failuresTolerated() <= 0 && quorum.healthy() < quorum.voters()) {
             add(
