@@ -67,8 +67,10 @@ public record ApplicationBuild(
             for (int former = upcasters.oldest(command); former < command.version(); former++) {
                 names.put(name(command.command(), former, CborCommandCodec.ID), "");
             }
-            String arguments = WrittenForms.ofArguments(command.argumentTypes());
-            codecs.ids().forEach(codec -> names.put(name(command.command(), command.version(), codec), arguments));
+            codecs.ids()
+                    .forEach(codec -> names.put(
+                            name(command.command(), command.version(), codec),
+                            WrittenForms.ofArguments(command.argumentTypes(), codec)));
         }
         beans.forEach(bean -> bean.state()
                 .schemas()

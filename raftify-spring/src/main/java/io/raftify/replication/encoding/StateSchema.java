@@ -11,7 +11,7 @@ import org.springframework.core.ResolvableType;
 /**
  * A type in words, with the fields of every class in it where it is first named:
  * {@code java.util.Map<java.lang.String, shop.Order{id: java.lang.String, cents: long}>}. Two types of the same words are
- * written alike. Stands in snapshots, to say what changed since.
+ * written alike. The subtypes of each sealed type follow at the end. Stands in snapshots, to say what changed since.
  */
 public final class StateSchema {
 
@@ -19,7 +19,16 @@ public final class StateSchema {
 
     public static String of(ResolvableType type) {
         StringBuilder words = new StringBuilder();
-        append(type, words, new HashSet<>());
+        Set<String> seen = new HashSet<>();
+        append(type, words, seen);
+        for (ResolvableType sealed : SealedTypes.within(type, false)) {
+            String separator = "; " + sealed + " permits ";
+            for (SealedTypes.Subtype subtype : SealedTypes.subtypesOf(sealed)) {
+                words.append(separator).append('"').append(subtype.tag()).append("\" ");
+                append(subtype.type(), words, seen);
+                separator = " | ";
+            }
+        }
         return words.toString();
     }
 
@@ -35,6 +44,9 @@ public final class StateSchema {
         }
         if (EncodableTypes.isScalar(raw) || raw.getName().startsWith("java.")) {
             return Arrays.stream(type.getGenerics()).allMatch(generic -> isComplete(generic, seen));
+        }
+        if (SealedTypes.isSealed(raw)) {
+            return !seen.add(type.toString()) || SealedTypes.typesOf(type).allMatch(each -> isComplete(each, seen));
         }
         return !seen.add(type.toString())
                 || WrittenField.all(type).stream()
@@ -67,6 +79,13 @@ public final class StateSchema {
                 || Collection.class.isAssignableFrom(raw)) {
             words.append(raw.getName());
             Arrays.stream(type.getGenerics()).forEach(generic -> appendLayout(generic, words, seen));
+        } else if (SealedTypes.isSealed(raw)) {
+            if (seen.add(type.toString())) {
+                words.append("sealed");
+                SealedTypes.subtypesOf(type)
+                        .forEach(subtype ->
+                                appendLayout(subtype.type(), words.append(' ').append(subtype.tag()), seen));
+            }
         } else if (seen.add(type.toString())) {
             words.append(raw.isRecord() ? "record" : "class");
             WrittenField.all(type)
