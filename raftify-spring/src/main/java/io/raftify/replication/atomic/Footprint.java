@@ -4,6 +4,7 @@ import io.raftify.replication.StoredIndex;
 import io.raftify.replication.StoredMap;
 import io.raftify.replication.bytecode.LibraryCode;
 import io.raftify.replication.encoding.ImmutableTypes;
+import io.raftify.replication.encoding.SealedTypes;
 import io.raftify.replication.encoding.WrittenField;
 import io.raftify.replication.graph.AtomicHolder;
 import java.lang.reflect.Field;
@@ -150,6 +151,11 @@ public final class Footprint {
             open = true;
         } else if (!elements.isEmpty()) {
             elements.forEach(this::add);
+        } else if (SealedTypes.isSealed(raw)) {
+            for (SealedTypes.Subtype subtype : SealedTypes.subtypesOf(type)) {
+                open |= subtype.isOpen();
+                add(subtype.type());
+            }
         } else if (!immutable && (raw == Object.class || Modifier.isAbstract(raw.getModifiers()))) {
             open = true;
         } else if (LibraryCode.contains(raw)) {

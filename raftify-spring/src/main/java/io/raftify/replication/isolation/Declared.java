@@ -2,6 +2,7 @@ package io.raftify.replication.isolation;
 
 import io.raftify.replication.bytecode.DefensiveCopies;
 import io.raftify.replication.encoding.ImmutableTypes;
+import io.raftify.replication.encoding.SealedTypes;
 import io.raftify.replication.encoding.WrittenField;
 import java.util.HashSet;
 import java.util.List;
@@ -69,6 +70,10 @@ record Declared(Class<?> raw, boolean immutable, boolean mayBeState, List<Declar
 
     private static boolean isImmutable(ResolvableType type, Set<Class<?>> enclosing) {
         Class<?> raw = type.toClass();
+        if (SealedTypes.isSealed(raw)) {
+            return SealedTypes.subtypesOf(type).stream()
+                    .allMatch(subtype -> !subtype.isOpen() && isImmutable(subtype.type(), enclosing));
+        }
         if (!raw.isRecord()) {
             return raw == Void.class
                     || (raw == Optional.class

@@ -1,6 +1,7 @@
 package io.raftify.replication.stored;
 
 import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.SealedTypes;
 import io.raftify.replication.encoding.WrittenField;
 import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
@@ -63,6 +64,9 @@ final class CanonicalForm extends ValueSerializerModifier {
     }
 
     static boolean hasFloatingPointKeys(ResolvableType type) {
+        if (SealedTypes.isSealed(type.toClass())) {
+            return SealedTypes.typesOf(type).anyMatch(CanonicalForm::hasFloatingPointKeys);
+        }
         if (type.toClass().isRecord()) {
             return WrittenField.all(type).stream().anyMatch(field -> hasFloatingPointKeys(field.type()));
         }
