@@ -10,6 +10,7 @@ import io.raftify.node.StateSnapshot;
 import io.raftify.node.StateTables;
 import io.raftify.node.StoredSnapshot;
 import io.raftify.node.UnsupportedEntryException;
+import io.raftify.replication.admission.RejectedEntryCheck;
 import io.raftify.replication.apply.AppliedContext;
 import io.raftify.replication.apply.CommandApplication;
 import io.raftify.replication.apply.CommandEffects;
@@ -79,6 +80,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
     private final StateGate gate;
     private final Divergence divergence;
     private final AppliedCommands appliedCommands;
+    private final RejectedEntryCheck rejectedEntries;
     private final Waiver waiver;
     private final CommandWatch watch;
     private final AfterApply afterApply;
@@ -102,6 +104,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         this.gate = parts.gate;
         this.divergence = parts.divergence;
         this.appliedCommands = parts.appliedCommands;
+        this.rejectedEntries = parts.admission.rejectedEntries();
         this.waiver = parts.codecs.waiver();
         this.watch = parts.watch;
         this.afterApply = parts.afterApply;
@@ -290,13 +293,20 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
             return skipped;
         }
         CommandReader.Prepared command = reader.prepare(committed.index(), committed.proposer(), envelope);
+        rejectedEntries.before(committed.index(), envelope, formatLevel, history != null && history.isUnverified());
         ReplicatedMethod method = command.method();
         appliedCommands.add(
                 new Applied(method.command(), envelope.getVersion(), envelope.getCodec(), method.beanName()),
                 committed.index());
         AppliedContext context =
                 new AppliedContext(committed, envelope.getSeed().toByteArray(), effects);
-        return CallerTrace.within(envelope, () -> application.run(command, context, formatLevel));
+        CommandOutcome outcome = CallerTrace.within(envelope, () -> application.run(command, context, formatLevel));
+        String disputed = rejectedEntries.after(committed.index(), envelope, formatLevel);
+        if (disputed != null) {
+            gate.condemn(disputed);
+            throw new UnsupportedEntryException(disputed);
+        }
+        return outcome;
     }
 
     /** What the beans begin with here may be an id, a time or a setting of this member, or of a later build. */

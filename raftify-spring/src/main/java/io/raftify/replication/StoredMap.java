@@ -1,6 +1,8 @@
 package io.raftify.replication;
 
+import io.raftify.replication.stored.RejectedRows;
 import java.util.NavigableMap;
+import java.util.stream.Stream;
 
 /**
  * A sorted map of replicated state that is kept on disk, and so may be larger than the heap.
@@ -39,5 +41,30 @@ public sealed interface StoredMap<K, V> extends NavigableMap<K, V> permits Defau
      */
     default <I> StoredIndex<I, K, V> index(Class<I> type) {
         return new DefaultStoredIndex<>((DefaultStoredMap<K, V>) this, type);
+    }
+
+    /**
+     * Scans the map for entries that cannot be read, because a constructor of the key or value has come to reject what is stored. Reading
+     * such an entry throws {@link IllegalStateException}. From format level 3 on, {@code put} and {@code remove} replace it, and return
+     * null as its previous value.
+     *
+     * @return a lazy stream in key order; the map may change while it is consumed
+     * @since 0.1.0
+     */
+    @SuppressWarnings("unchecked")
+    default Stream<RejectedEntry<K>> rejectedEntries() {
+        return RejectedRows.in((DefaultStoredMap<K, V>) this)
+                .map(row -> new RejectedEntry<>(row.id(), (K) row.key(), row.keyJson(), row.valueJson()));
+    }
+
+    /**
+     * Removes a rejected entry, also if a constructor rejects its key.
+     *
+     * @param id see {@link RejectedEntry#id()}
+     * @return false if the map has no such entry, or can read it
+     * @since 0.1.0
+     */
+    default boolean removeRejected(String id) {
+        return RejectedRows.remove((DefaultStoredMap<K, V>) this, id);
     }
 }

@@ -184,7 +184,7 @@ final class RestoreLoads {
 
     /** The state machine has accepted the snapshot. Returns the IDs that are no garbage although the snapshot lacks them. */
     synchronized Set<Long> complete() throws IOException {
-        if (!newNotes.isEmpty()) {
+        if (!newNotes.isEmpty() && hasRoom()) {
             set.mergeAhead(Rows.of(newNotes));
             kept.add(notesId);
         }
@@ -193,6 +193,16 @@ final class RestoreLoads {
         }
         restoring = false;
         return Set.copyOf(kept);
+    }
+
+    /** A note only saves time, and must not keep a member with a full disk from starting. */
+    private boolean hasRoom() {
+        try {
+            set.directory().room().check();
+            return true;
+        } catch (IOException full) {
+            return false;
+        }
     }
 
     /** The restore has failed. Deletes the temporary files. */

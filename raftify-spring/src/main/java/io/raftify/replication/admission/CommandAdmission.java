@@ -57,6 +57,7 @@ public final class CommandAdmission implements RaftNodeListener {
     private final TaskHandlers tasks;
     private final AppliedCommands appliedCommands;
     private final Supplier<ApplicationBuild> build;
+    private final RejectedEntryCheck rejectedEntries;
     private final PeerNames builds = new PeerNames(BUILD, this::report);
     private final PeerNames runtimes = new PeerNames(JAVA, CommandAdmission::reportRuntime);
     private final PeerNames firstValues = new PeerNames(FIRST_VALUES, (peer, difference) -> {});
@@ -82,6 +83,11 @@ public final class CommandAdmission implements RaftNodeListener {
         this.tasks = tasks;
         this.appliedCommands = appliedCommands;
         this.build = build;
+        this.rejectedEntries = new RejectedEntryCheck(state, build);
+    }
+
+    public RejectedEntryCheck rejectedEntries() {
+        return rejectedEntries;
     }
 
     /** Tells the other members what this one has; before it starts, so that they learn it when they first hear of it. */
@@ -94,6 +100,7 @@ public final class CommandAdmission implements RaftNodeListener {
             firstValues.announce(member, digests(state));
             member.addListener(this);
             valueChecks.announce(member);
+            rejectedEntries.announce(member);
             member.addWarning("alteredValues", codecs.waiver()::warning);
             member.addWarning("argumentsDiffer", this::argumentsWarning);
         }
@@ -267,6 +274,9 @@ public final class CommandAdmission implements RaftNodeListener {
         }
         boolean isNew = !wasApplied(method);
         UnsupportedCommandException refusal = isNew ? refusalOfNew(member, method, command) : null;
+        if (refusal == null) {
+            refusal = rejectedEntries.refusal(member, method);
+        }
         return refusal != null ? refusal : refusalOfKeyOrder(member, method, command, isNew);
     }
 

@@ -40,6 +40,10 @@ public final class KeyOrderCheck {
 
     private final KeyOrders all;
     private final Map<String, Scope> byCommand = new HashMap<>();
+
+    /** The beans that each command can reach, where that is known. */
+    private final Map<String, Collection<String>> reached = new HashMap<>();
+
     private volatile long replayedThrough;
 
     KeyOrderCheck(Collection<ReplicatedBean> beans) {
@@ -67,7 +71,7 @@ public final class KeyOrderCheck {
         return KeyOrders.of(beans.stream().map(ReplicatedBean::state).toList());
     }
 
-    private static Scope narrow(
+    private Scope narrow(
             Scope sorted,
             ReplicatedBean bean,
             ReplicatedMethod command,
@@ -75,6 +79,7 @@ public final class KeyOrderCheck {
             CallGraph.ClassFiles files) {
         try {
             CommandReach.Result reach = CommandReach.of(bean.target(), command, footprints.obtain(), files);
+            reached.put(command.command(), reach.beans());
             return new Scope(sorted.beans().stream()
                     .filter(each -> reach.mayUseOrder() && reach.beans().contains(each.name()))
                     .toList());
@@ -92,6 +97,13 @@ public final class KeyOrderCheck {
     /** What an entry of the command records; empty if it cannot depend on the order of a sorted collection. */
     public ByteString recordedBy(ReplicatedMethod command) {
         return byCommand.getOrDefault(command.command(), NONE).orders();
+    }
+
+    /** Whether the command may use the state of the bean, in order or by key. */
+    boolean mayReach(ReplicatedMethod command, String bean) {
+        Collection<String> known = reached.get(command.command());
+        return command.beanName().equals(bean)
+                || (known != null ? known.contains(bean) : byCommand.containsKey(command.command()));
     }
 
     /** Whether the command can reach the bean of one of these fields, each as {@code bean.field}. */

@@ -104,6 +104,7 @@ public final class CommandWriter {
             command.setBeginning(UnsafeByteOperations.unsafeWrap(state.beginning()));
         }
         command.setExactValues(admission.allMembersCheckValues(node));
+        admission.rejectedEntries().describe(method, command);
         CallerTrace.attach(command);
         command.setArgumentsForm(build.upcasters().form(method));
         command.setKeyOrders(build.keyOrders().recordedBy(method));

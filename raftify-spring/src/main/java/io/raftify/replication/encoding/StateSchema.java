@@ -32,6 +32,12 @@ public final class StateSchema {
         return words.toString();
     }
 
+    /** Whether two schemas differ at most in the names of records, classes and enums. */
+    public static boolean haveSameComponents(String one, String other) {
+        String name = "[^ <,{\\[]+(?=[{\\[][^\\]])";
+        return one.replaceAll(name, "").equals(other.replaceAll(name, ""));
+    }
+
     /** Whether the schema names every type within this one. It omits transient fields, although state includes them. */
     public static boolean isComplete(ResolvableType type) {
         return isComplete(type, new HashSet<>());

@@ -23,10 +23,8 @@ public final class UnknownFields implements AutoCloseable {
 
     private final @Nullable UnknownFields outer = CURRENT.get();
 
-    /** Whether each skipped field held more than zero or false. */
-    private final Map<Name, Boolean> skipped = new HashMap<>();
-
-    private record Name(Class<?> owner, String field) {}
+    /** Whether each skipped field, as {@code Class.field}, held more than zero or false. */
+    private final Map<String, Boolean> skipped = new HashMap<>();
 
     private UnknownFields() {}
 
@@ -41,7 +39,7 @@ public final class UnknownFields implements AutoCloseable {
     public static void skipped(Class<?> owner, String field) {
         UnknownFields current = CURRENT.get();
         if (current != null) {
-            current.skipped.put(new Name(owner, field), true);
+            current.skipped.put(owner.getSimpleName() + "." + field, true);
         }
     }
 
@@ -51,9 +49,22 @@ public final class UnknownFields implements AutoCloseable {
         JsonToken token = value.currentToken();
         if (current != null && token != JsonToken.VALUE_NULL) {
             boolean zero = token == JsonToken.VALUE_FALSE || (token.isNumeric() && value.getDoubleValue() == 0);
-            current.skipped.merge(new Name(owner, field), !zero, Boolean::logicalOr);
+            current.skipped.merge(owner.getSimpleName() + "." + field, !zero, Boolean::logicalOr);
         }
         value.skipChildren();
+    }
+
+    /** What was collected, for {@link #report}. */
+    public Map<String, Boolean> skipped() {
+        return Map.copyOf(skipped);
+    }
+
+    /** Reports what an earlier deserialization has skipped. */
+    public static void report(Map<String, Boolean> skipped) {
+        UnknownFields current = CURRENT.get();
+        if (current != null) {
+            skipped.forEach((name, held) -> current.skipped.merge(name, held, Boolean::logicalOr));
+        }
     }
 
     public boolean isEmpty() {
@@ -67,9 +78,9 @@ public final class UnknownFields implements AutoCloseable {
      */
     public SortedSet<String> lost(Predicate<String> zeroIsData) {
         return skipped.entrySet().stream()
-                .filter(each -> each.getValue() || zeroIsData.test(each.getKey().field()))
+                .filter(each -> each.getValue()
+                        || zeroIsData.test(each.getKey().substring(each.getKey().indexOf('.') + 1)))
                 .map(Map.Entry::getKey)
-                .map(name -> name.owner().getSimpleName() + "." + name.field())
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 

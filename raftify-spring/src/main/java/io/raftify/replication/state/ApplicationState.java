@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The state of all replicated beans, and the form it is written in. Its beans are told once, before the member starts. */
@@ -178,6 +179,13 @@ public final class ApplicationState {
     /** The marked fields of all beans. */
     List<StateField> fields() {
         return beans().stream().flatMap(bean -> bean.fields().stream()).toList();
+    }
+
+    /** The stored maps of all beans. */
+    public List<StoredField> storedFields() {
+        return fields().stream()
+                .flatMap(field -> Stream.ofNullable(field.stored()))
+                .toList();
     }
 
     public StateSizes sizes() {

@@ -55,7 +55,7 @@ final class ImageReader implements GraphReader.Roots {
             Planning planning)
             throws IOException {
         this.own = own;
-        this.tables = tables == null ? null : new TableReader(state.shapes().format(), tables);
+        this.tables = tables == null ? null : new TableReader(state.shapes().format(), tables, snapshot.formatLevel());
         this.snapshot = snapshot;
         this.sizes = state.sizes();
         try (DataInputStream in = new DataInputStream(snapshot.open());
@@ -117,7 +117,7 @@ final class ImageReader implements GraphReader.Roots {
             }
         } else if (field != null && tables != null) {
             try {
-                others.add(readField(state, field, isConverted(field, section), content, tables));
+                others.add(readField(state, field, section, content, tables));
             } catch (UncheckedIOException storage) {
                 throw storage.getCause();
             } catch (RuntimeException unreadable) {
@@ -127,20 +127,21 @@ final class ImageReader implements GraphReader.Roots {
     }
 
     private Runnable readField(
-            ApplicationState state, StateField field, boolean converted, InputStream content, TableReader reader)
+            ApplicationState state, StateField field, int section, InputStream content, TableReader reader)
             throws IOException {
+        String schema = plan.entry(section).schema();
         if (!plan.hasGraph()) {
-            FormerFieldFormat former = new FormerFieldFormat(state.format(), converted);
+            FormerFieldFormat former = new FormerFieldFormat(state.format(), isConverted(field, section));
             return field.stored() == null
                     ? former.read(field, content)
-                    : reader.read(field, former.readMap(field, content), null);
+                    : reader.read(field, schema, former.readMap(field, content), null);
         }
         Object value = values.get(field);
         if (field.stored() != null
                 && values.values().stream().filter(other -> other == value).count() > 1) {
             throw new UnfitValueException("another field shares this map, which a StoredMap does not allow");
         }
-        return reader.read(field, value, TableReference.read(content));
+        return reader.read(field, schema, value, TableReference.read(content));
     }
 
     private IOException unreadable(int section, @Nullable Throwable cause) {

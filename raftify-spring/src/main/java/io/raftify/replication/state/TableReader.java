@@ -2,6 +2,7 @@ package io.raftify.replication.state;
 
 import io.raftify.node.StateTables;
 import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.StateSchema;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.graph.Contents;
 import io.raftify.replication.stored.StoredField;
@@ -16,8 +17,10 @@ final class TableReader {
 
     private final CborFormat format;
     private final StateTables tables;
+    private final int formatLevel;
 
-    TableReader(CborFormat format, StateTables tables) {
+    TableReader(CborFormat format, StateTables tables, int formatLevel) {
+        this.formatLevel = formatLevel;
         this.format = format;
         this.tables = tables;
     }
@@ -25,13 +28,17 @@ final class TableReader {
     /**
      * Prepares the field's content and returns the action that puts it in place.
      *
+     * @param schema the field's type in the image
      * @param value what the image's graph holds for the field
      * @param reference null if that is all there is
      */
-    Runnable read(StateField field, @Nullable Object value, @Nullable TableReference reference) {
+    Runnable read(StateField field, String schema, @Nullable Object value, @Nullable TableReference reference) {
         StoredField stored = field.stored();
         if (reference != null) {
-            return stored != null ? stored.stage(reference, tables) : toHeap(field, reference);
+            return stored != null
+                    ? stored.stage(
+                            reference, tables, StateSchema.haveSameComponents(schema, field.schema()), formatLevel)
+                    : toHeap(field, reference);
         }
         return stored != null
                 ? stored.stage((Map<?, ?>) Objects.requireNonNull(value), tables)

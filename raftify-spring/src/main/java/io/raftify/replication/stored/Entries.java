@@ -14,6 +14,11 @@ interface Entries extends SortedRows {
         Object key();
 
         Object value();
+
+        /** Null unless a constructor rejects the stored key or value. */
+        default RejectedRows.@Nullable Description rejection() {
+            return null;
+        }
     }
 
     /** The class of the keys; null if it is unknown, because there has never been one. */

@@ -3,7 +3,6 @@ package io.raftify.replication.stored;
 import java.util.AbstractSet;
 import java.util.Comparator;
 import java.util.Iterator;
-import java.util.Map;
 import java.util.NavigableSet;
 import java.util.SortedSet;
 import java.util.Spliterator;
@@ -50,7 +49,10 @@ final class KeyView<K> extends AbstractSet<K> implements NavigableSet<K> {
 
     @Override
     public boolean remove(@Nullable Object key) {
-        return map.remove(key) != null;
+        // Not by the previous value, which is null if its constructor rejects it.
+        boolean present = map.containsKey(key);
+        map.remove(key);
+        return present;
     }
 
     @Override
@@ -90,12 +92,12 @@ final class KeyView<K> extends AbstractSet<K> implements NavigableSet<K> {
 
     @Override
     public @Nullable K pollFirst() {
-        return keyOf(map.pollFirstEntry());
+        return take(iterator());
     }
 
     @Override
     public @Nullable K pollLast() {
-        return keyOf(map.pollLastEntry());
+        return take(descendingIterator());
     }
 
     @Override
@@ -138,7 +140,12 @@ final class KeyView<K> extends AbstractSet<K> implements NavigableSet<K> {
         return tailSet(from, true);
     }
 
-    private @Nullable K keyOf(Map.@Nullable Entry<K, ?> entry) {
-        return entry == null ? null : entry.getKey();
+    private @Nullable K take(Iterator<K> keys) {
+        if (!keys.hasNext()) {
+            return null;
+        }
+        K key = keys.next();
+        keys.remove();
+        return key;
     }
 }

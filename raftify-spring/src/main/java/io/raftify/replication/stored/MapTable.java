@@ -26,6 +26,7 @@ final class MapTable {
     private final StateTable rows;
     private final Map<String, IndexTable> indexes = new ConcurrentHashMap<>();
     private volatile Totals totals;
+    private volatile long rejected;
 
     MapTable(StateTables tables, String name, Totals totals) {
         this.tables = tables;
@@ -42,10 +43,26 @@ final class MapTable {
 
     /** Fills this empty table. */
     void load(Iterator<? extends Map.Entry<?, ?>> entries, long count, RowFormat format) {
+        loadRows(
+                new Iterator<>() {
+                    @Override
+                    public boolean hasNext() {
+                        return entries.hasNext();
+                    }
+
+                    @Override
+                    public Map.Entry<byte[], byte[]> next() {
+                        return format.row(entries.next());
+                    }
+                },
+                count);
+    }
+
+    /** Fills this empty table with serialized entries. */
+    void loadRows(Iterator<Map.Entry<byte[], byte[]>> entries, long count) {
         long distinct;
         if (count <= FEW_ROWS) {
-            entries.forEachRemaining(entry -> {
-                Map.Entry<byte[], byte[]> row = format.row(entry);
+            entries.forEachRemaining(row -> {
                 byte[] key = row.getKey();
                 set(key, row.getValue(), totals.minus(key, rows.get(key)).plus(key, row.getValue()));
             });
@@ -59,7 +76,7 @@ final class MapTable {
 
                 @Override
                 public Map.Entry<byte[], byte[]> next() {
-                    Map.Entry<byte[], byte[]> row = format.row(entries.next());
+                    Map.Entry<byte[], byte[]> row = entries.next();
                     Totals counted = totals.plus(row.getKey(), row.getValue());
                     totals = counted;
                     return row;
@@ -115,6 +132,15 @@ final class MapTable {
 
     StateTable rows() {
         return rows;
+    }
+
+    /** The number of rows that a constructor is known to reject. */
+    long rejected() {
+        return rejected;
+    }
+
+    void rejected(long count) {
+        rejected = count;
     }
 
     Totals totals() {

@@ -1,7 +1,6 @@
 package io.raftify.replication.stored;
 
 import io.raftify.node.StateTable;
-import io.raftify.node.StateTables;
 import io.raftify.replication.bytecode.ConstructorFingerprint;
 import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.encoding.ImmutableTypes;
@@ -12,7 +11,6 @@ import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.ValueChecks;
 import io.raftify.replication.encoding.WrittenField;
 import io.raftify.replication.encoding.WrittenForms;
-import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -112,11 +110,6 @@ final class RowFormat {
 
     KeyType keys() {
         return keys;
-    }
-
-    /** Reads rows of any version as entries of this one. */
-    Iterator<Map.Entry<Object, Object>> entriesOf(TableReference reference, StateTables tables) {
-        return reference.entries(tables, cbor, keyType, valueType);
     }
 
     byte[] encode(Object value) {

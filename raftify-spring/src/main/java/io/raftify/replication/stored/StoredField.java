@@ -5,9 +5,11 @@ import io.raftify.replication.encoding.HashedOutput;
 import io.raftify.replication.encoding.UnfitValueException;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.core.ResolvableType;
 
 /** One replicated stored map, as snapshots and digests see it. Used while no command runs. */
 public final class StoredField {
@@ -61,7 +63,8 @@ public final class StoredField {
                         table.name(),
                         format.fingerprint(),
                         table.totals(),
-                        format.keys().names())
+                        format.keys().names(),
+                        table.rejected())
                 : null;
     }
 
@@ -79,21 +82,67 @@ public final class StoredField {
 
     /** Writes the content to a new table, and returns the action that switches the map to it. */
     public Runnable stage(Map<?, ?> content, StateTables tables) {
+        String noteName = "loaded " + name;
+        LoadNote note = LoadNote.recall(tables, noteName);
+        MapTable reused = note != null && note.totals().equals(totalsOf(content)) ? note.open(tables, null) : null;
+        if (reused != null) {
+            return () -> use(reused);
+        }
         MapTable staged = MapTable.empty(tables, name);
         staged.load(content.entrySet().iterator(), content.size(), format);
+        new LoadNote(staged, Map.of()).remember(tables, noteName);
         return () -> use(staged);
     }
 
-    /** Opens a snapshot's table, converting it if the types have changed, and returns the action that switches the map to it. */
-    public Runnable stage(TableReference reference, StateTables tables) {
-        MapTable unchanged = reference.openAs(format, tables);
-        if (unchanged != null) {
-            return () -> use(unchanged);
+    private Totals totalsOf(Map<?, ?> content) {
+        Totals totals = Totals.EMPTY;
+        for (Map.Entry<?, ?> entry : content.entrySet()) {
+            Map.Entry<byte[], byte[]> row = format.row(entry);
+            totals = totals.plus(row.getKey(), row.getValue());
         }
-        log.info("Converting the {} entries of the StoredMap '{}' to its changed type", reference.rows(), name);
-        MapTable converted = MapTable.empty(tables, name);
-        converted.load(format.entriesOf(reference, tables), reference.rows(), format);
-        return () -> use(converted);
+        return totals;
+    }
+
+    /**
+     * Opens a snapshot's table, converting it if the types have changed, and returns the action that switches the map to it.
+     *
+     * @param sameTypes whether the rows were written with the components that the records have now
+     * @param level the snapshot's format level
+     */
+    public Runnable stage(TableReference reference, StateTables tables, boolean sameTypes, int level) {
+        MapTable opened = new MapConversion(name, format, reference, tables, sameTypes, level).open();
+        return () -> {
+            use(opened);
+            rejectedRows().useFormatLevel(level);
+            if (rejected() > 0) {
+                log.warn("{}", describeRejected());
+            }
+        };
+    }
+
+    /** Whether a constructor of the application takes part in reading an entry. */
+    public boolean hasRecords() {
+        return containsRecord(format.keyType()) || containsRecord(format.valueType());
+    }
+
+    private static boolean containsRecord(ResolvableType type) {
+        return type.toClass().isRecord() || Stream.of(type.getGenerics()).anyMatch(StoredField::containsRecord);
+    }
+
+    public RejectedRows rejectedRows() {
+        return entries.rejectedRows();
+    }
+
+    /** The number of entries that a constructor is known to reject. Callable from any thread. */
+    public long rejected() {
+        return table().rejected();
+    }
+
+    /** The warning for a map with such entries. */
+    public String describeRejected() {
+        return "A constructor rejects " + rejected() + " of the entries of the StoredMap '" + name
+                + "'. They stay stored, and reading one fails. Let the constructor accept them again, or overwrite or remove"
+                + " them in a command; StoredMap.rejectedEntries() lists them.";
     }
 
     private void use(MapTable replacement) {
@@ -108,7 +157,8 @@ public final class StoredField {
         return entries.table();
     }
 
-    String name() {
+    /** {@code bean.field}. */
+    public String name() {
         return name;
     }
 }

@@ -17,6 +17,7 @@ final class TableEntries implements Entries {
     private final String field;
     private final RowFormat format;
     private final CommandChanges changes;
+    private final RejectedRows rejected;
 
     /** What the running command read last, since it usually writes the same keys next. */
     private final Deque<TableRow> recent = new ArrayDeque<>();
@@ -30,6 +31,7 @@ final class TableEntries implements Entries {
         this.field = field;
         this.format = format;
         this.changes = changes;
+        this.rejected = new RejectedRows(field, format, changes);
         this.table = table;
         this.indexes = new TableIndexes(field, Set.of(), format);
     }
@@ -55,6 +57,10 @@ final class TableEntries implements Entries {
         indexes.complete(replacement);
         table = replacement;
         invalidateReads();
+    }
+
+    RejectedRows rejectedRows() {
+        return rejected;
     }
 
     private void invalidateReads() {
@@ -125,8 +131,11 @@ final class TableEntries implements Entries {
     private @Nullable Object write(byte[] position, byte @Nullable [] after) {
         changes.checkWrite(field);
         TableRow row = get(position);
-        Object previous = row == null ? null : row.value();
+        Object previous = row == null ? null : rejected.previous(row);
         changes.countWrite(field, format, position, previous);
+        if (row != null) {
+            rejected.replacing(table, row);
+        }
         byte[] before = row == null ? null : row.bytes;
         if (!Arrays.equals(before, after)) {
             Totals totalsBefore = table.totals();
@@ -247,7 +256,7 @@ final class TableEntries implements Entries {
 
         @Override
         public Object key() {
-            return format.keys().decode(hit.mapKey());
+            return rejected.key(hit.mapKey());
         }
 
         @Override
@@ -278,15 +287,20 @@ final class TableEntries implements Entries {
 
         @Override
         public Object key() {
-            return format.keys().decode(position);
+            return rejected.key(position);
         }
 
         @Override
         public Object value() {
             if (value == null) {
-                value = format.decode(bytes);
+                value = rejected.value(position, bytes);
             }
             return value;
+        }
+
+        @Override
+        public RejectedRows.@Nullable Description rejection() {
+            return rejected.describe(position, bytes);
         }
     }
 }

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.Map;
@@ -20,9 +21,10 @@ import org.springframework.core.ResolvableType;
  * What a snapshot holds in place of the entries of a stored map.
  *
  * <pre>
- * reference = 1 table fingerprint totals names
+ * reference = 1 table fingerprint totals names rejected?
  * totals    = rows bytes digest digest    four longs
  * names     = count (name names)*         of the key's components
+ * rejected  = long                        rows that a constructor rejects, if any; from format level 3 on
  * </pre>
  */
 public final class TableReference {
@@ -33,8 +35,14 @@ public final class TableReference {
     private final long fingerprint;
     private final Totals totals;
     private final KeyNames keys;
+    private final long rejected;
 
     TableReference(String table, long fingerprint, Totals totals, KeyNames keys) {
+        this(table, fingerprint, totals, keys, 0);
+    }
+
+    TableReference(String table, long fingerprint, Totals totals, KeyNames keys, long rejected) {
+        this.rejected = rejected;
         this.table = table;
         this.fingerprint = fingerprint;
         this.totals = totals;
@@ -48,6 +56,9 @@ public final class TableReference {
         out.writeLong(fingerprint);
         out.write(totals.toBytes());
         keys.write(out);
+        if (rejected > 0) {
+            out.writeLong(rejected);
+        }
     }
 
     /** Reads a reference; null if the stream is empty. */
@@ -61,7 +72,13 @@ public final class TableReference {
                     "A stored map has the unknown format " + version + ". Deploy the version of raftify that wrote it");
         }
         DataInputStream in = new DataInputStream(source);
-        return new TableReference(in.readUTF(), in.readLong(), Totals.read(in), KeyNames.read(in, 0));
+        return new TableReference(
+                in.readUTF(),
+                in.readLong(),
+                Totals.read(in),
+                KeyNames.read(in, 0),
+                ByteBuffer.wrap(Arrays.copyOf(in.readNBytes(Long.BYTES), Long.BYTES))
+                        .getLong());
     }
 
     String tableName() {
@@ -86,31 +103,26 @@ public final class TableReference {
                         Map.entry(present(keyReader.read(keys.toCbor(key, cbor))), present(valueReader.read(value))));
     }
 
-    private static Object present(@Nullable Object converted) {
+    static Object present(@Nullable Object converted) {
         if (converted == null) {
             throw new UnfitValueException("an empty Optional would become null, which a StoredMap cannot hold");
         }
         return converted;
     }
 
-    /** The referenced table if its rows are in the given format; null if they have to be converted. */
-    @Nullable MapTable openAs(RowFormat format, StateTables tables) {
+    /** The referenced table, with its rows as they were written. */
+    MapTable open(StateTables tables) {
         if (totals.rows() > 0 && !tables.names().contains(table)) {
             throw new UncheckedIOException(new IOException(
                     "The snapshot lacks the table " + table + ". Repair this member, or restore a backup."));
         }
-        if (fingerprint != format.fingerprint()) {
-            Iterator<Map.Entry<byte[], byte[]>> stored = new FullScan<>(tables, table, totals, Map::entry);
-            for (Iterator<Map.Entry<Object, Object>> entries = format.entriesOf(this, tables); entries.hasNext(); ) {
-                Map.Entry<byte[], byte[]> before = stored.next();
-                Map.Entry<byte[], byte[]> now = format.row(entries.next());
-                if (!Arrays.equals(before.getKey(), now.getKey())
-                        || !Arrays.equals(before.getValue(), now.getValue())) {
-                    return null;
-                }
-            }
-        }
-        return new MapTable(tables, table, totals);
+        MapTable opened = new MapTable(tables, table, totals);
+        opened.rejected(rejected);
+        return opened;
+    }
+
+    long fingerprint() {
+        return fingerprint;
     }
 
     Totals totals() {

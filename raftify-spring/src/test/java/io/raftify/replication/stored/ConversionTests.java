@@ -161,9 +161,8 @@ class ConversionTests {
                 before.fingerprint(),
                 table.totals(),
                 before.keys().names());
-        return new RowFormat(forClass(Long.class), forClass(type), CBOR)
-                .entriesOf(reference, tables)
-                .next()
-                .getValue();
+        RowFormat after = new RowFormat(forClass(Long.class), forClass(type), CBOR);
+        MapTable converted = new MapConversion("bean.map", after, reference, tables, false, 3).open();
+        return after.decode(converted.rows().scan(null, true, false, 1).get(0).getValue());
     }
 }

@@ -54,9 +54,11 @@ class EditedConstructorTests {
                     table.totals(),
                     before.keys().names());
 
-            assertThat(reference.openAs(format(first), tables)).isNotNull();
-            assertThat(reference.openAs(format(second), tables)).isNull();
-            assertThat(format(second).entriesOf(reference, tables).next()).hasToString("Iban[v=DE1]=100");
+            assertThat(open(reference, format(first), tables).name()).isEqualTo(table.name());
+            Object normalized =
+                    second.loadClass("Iban").getConstructor(String.class).newInstance("DE1");
+            assertThat(open(reference, format(second), tables).rows().get(Keys.encode(normalized)))
+                    .isEqualTo(before.encode(100L));
         }
     }
 
@@ -67,6 +69,10 @@ class EditedConstructorTests {
                 URLClassLoader second = build("String country() { return v.substring(0, 2); }\n\n" + body)) {
             assertThat(format(second).fingerprint()).isEqualTo(format(first).fingerprint());
         }
+    }
+
+    private static MapTable open(TableReference reference, RowFormat format, StateTables tables) {
+        return new MapConversion("bean.map", format, reference, tables, true, 2).open();
     }
 
     private static RowFormat format(ClassLoader build) throws ClassNotFoundException {

@@ -1,0 +1,128 @@
+package io.raftify.replication.stored;
+
+import io.raftify.node.StateTables;
+import io.raftify.replication.encoding.Conversions;
+import io.raftify.replication.encoding.Redacted;
+import io.raftify.replication.encoding.UnfitValueException;
+import io.raftify.replication.encoding.UnknownFields;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import tools.jackson.databind.exc.ValueInstantiationException;
+
+/** Brings the table of a snapshot into this version's format. It checks or converts the rows once per snapshot, not at every start. */
+final class MapConversion {
+
+    private static final Logger log = LoggerFactory.getLogger(MapConversion.class);
+
+    private final String field;
+    private final RowFormat format;
+    private final TableReference source;
+    private final StateTables tables;
+    private final Conversions.Target keys;
+    private final Conversions.Target values;
+
+    /** Why a row that a constructor rejects cannot be kept, with the fix; null if it can. */
+    private final @Nullable String obstacle;
+
+    private long rejected;
+
+    /** @param sameTypes whether the rows were written with the components that the records have now */
+    MapConversion(
+            String field, RowFormat format, TableReference source, StateTables tables, boolean sameTypes, int level) {
+        this.field = field;
+        this.format = format;
+        this.source = source;
+        this.tables = tables;
+        Conversions conversions = new Conversions(format.cbor());
+        this.keys = conversions.to(format.keyType());
+        this.values = conversions.to(format.valueType());
+        if (!sameTypes) {
+            obstacle =
+                    "let the constructor accept the stored entries, and tighten it in a deployment that changes no type";
+        } else if (level < RejectedRows.FORMAT_LEVEL) {
+            obstacle =
+                    "let the constructor accept the stored entries. To keep them until a command removes them, first run"
+                            + " 'raftify upgrade' with the previous version, and then 'raftify snapshot' on each member";
+        } else {
+            obstacle = null;
+        }
+    }
+
+    /** The snapshot's table if no row has to change, and otherwise a new one. */
+    MapTable open() {
+        MapTable original = source.open(tables);
+        if (source.fingerprint() == format.fingerprint()) {
+            return original;
+        }
+        String name = "converted " + original.name() + " to " + format.fingerprint() + " " + (obstacle == null);
+        LoadNote note = LoadNote.recall(tables, name);
+        MapTable result = note == null ? null : note.open(tables, original.name());
+        if (note == null || result == null) {
+            try (UnknownFields unknown = UnknownFields.collect()) {
+                result = checkOrConvert(original);
+                note = new LoadNote(result, unknown.skipped());
+            }
+            note.remember(tables, name);
+        }
+        // Each start has to declare the loss again.
+        UnknownFields.report(note.skipped());
+        return result;
+    }
+
+    private MapTable checkOrConvert(MapTable original) {
+        log.info("Checking the {} entries of the StoredMap '{}' against its changed type", source.rows(), field);
+        MapTable result = original;
+        if (changesAnyRow(original)) {
+            log.info("Converting the {} entries of the StoredMap '{}' to its changed type", source.rows(), field);
+            rejected = 0;
+            result = MapTable.empty(tables, field);
+            result.loadRows(new FullScan<>(tables, original.name(), original.totals(), this::convert), source.rows());
+        }
+        result.rejected(rejected);
+        return result;
+    }
+
+    private boolean changesAnyRow(MapTable table) {
+        Iterator<Boolean> unchanged = new FullScan<>(tables, table.name(), table.totals(), (key, value) -> {
+            Map.Entry<byte[], byte[]> now = convert(key, value);
+            return Arrays.equals(key, now.getKey()) && Arrays.equals(value, now.getValue());
+        });
+        while (unchanged.hasNext()) {
+            if (!unchanged.next()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** What a constructor rejects stays as it is stored. */
+    private Map.Entry<byte[], byte[]> convert(byte[] key, byte[] value) {
+        Object newKey = readOrKeep(keys, source.keyNames().toCbor(key, format.cbor()));
+        Object newValue = newKey == null ? null : readOrKeep(values, value);
+        if (newKey != null && newValue != null) {
+            return format.row(Map.entry(newKey, newValue));
+        }
+        rejected++;
+        return Map.entry(newKey == null ? key : Keys.encodeBounded(newKey), value);
+    }
+
+    private @Nullable Object readOrKeep(Conversions.Target type, byte[] stored) {
+        try {
+            return TableReference.present(type.read(stored));
+        } catch (ValueInstantiationException thrown) {
+            if (thrown.getCause() == null
+                    || thrown.getCause() instanceof UnfitValueException
+                    || RejectedRows.isOfThisMember(thrown)) {
+                throw thrown;
+            }
+            if (obstacle != null) {
+                throw new UnfitValueException(Redacted.reason(thrown) + "; " + obstacle);
+            }
+            return null;
+        }
+    }
+}
