@@ -138,6 +138,33 @@ class BoxOffice {
         throw new SeatTakenException("Seat " + seat + " of show " + show + " is already sold.");
     }
 
+    /** Sells the first seat that is neither sold nor held. An order that has or holds a seat of the show gets that one. */
+    @ReplicatedCommand("box-office.sell-any")
+    public Purchase sellAny(int show, String orderId, String buyer, @Nullable CommandContext context) {
+        Instant now = Objects.requireNonNull(context).time();
+        requireSeat(show, 1);
+        SortedMap<Integer, Sale> house = sold.getOrDefault(show, Collections.emptySortedMap());
+        for (Sale earlier : house.values()) {
+            if (earlier.orderId().equals(orderId)) {
+                return new Purchase.Sold(earlier);
+            }
+        }
+        int chosen = 0;
+        for (int seat = 1; seat <= SEATS; seat++) {
+            Hold hold = holds.get(key(show, seat));
+            if (hold != null && now.isBefore(hold.until())) {
+                if (hold.orderId().equals(orderId)) {
+                    return new Purchase.Sold(sell(show, seat, orderId, buyer, context));
+                }
+            } else if (chosen == 0 && !house.containsKey(seat)) {
+                chosen = seat;
+            }
+        }
+        return chosen == 0
+                ? new Purchase.SoldOut(SEATS - house.size())
+                : new Purchase.Sold(sell(show, chosen, orderId, buyer, context));
+    }
+
     /**
      * Takes a seat back. Only the order that holds it can return it, so that a refund which arrives twice cannot take
      * the seat from whoever bought it in between.

@@ -5,6 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.ProblemDetail;
+import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.DeleteMapping;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -42,6 +43,22 @@ class ShowController {
     @ResponseStatus(HttpStatus.CREATED)
     Sale sell(@PathVariable int show, @PathVariable int seat, @RequestBody Order order) {
         return boxOffice.sell(show, seat, text("orderId", order.orderId()), text("buyer", order.buyer()), null);
+    }
+
+    /** Answers 201 with the sale, or 409 with the number of seats that are only held. */
+    @PostMapping("/{show}/seats")
+    ResponseEntity<?> sellAny(@PathVariable int show, @RequestBody Order order) {
+        Purchase purchase =
+                boxOffice.sellAny(show, text("orderId", order.orderId()), text("buyer", order.buyer()), null);
+        if (purchase instanceof Purchase.Sold sold) {
+            return ResponseEntity.status(HttpStatus.CREATED).body(sold.sale());
+        }
+        ProblemDetail problem =
+                ProblemDetail.forStatusAndDetail(HttpStatus.CONFLICT, "Show " + show + " has no free seat.");
+        problem.setType(URI.create("urn:problem:sold-out"));
+        problem.setTitle("Sold out");
+        problem.setProperty("held", ((Purchase.SoldOut) purchase).held());
+        return ResponseEntity.of(problem).build();
     }
 
     @PostMapping("/{show}/holds/{seat}")
