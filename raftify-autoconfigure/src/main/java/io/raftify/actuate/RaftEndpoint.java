@@ -223,14 +223,23 @@ public final class RaftEndpoint {
             return new WebEndpointResponse<>(Map.of("detail", rejection), 403);
         }
         CompactRequest compaction = new CompactRequest(node, index, retained);
-        CompletableFuture<?> done = begin(
-                action,
-                nodeId,
-                address,
-                Boolean.TRUE.equals(learner),
-                timeout(timeoutMillis),
-                () -> ReserveRequest.parse(commands, duration, this.commands.get()),
-                compaction);
+        CompletableFuture<?> done;
+        try {
+            done = begin(
+                    action,
+                    nodeId,
+                    address,
+                    Boolean.TRUE.equals(learner),
+                    timeout(timeoutMillis),
+                    () -> ReserveRequest.parse(commands, duration, this.commands.get()),
+                    compaction);
+        } catch (InvalidEndpointRequestException malformed) {
+            if (action != Action.RESERVE) {
+                throw malformed;
+            }
+            // Spring Boot omits the reason, which lists the commands to choose from.
+            return new WebEndpointResponse<>(Map.of("detail", malformed.getReason()), 400);
+        }
         Map<String, Object> details = new TreeMap<>(Map.of("action", action));
         if (nodeId != null) {
             details.put("nodeId", nodeId);
