@@ -92,7 +92,7 @@ public final class NewCluster {
     /** Writes the newest of the engine's snapshots. */
     static void backUp(Path snapshots, String about, ReplicaTables tables, OutputStream out) throws IOException {
         try (OpenSnapshot snapshot = OpenSnapshot.newest(snapshots, tables)) {
-            ZipOutputStream zip = new ZipOutputStream(out);
+            ZipOutputStream zip = new RestartableZip(out);
             zip.setLevel(Deflater.BEST_SPEED);
             zip.putNextEntry(new ZipEntry(SnapshotDirectory.RESTORED_NOTE));
             zip.write(about.getBytes(StandardCharsets.UTF_8));
