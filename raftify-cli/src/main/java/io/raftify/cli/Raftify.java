@@ -1,7 +1,12 @@
 package io.raftify.cli;
 
 import io.raftify.storage.table.ProgressLog;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.OutputStream;
+import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
+import java.io.Writer;
 import java.net.URI;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -26,7 +31,7 @@ import tools.jackson.databind.JsonNode;
         version = "raftify 0.1.0",
         description = {
             "Shows and changes a cluster through the actuator of any member.",
-            "'describe', 'verify', 'migrate' and 'restore' work on files, and need no member."
+            "'describe', 'dump', 'verify', 'migrate' and 'restore' work on files, and need no member."
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
@@ -83,6 +88,9 @@ public final class Raftify {
 
     private Charset charset = StandardCharsets.UTF_8;
 
+    /** Null unless this is the process's main command. Unlike {@code System.out}, it reports write errors. */
+    private @Nullable OutputStream standardOutput;
+
     private Raftify() {}
 
     public static void main(String[] arguments) {
@@ -90,6 +98,7 @@ public final class Raftify {
         System.setProperty("slf4j.internal.verbosity", "ERROR");
         CommandLine line = commandLine();
         line.<Raftify>getCommand().charset = Charset.defaultCharset();
+        line.<Raftify>getCommand().standardOutput = new FileOutputStream(FileDescriptor.out);
         System.exit(line.execute(arguments));
     }
 
@@ -163,6 +172,13 @@ public final class Raftify {
 
     PrintWriter out() {
         return Terminal.of(line().getOut(), charset);
+    }
+
+    /** The output for programs: UTF-8 on every platform, and not escaped for a terminal. */
+    Writer data() {
+        return standardOutput == null
+                ? line().getOut()
+                : new OutputStreamWriter(standardOutput, StandardCharsets.UTF_8);
     }
 
     PrintWriter err() {

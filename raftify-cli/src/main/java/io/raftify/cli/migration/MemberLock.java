@@ -12,7 +12,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Set;
 
 /** Holds the lock that a member of any release takes on its data directory, without writing to the lock file. */
-final class MemberLock {
+public final class MemberLock {
 
     static final String FILE = "member.lock";
 
@@ -21,7 +21,7 @@ final class MemberLock {
     private MemberLock() {}
 
     /** Works on a read-only file system. A directory without the lock file has no running member. */
-    static Closeable forReading(Path dataDir) throws IOException {
+    public static Closeable forReading(Path dataDir) throws IOException {
         Path file = dataDir.resolve(FILE);
         return Files.exists(file) ? lock(dataDir, FileChannel.open(file, StandardOpenOption.READ), true) : () -> {};
     }

@@ -1,0 +1,124 @@
+package io.raftify.replication.encoding;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** A type as {@link StateSchema} describes it. It only makes values more readable, so whatever it cannot tell is {@link #UNKNOWN}. */
+public final class SchemaType {
+
+    public static final SchemaType UNKNOWN = new SchemaType("", List.of(), Map.of());
+
+    private static final String ARRAY = "[]";
+    private static final int MAX_DEPTH = 500;
+
+    private final String name;
+    private final List<SchemaType> arguments;
+    private final Map<String, SchemaType> fields;
+
+    private SchemaType(String name, List<SchemaType> arguments, Map<String, SchemaType> fields) {
+        this.name = name;
+        this.arguments = arguments;
+        this.fields = fields;
+    }
+
+    public static SchemaType parse(String schema) {
+        try {
+            return new Parser(schema).type(0);
+        } catch (IllegalArgumentException malformed) {
+            return UNKNOWN;
+        }
+    }
+
+    public boolean is(Class<?> type) {
+        return name.equals(type.getName());
+    }
+
+    /** The type argument at a position, or the element type of an array. */
+    public SchemaType argument(int position) {
+        return position < arguments.size() ? arguments.get(position) : UNKNOWN;
+    }
+
+    /** Whether it has the key and value types of a map. */
+    public boolean isMap() {
+        return name.startsWith("java.") && arguments.size() == 2;
+    }
+
+    public SchemaType field(String field) {
+        return fields.getOrDefault(field, UNKNOWN);
+    }
+
+    private static final class Parser {
+
+        private final String text;
+
+        /** A schema lists the fields of a class only where it first names it. */
+        private final Map<String, Map<String, SchemaType>> classes = new HashMap<>();
+
+        private int at;
+
+        Parser(String text) {
+            this.text = text;
+        }
+
+        SchemaType type(int depth) {
+            if (depth > MAX_DEPTH) {
+                throw new IllegalArgumentException();
+            }
+            String name = until("<>[{},");
+            if (!text.startsWith(ARRAY, at) && skip("[")) {
+                until("]");
+                require("]");
+            }
+            List<SchemaType> arguments = new ArrayList<>();
+            if (skip("<")) {
+                do {
+                    arguments.add(type(depth + 1));
+                } while (skip(", "));
+                require(">");
+            }
+            Map<String, SchemaType> fields =
+                    classes.computeIfAbsent(name + describe(arguments), any -> new HashMap<>());
+            if (skip("{") && !skip("}")) {
+                do {
+                    String field = until(":");
+                    require(": ");
+                    fields.put(field, type(depth + 1));
+                } while (skip(", "));
+                require("}");
+            }
+            SchemaType type = new SchemaType(name, arguments, fields);
+            for (int dimensions = depth; dimensions < MAX_DEPTH && skip(ARRAY); dimensions++) {
+                type = new SchemaType(ARRAY, List.of(type), Map.of());
+            }
+            return type;
+        }
+
+        private static String describe(List<SchemaType> types) {
+            StringBuilder words = new StringBuilder("<");
+            types.forEach(type -> words.append(type.name).append(describe(type.arguments)));
+            return words.append('>').toString();
+        }
+
+        private String until(String delimiters) {
+            int start = at;
+            while (at < text.length() && delimiters.indexOf(text.charAt(at)) < 0) {
+                at++;
+            }
+            return text.substring(start, at);
+        }
+
+        private boolean skip(String expected) {
+            boolean found = text.startsWith(expected, at);
+            at += found ? expected.length() : 0;
+            return found;
+        }
+
+        private void require(String expected) {
+            if (!skip(expected)) {
+                throw new IllegalArgumentException();
+            }
+        }
+    }
+}
