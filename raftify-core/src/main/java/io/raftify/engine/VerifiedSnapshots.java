@@ -210,7 +210,8 @@ final class VerifiedSnapshots extends LocalSnapshotStorage {
                 Reason.CORRUPT,
                 what
                         + " It is not used. Start this member with an empty data directory only while every other member is"
-                        + " up and none of them lags: its data then comes from them. With raftify.repair.automatic=true, it does that itself.",
+                        + " up and none of them lags: its data then comes from them. With raftify.repair.automatic=true, it does that itself."
+                        + " If no other member has the data, 'raftify dump' prints the intact rows.",
                 damaged);
     }
 
