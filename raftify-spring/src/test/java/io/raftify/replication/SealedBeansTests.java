@@ -46,11 +46,13 @@ class SealedBeansTests {
 
     static final class Counter implements Part {
         int count;
+
         @Nullable Part next;
     }
 
     static final class Gauge implements Part {
         int count;
+
         @Nullable Part next;
     }
 
@@ -186,13 +188,15 @@ class SealedBeansTests {
             byte[] entry = node(context).entries().get(0);
 
             node(context).setFormatLevel(3);
-            CommandOutcome stored = CommandOutcome.parseFrom(node(context).arrives(entry).get());
+            CommandOutcome stored =
+                    CommandOutcome.parseFrom(node(context).arrives(entry).get());
             assertThat(BusinessExceptions.rebuild(method, stored.getException()))
                     .isInstanceOfSatisfying(
                             Declined.class, each -> assertThat(each.payment).isEqualTo(new First.Cash(7)));
 
             node(context).setFormatLevel(2);
-            CommandOutcome before = CommandOutcome.parseFrom(node(context).arrives(entry).get());
+            CommandOutcome before =
+                    CommandOutcome.parseFrom(node(context).arrives(entry).get());
             assertThat(before.getException().getFieldsMap()).isEmpty();
         });
     }
@@ -261,11 +265,12 @@ class SealedBeansTests {
             assertThat(context.getBean(RenamedTill.class).pay(new Renamed.Plastic(7)))
                     .isEqualTo(1);
         });
-        context(FirstTill.class).run(context -> assertThatThrownBy(
-                        () -> context.getBean(ReplicatedStateMachine.class).apply(entry.get()))
-                .as("a member that is rolled back parks")
-                .isInstanceOf(UnsupportedEntryException.class)
-                .hasMessageContaining("'Bonus'"));
+        context(FirstTill.class)
+                .run(context -> assertThatThrownBy(() ->
+                                context.getBean(ReplicatedStateMachine.class).apply(entry.get()))
+                        .as("a member that is rolled back parks")
+                        .isInstanceOf(UnsupportedEntryException.class)
+                        .hasMessageContaining("'Bonus'"));
     }
 
     private static void beside(ApplicationContext context, byte @Nullable [] build) {

@@ -107,7 +107,10 @@ class SealedJsonTests {
             assertEchoes(calls, "payment", "{'@type':'Card','limit':1.10}");
             assertEchoes(calls, "payment", "{'@type':'Wire','limit':1.10}");
             assertEchoes(calls, "payment", "{'@type':'Split','parts':[{'@type':'Free'},'NOTES','COINS',null]}");
-            assertEchoes(calls, "nested", "{'a':{'@type':'Ok','value':{'@type':'Free'}},'b':{'@type':'Ok','value':'COINS'}}");
+            assertEchoes(
+                    calls,
+                    "nested",
+                    "{'a':{'@type':'Ok','value':{'@type':'Free'}},'b':{'@type':'Ok','value':'COINS'}}");
             assertEchoes(calls, "signal", "[{'@type':'Light','value':'RED'},{'@type':'Flag','value':'RED'}]");
             assertEchoes(calls, "card", "{'limit':1}");
             assertEchoes(calls, "annotated", "{'kind':'own','size':1}");
@@ -117,7 +120,10 @@ class SealedJsonTests {
     @Test
     void typeMayFollowTheFieldsAndIsOptionalForTheOriginalSubtype() {
         run(calls -> {
-            assertThat(call(calls, "payment", "{'parts':[{'limit':0.1000000000000000000010,'@type':'Card'}],'@type':'Split'}"))
+            assertThat(call(
+                            calls,
+                            "payment",
+                            "{'parts':[{'limit':0.1000000000000000000010,'@type':'Card'}],'@type':'Split'}"))
                     .isEqualTo("{'@type':'Split','parts':[{'@type':'Card','limit':0.1000000000000000000010}]}");
             assertThat(call(calls, "payment", "{'value':'COINS','@type':'Cash'}"))
                     .isEqualTo("'COINS'");
@@ -129,7 +135,8 @@ class SealedJsonTests {
     @Test
     void unknownMissingOrAmbiguousTypeIsRejected() {
         run(calls -> {
-            for (String wrong : List.of("{'limit':1}", "{'@type':'" + Card.class.getName() + "'}", "{'@type':{}}", "7", "[]")) {
+            for (String wrong :
+                    List.of("{'limit':1}", "{'@type':'" + Card.class.getName() + "'}", "{'@type':{}}", "7", "[]")) {
                 assertRejected(calls, "payment", wrong, "one of [Card, Cash, Free, Split, Wire]");
             }
             assertRejected(calls, "payment", "'GOLD'", "GOLD");

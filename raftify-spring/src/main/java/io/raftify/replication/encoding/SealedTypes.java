@@ -117,13 +117,22 @@ public final class SealedTypes {
                 found.add(type);
                 typesOf(type).forEach(pending::add);
             } else if (!opaque) {
-                WrittenField.of(type).forEach(field -> pending.add(field.type()));
+                pending.addAll(fieldTypes(type));
             }
             if (opaque || allArguments) {
                 Collections.addAll(pending, type.getGenerics());
             }
         }
         return found;
+    }
+
+    /** A library's class in the result of a query may have a field whose class is an absent optional dependency. */
+    private static List<ResolvableType> fieldTypes(ResolvableType type) {
+        try {
+            return WrittenField.of(type).stream().map(WrittenField::type).toList();
+        } catch (LinkageError | TypeNotPresentException absent) {
+            return List.of();
+        }
     }
 
     /** The class by which a value is matched to a subtype. An enum constant with a body has a class of its own. */
