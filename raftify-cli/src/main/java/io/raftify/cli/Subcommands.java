@@ -18,6 +18,7 @@ final class Subcommands {
             Call.class,
             Compact.class,
             Describe.class,
+            Dump.class,
             LockCommands.class,
             Keys.class,
             Log.class,
