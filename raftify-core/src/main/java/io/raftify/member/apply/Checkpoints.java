@@ -350,6 +350,7 @@ public final class Checkpoints implements ReplicaTables, MemberTables.Owner, Dis
                 cause instanceof DamagedTablesException
                         ? cause.getMessage()
                                 + " Check the disk. Unless this member repairs itself, run 'raftify repair'."
+                                + " If no other member has the data, stop it, and 'raftify dump' prints the intact rows."
                         : "The tables cannot be used (" + cause
                                 + "). Check the disk and its free space, then restart this member.");
         log.error("Member {} cannot use its tables", self, cause);
