@@ -73,7 +73,7 @@ final class CommandChanges {
     }
 
     /** Called before a value is serialized for a put. */
-    void countValue(String field, RowFormat format, Object value) {
+    void countValue(String field, Object value) {
         WriteBudget budget = WriteBudget.current();
         if (budget != null) {
             budget.countValue(field, value);
@@ -81,7 +81,7 @@ final class CommandChanges {
     }
 
     /** Called once before each put or removal of an entry, whether or not it changes the row. Index rows do not count. */
-    void countWrite(String field, RowFormat format, byte[] position, @Nullable Object previous) {
+    void countWrite(String field, byte[] position, @Nullable Object previous) {
         WriteBudget budget = WriteBudget.current();
         if (budget != null) {
             budget.countReplaced(field, position.length, previous);

@@ -112,7 +112,7 @@ final class TableEntries implements Entries {
 
     @Override
     public @Nullable Object put(byte[] position, Object key, Object value) {
-        changes.countValue(field, format, value);
+        changes.countValue(field, value);
         byte[] bytes = format.encode(value);
         try {
             format.check(key, value, bytes);
@@ -132,7 +132,8 @@ final class TableEntries implements Entries {
         changes.checkWrite(field);
         TableRow row = get(position);
         Object previous = row == null ? null : rejected.previous(row);
-        changes.countWrite(field, format, position, previous);
+        // A rollback keeps the bytes of a rejected row too.
+        changes.countWrite(field, position, previous == null && row != null ? row.bytes : previous);
         if (row != null) {
             rejected.replacing(table, row);
         }
