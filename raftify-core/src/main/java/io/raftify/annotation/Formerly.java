@@ -9,6 +9,8 @@ import java.lang.annotation.Target;
 /**
  * Declares the original name of a renamed enum constant, record component or field of a value in the replicated state,
  * in command arguments or in results. On the class of a replicated bean, it declares the original name of the bean.
+ * On a subtype of a sealed type, it declares the subtype's original simple name. On the sealed type itself, it names the subtype
+ * that was the declared type before the sealed type replaced it.
  *
  * <pre>{@code
  * enum Status { OPEN, @Formerly("DONE") CLOSED }
