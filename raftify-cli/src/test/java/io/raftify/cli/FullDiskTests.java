@@ -143,10 +143,10 @@ class FullDiskTests {
         cluster.member("n1").succeeds("reserve", "orders.clear");
         cluster.orders().clear();
 
+        eventually()
+                .until(() ->
+                        node().tableSpace().fileBytes() - node().tableSpace().freeBytes() < 1 << 20);
         cluster.awaitSpaceOnAll();
-        assertThat(node().tableSpace())
-                .satisfies(space ->
-                        assertThat(space.fileBytes() - space.freeBytes()).isLessThan(20 << 20));
     }
 
     @Test

@@ -21,7 +21,8 @@ class ReserveTests {
     @Test
     void onlyNamedCommandsRunUntilTheReserveCloses(@TempDir Path directory) {
         long reserve = 3 * directory.toFile().getUsableSpace();
-        try (WebMember member = WebMember.start(directory, List.of(), "--raftify.storage.min-free-space=" + reserve)) {
+        try (WebMember member =
+                WebMember.start(directory, List.of(), "--raftify.storage.min-free-space=" + reserve + "B")) {
             RaftNode node = member.context().getBean(RaftNode.class);
             eventually().until(() -> node.status().storage().full() != null);
             assertRejected(member);
