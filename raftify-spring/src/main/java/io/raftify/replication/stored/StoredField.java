@@ -2,6 +2,7 @@ package io.raftify.replication.stored;
 
 import io.raftify.node.StateTables;
 import io.raftify.replication.encoding.HashedOutput;
+import io.raftify.replication.encoding.SealedTypes;
 import io.raftify.replication.encoding.UnfitValueException;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -126,7 +127,9 @@ public final class StoredField {
     }
 
     private static boolean containsRecord(ResolvableType type) {
-        return type.toClass().isRecord() || Stream.of(type.getGenerics()).anyMatch(StoredField::containsRecord);
+        return type.toClass().isRecord()
+                || SealedTypes.isSealed(type.toClass())
+                || Stream.of(type.getGenerics()).anyMatch(StoredField::containsRecord);
     }
 
     public RejectedRows rejectedRows() {
