@@ -25,14 +25,14 @@ class LargeStateTests {
             return accounts.putIfAbsent(id, new Account(owner, 0)) == null;
         }
 
-        @ReplicatedQuery(snapshot = true)
-        public long totalCents() {
-            return accounts.values().stream().mapToLong(Account::cents).sum();
-        }
-
         @ReplicatedQuery
         public List<Account> page(long afterId) {
             return accounts.tailMap(afterId, false).values().stream().limit(50).toList();
+        }
+
+        @ReplicatedQuery(snapshot = true)
+        public long totalCents() {
+            return accounts.values().stream().mapToLong(Account::cents).sum();
         }
     }
 
