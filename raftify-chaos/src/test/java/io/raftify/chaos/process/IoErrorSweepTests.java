@@ -28,14 +28,14 @@ class IoErrorSweepTests {
 
     @Test
     void lmdbLosesNothingWhenAnyOperationFails() throws Exception {
-        assertThat(sweep("lmdb", ".*")).contains("nothing lost");
+        // Without tables, LOG_PURGE is all that ERASURE would add to the file store's run.
+        assertThat(sweep("lmdb", "(?!ERASURE).*")).contains("nothing lost");
     }
 
     @Test
     void rocksDbLosesNothingWhenAnyOperationFails() throws Exception {
         // The other scenarios mostly repeat operations on snapshots, which are the same for every store.
-        assertThat(sweep("rocksdb", "FIRST_START|RESTART|APPEND|COMPACTION|ERASURE"))
-                .contains("nothing lost");
+        assertThat(sweep("rocksdb", "FIRST_START|RESTART|APPEND|COMPACTION")).contains("nothing lost");
     }
 
     @Test

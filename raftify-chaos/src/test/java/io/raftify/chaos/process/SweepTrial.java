@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.node.ClusterChange;
 import io.raftify.node.RaftException;
+import io.raftify.storage.MemberStore;
 import io.raftify.transport.MemberTransport.InboundHandler;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -29,6 +30,7 @@ final class SweepTrial implements AutoCloseable {
         SNAPSHOT,
         COMPACTION,
         ERASURE,
+        LOG_PURGE,
         INSTALLATION,
         SENDING_A_SNAPSHOT,
         BACKUP,
@@ -103,6 +105,7 @@ final class SweepTrial implements AutoCloseable {
             case SNAPSHOT -> snapshot(running(disk.path));
             case COMPACTION -> compaction(running(disk.path));
             case ERASURE -> erasure(running(disk.path));
+            case LOG_PURGE -> logPurge(running(disk.path));
             case INSTALLATION -> installation(disk.healthy, disk.path);
             case SENDING_A_SNAPSHOT -> installation(disk.path, disk.healthy);
             case BACKUP -> backup(running(disk.path));
@@ -121,7 +124,7 @@ final class SweepTrial implements AutoCloseable {
         if (scenario == Scenario.INSTALLATION) {
             catchUp(start("n2", disk.path), restarted);
         }
-        if (scenario == Scenario.ERASURE) {
+        if (scenario == Scenario.ERASURE || scenario == Scenario.LOG_PURGE) {
             requireOneCopy();
         }
         // The marker only helps to detect damage, and is written again with every frame.
@@ -175,6 +178,16 @@ final class SweepTrial implements AutoCloseable {
                     .as("compaction works again, or the member has stopped")
                     .isTrue();
         }
+    }
+
+    /** The one step of {@link #erasure} that differs between the stores. */
+    private void logPurge(SweptMember member) throws IOException {
+        MemberStore.Purge purge = member.store().beginPurge();
+        write(member, "e");
+        member.compact();
+        write(member, "f");
+        failing(purge::finish);
+        tolerating(() -> write(member, "g"));
     }
 
     /** Unlike {@link Files#list}, this does not throw when the injected failure hits it. */

@@ -15,6 +15,7 @@ import io.raftify.node.StateSnapshot;
 import io.raftify.node.StateTables;
 import io.raftify.node.StorageType;
 import io.raftify.node.StoredSnapshot;
+import io.raftify.storage.MemberStore;
 import io.raftify.transport.MemberTransport.InboundHandler;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -29,6 +30,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** A member with a real engine and store. It writes no snapshot when it closes, so a restart reads its log. */
 final class SweptMember implements AutoCloseable {
@@ -45,6 +47,7 @@ final class SweptMember implements AutoCloseable {
 
     private volatile boolean closing;
     private volatile ReplicaTables replicaTables = ReplicaTables.NONE;
+    private volatile @Nullable MemberStore store;
     private final State state;
 
     SweptMember(String nodeId, String storageType, Path directory, Map<String, InboundHandler> network) {
@@ -62,6 +65,7 @@ final class SweptMember implements AutoCloseable {
                 .heartbeatInterval(Duration.ofMillis(50))
                 .build();
         this.node = new MemberParts(MemberParts::openStore, any -> new DirectTransport(nodeId, network), parts -> {
+                    store = parts.store();
                     replicaTables = parts.replica().tables();
                     return JRaftNodeProvider.parts().engines().create(parts);
                 })
@@ -87,6 +91,10 @@ final class SweptMember implements AutoCloseable {
         } catch (UncheckedIOException failed) {
             throw new IOException(failed);
         }
+    }
+
+    MemberStore store() {
+        return Objects.requireNonNull(store, "after the start");
     }
 
     boolean failed() {

@@ -78,6 +78,8 @@ final class CompactionSteps {
         if (join(calls.reads().readIndex(QUORUM_TIMEOUT), STEP_TIMEOUT) < index) {
             throw new IOException("entry " + index + " is not committed. Repeat the request without an index");
         }
+        // An entry can be applied before this member has stored it.
+        require(QUORUM_TIMEOUT, () -> consensus.storedIndex() >= index);
         TableCompactor compactor = tables.compactor();
         MemberStore.Purge log = context.store().beginPurge();
         applier.dropResults();

@@ -24,14 +24,17 @@ import org.jspecify.annotations.Nullable;
 final class LmdbMemberStore extends DiskStore {
 
     private final Path path;
+    private final long initialMapSize;
     private final LmdbLog log;
     private volatile Environment environment;
     private volatile Header header;
     private boolean closed;
 
-    private LmdbMemberStore(DataDirectory directory, String diskId, Environment environment, StoredLog stored) {
+    private LmdbMemberStore(
+            DataDirectory directory, String diskId, Environment environment, StoredLog stored, long mapSize) {
         super(directory, diskId);
         this.path = directory.log().resolve(DataFile.NAME);
+        this.initialMapSize = mapSize;
         this.environment = environment;
         this.header = stored.header();
         this.log = new LmdbLog(this, failure, stored);
@@ -53,7 +56,7 @@ final class LmdbMemberStore extends DiskStore {
             String diskId = directory.identify(stored.header().identity());
             rewriteTransactionId(path, stored.commit());
             directory.logIsOpen(DataFile.NAME);
-            return new LmdbMemberStore(directory, diskId, new Environment(path, mapSize), stored);
+            return new LmdbMemberStore(directory, diskId, new Environment(path, mapSize), stored, mapSize);
         });
     }
 
@@ -154,9 +157,8 @@ final class LmdbMemberStore extends DiskStore {
                 }
                 NewLogFile copy = new NewLogFile(path);
                 try {
-                    long mapSize = environment.mapSize();
-                    copy.write(header, mapSize, log.getLastLogIndex(), environment::get);
-                    continueWith(copy, mapSize);
+                    copy.write(header, initialMapSize, log.getLastLogIndex(), environment::get);
+                    continueWith(copy);
                     log.rewritten();
                 } finally {
                     copy.delete();
@@ -166,7 +168,7 @@ final class LmdbMemberStore extends DiskStore {
     }
 
     /** Windows cannot replace a mapped file. If the move fails, the old file is opened again. */
-    private void continueWith(NewLogFile copy, long mapSize) throws IOException {
+    private void continueWith(NewLogFile copy) throws IOException {
         AtomicReference<@Nullable IOException> notMoved = new AtomicReference<>();
         boolean reopened = replace("replacing " + path, DataFile.NAME, () -> {
             environment.close();
@@ -178,7 +180,7 @@ final class LmdbMemberStore extends DiskStore {
             if (!DurableFiles.exists(path)) {
                 throw new NoSuchFileException(path.toString());
             }
-            environment = new Environment(path, mapSize);
+            environment = new Environment(path, initialMapSize);
         });
         IOException failed = reopened ? notMoved.get() : new IOException(failure.get());
         if (failed != null) {

@@ -1,6 +1,7 @@
 package io.raftify.storage.lmdb;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -8,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
+import org.lmdbjava.LmdbException;
 import org.lmdbjava.PutFlags;
 
 /** A log file that is written under a temporary name, so that it is complete or absent after a crash. */
@@ -39,6 +41,8 @@ final class NewLogFile {
                 });
                 next += batch.size();
             }
+        } catch (LmdbException | UncheckedIOException failed) {
+            throw new IOException(temporary + " could not be written: " + failed.getMessage(), failed);
         }
         Files.delete(Environment.lockFile(temporary));
     }

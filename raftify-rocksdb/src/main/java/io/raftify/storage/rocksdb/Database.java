@@ -205,16 +205,24 @@ final class Database implements AutoCloseable {
         });
     }
 
-    /** Moves everything to new files, without what was deleted. RocksDB deletes the old ones in the background. */
-    void rewrite() throws IOException, DamagedException {
+    /** Starts a new write-ahead log, and moves the content of the old ones to tables. */
+    void flush() throws IOException, DamagedException {
         // Without a change since the last flush, the write-ahead log would stay.
         write(batch -> batch.delete(RocksDbLog.key(0)));
         use(rocks -> {
-            try (FlushOptions flush = new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true);
-                    CompactRangeOptions everything = new CompactRangeOptions()
-                            .setAllowWriteStall(true)
-                            .setBottommostLevelCompaction(BottommostLevelCompaction.kForce)) {
+            try (FlushOptions flush = new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true)) {
                 rocks.flush(flush);
+            }
+            return true;
+        });
+    }
+
+    /** Writes every table again, without what was deleted. RocksDB deletes the old files in the background. */
+    void compact() throws IOException, DamagedException {
+        use(rocks -> {
+            try (CompactRangeOptions everything = new CompactRangeOptions()
+                    .setAllowWriteStall(true)
+                    .setBottommostLevelCompaction(BottommostLevelCompaction.kForce)) {
                 rocks.compactRange(rocks.getDefaultColumnFamily(), null, null, everything);
             }
             return true;

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -97,14 +98,16 @@ final class RocksDbMemberStore extends DiskStore {
     }
 
     private void purge() throws IOException {
-        List<Path> old;
+        List<Path> old = new ArrayList<>();
         // The log's bounds shrink before its truncation is written.
         synchronized (log) {
-            old = Database.dataFiles(directory.log());
+            old.addAll(Database.dataFiles(directory.log()));
         }
-        if (!write("erasing truncated entries", database::rewrite)) {
-            throw new IOException(failure.get());
-        }
+        purgeStep(database::flush);
+        Database.dataFiles(directory.log()).stream()
+                .filter(file -> file.toString().endsWith(".sst"))
+                .forEach(old::add);
+        purgeStep(database::compact);
         long deadline = System.nanoTime() + DELETION_TIMEOUT.toNanos();
         for (Path file : old) {
             while (DurableFiles.exists(file)) {
@@ -115,6 +118,12 @@ final class RocksDbMemberStore extends DiskStore {
             }
         }
         DataDirectory.sync(directory.log());
+    }
+
+    private void purgeStep(Writing step) throws IOException {
+        if (!write("erasing truncated entries", step)) {
+            throw new IOException(failure.get());
+        }
     }
 
     @Override
