@@ -44,6 +44,9 @@ public final class PlainValues {
         if (token == null) {
             throw new UnfitValueException("a value is missing");
         }
+        if (type.isSealed()) {
+            return token == JsonToken.START_ARRAY ? readSubtype(in, type) : read(in, type.subtype(""));
+        }
         return switch (token) {
             case START_OBJECT -> readObject(in, type);
             case START_ARRAY -> readArray(in, type.argument(0));
@@ -57,6 +60,33 @@ public final class PlainValues {
             case VALUE_EMBEDDED_OBJECT -> readBytes(in.getBinaryValue(), type);
             default -> throw new UnfitValueException("a value starts with " + token);
         };
+    }
+
+    /** Reads the form of {@link SealedValues}. */
+    private static @Nullable Object readSubtype(JsonParser in, SchemaType sealed) {
+        in.nextToken();
+        String tag = in.getString();
+        in.nextToken();
+        Object content = read(in, sealed.subtype(tag));
+        if (in.nextToken() != JsonToken.END_ARRAY) {
+            throw new UnfitValueException("a value of a sealed type has more than one content");
+        }
+        return withSubtype(tag, content instanceof List<?> constant ? constant.get(0) : content);
+    }
+
+    /** Adds the name of its subtype to a plain value, unless it was stored without one. */
+    public static @Nullable Object withSubtype(String tag, @Nullable Object value) {
+        if (tag.isEmpty()) {
+            return value;
+        }
+        Map<String, @Nullable Object> members = new LinkedHashMap<>();
+        members.put("$type", tag);
+        if (value instanceof Map<?, ?> fields) {
+            fields.forEach((name, field) -> members.put("$type".equals(name) ? "$$type" : String.valueOf(name), field));
+        } else {
+            members.put("$value", value);
+        }
+        return members;
     }
 
     private static Map<String, @Nullable Object> readObject(JsonParser in, SchemaType type) {

@@ -11,6 +11,10 @@ public final class SchemaType {
     public static final SchemaType UNKNOWN = new SchemaType("", List.of(), Map.of());
 
     private static final String ARRAY = "[]";
+
+    /** Starts the key of a subtype among the fields, and by itself marks a sealed type. */
+    private static final String SUBTYPE = "\"";
+
     private static final int MAX_DEPTH = 500;
 
     private final String name;
@@ -25,7 +29,7 @@ public final class SchemaType {
 
     public static SchemaType parse(String schema) {
         try {
-            return new Parser(schema).type(0);
+            return new Parser(schema).schema();
         } catch (IllegalArgumentException malformed) {
             return UNKNOWN;
         }
@@ -49,6 +53,15 @@ public final class SchemaType {
         return fields.getOrDefault(field, UNKNOWN);
     }
 
+    public boolean isSealed() {
+        return fields.containsKey(SUBTYPE);
+    }
+
+    /** The subtype with this {@linkplain SealedTypes.Subtype#tag() tag}. */
+    public SchemaType subtype(String tag) {
+        return field(SUBTYPE + tag);
+    }
+
     private static final class Parser {
 
         private final String text;
@@ -56,17 +69,35 @@ public final class SchemaType {
         /** A schema lists the fields of a class only where it first names it. */
         private final Map<String, Map<String, SchemaType>> classes = new HashMap<>();
 
+        private String endsOfName = "<>[{},;";
         private int at;
 
         Parser(String text) {
             this.text = text;
         }
 
+        SchemaType schema() {
+            SchemaType root = type(0);
+            endsOfName += " ";
+            while (skip("; ")) {
+                Map<String, SchemaType> subtypes = type(0).fields;
+                subtypes.put(SUBTYPE, UNKNOWN);
+                require(" permits ");
+                do {
+                    require("\"");
+                    String tag = until("\"");
+                    require("\" ");
+                    subtypes.put(SUBTYPE + tag, type(0));
+                } while (skip(" | "));
+            }
+            return root;
+        }
+
         SchemaType type(int depth) {
             if (depth > MAX_DEPTH) {
                 throw new IllegalArgumentException();
             }
-            String name = until("<>[{},");
+            String name = until(endsOfName);
             if (!text.startsWith(ARRAY, at) && skip("[")) {
                 until("]");
                 require("]");

@@ -112,6 +112,11 @@ final class GraphIndex {
     private void readPlace(JsonParser in, Form form) {
         if (form.kind() == Kind.VALUE) {
             PlainValues.read(in, SchemaType.UNKNOWN);
+        } else if (in.currentToken() != JsonToken.VALUE_NULL && form.kind() == Kind.SEALED) {
+            Form subtype = forms.get(form.parts().get(current(in)));
+            require(subtype.kind() != Kind.SEALED);
+            in.nextToken();
+            readPlace(in, subtype);
         } else if (in.currentToken() != JsonToken.VALUE_NULL) {
             int object = current(in);
             require(object >= 0 && object < objects);
@@ -130,7 +135,7 @@ final class GraphIndex {
     Content head(JsonParser in) {
         Form form = forms.get(current(in));
         Kind kind = form.kind();
-        require(kind != Kind.VALUE);
+        require(kind != Kind.VALUE && kind != Kind.SEALED);
         if (kind == Kind.VALUES || kind == Kind.OBJECT) {
             return new Content(form, kind == Kind.VALUES ? 1 : form.parts().size(), false);
         }

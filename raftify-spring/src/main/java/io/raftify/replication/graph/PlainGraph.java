@@ -107,9 +107,24 @@ public final class PlainGraph {
         if (form.kind() == Kind.VALUE || in.currentToken() == JsonToken.VALUE_NULL) {
             return PlainValues.read(in, type);
         }
+        if (form.kind() == Kind.SEALED) {
+            return subtype(in, form, type, depth);
+        }
         int object = in.getIntValue();
         Supplier<@Nullable Object> later = () -> object(object, type, depth);
         return later;
+    }
+
+    private @Nullable Object subtype(JsonParser in, Form sealed, SchemaType type, int depth) {
+        int part = in.getIntValue();
+        String tag = sealed.names().get(part);
+        in.nextToken();
+        Object value = place(in, index.formAt(sealed, part), type.subtype(tag), depth);
+        if (value instanceof Supplier<?> object) {
+            Supplier<@Nullable Object> later = () -> PlainValues.withSubtype(tag, object.get());
+            return later;
+        }
+        return PlainValues.withSubtype(tag, value);
     }
 
     private @Nullable Object object(int object, SchemaType type, int depth) {
