@@ -4,8 +4,10 @@ import io.raftify.benchmarks.contender.Measurement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.jspecify.annotations.Nullable;
 
@@ -17,24 +19,41 @@ final class Callers {
     private final LongAdder failures = new LongAdder();
     private final long started = System.nanoTime();
     private volatile @Nullable String lastFailure;
+    private volatile long stoppedAt;
     private volatile boolean stopped;
 
     private Callers() {}
 
     static Callers start(int count, Runnable call) {
-        Callers callers = new Callers();
-        for (int i = 0; i < count; i++) {
-            Thread thread = new Thread(() -> callers.repeat(call), "caller-" + i);
-            thread.setDaemon(true);
-            thread.start();
-            callers.threads.add(thread);
-        }
-        return callers;
+        return new Callers().launch(count, System::nanoTime, call);
     }
 
-    private void repeat(Runnable call) {
-        while (!stopped) {
-            long begin = System.nanoTime();
+    /** Calls at a fixed rate. A call's latency counts from when it was due, so a stall also delays the calls that it holds up. */
+    static Callers paced(int count, int perSecond, Runnable call) {
+        Callers callers = new Callers();
+        AtomicLong calls = new AtomicLong();
+        return callers.launch(count, () -> callers.started + calls.getAndIncrement() * 1_000_000_000L / perSecond, call);
+    }
+
+    private Callers launch(int count, LongSupplier nextDue, Runnable call) {
+        for (int i = 0; i < count; i++) {
+            Thread thread = new Thread(() -> repeat(nextDue, call), "caller-" + i);
+            thread.setDaemon(true);
+            thread.start();
+            threads.add(thread);
+        }
+        return this;
+    }
+
+    private void repeat(LongSupplier nextDue, Runnable call) {
+        while (true) {
+            long begin = nextDue.getAsLong();
+            for (long early; (early = begin - System.nanoTime()) > 0; ) {
+                LockSupport.parkNanos(early);
+            }
+            if (stopped && begin - stoppedAt > 0) {
+                return;
+            }
             try {
                 call.run();
                 latencies.recordValue(System.nanoTime() - begin);
@@ -46,9 +65,10 @@ final class Callers {
         }
     }
 
-    /** Calls still in flight count, so that a stall at the end is not hidden. */
+    /** Calls still in flight or overdue count, so that a stall at the end is not hidden. */
     Measurement stopAfter(Duration time) throws InterruptedException {
         Thread.sleep(time.toMillis());
+        stoppedAt = System.nanoTime();
         stopped = true;
         for (Thread thread : threads) {
             thread.join(60_000);

@@ -51,13 +51,13 @@ public final class Host {
     private static final int BATCH = 10_000;
 
     private final ConfigurableApplicationContext context;
-    private final Accounts accounts;
+    private final @Nullable Accounts accounts;
     private @Nullable Callers callers;
     private @Nullable Recording recording;
 
     private Host(ConfigurableApplicationContext context) {
         this.context = context;
-        this.accounts = context.getBean(Accounts.class);
+        this.accounts = context.getBeanProvider(Accounts.class).getIfAvailable();
     }
 
     /** The arguments are the bean's class and Spring properties. */
@@ -88,7 +88,7 @@ public final class Host {
     }
 
     Accounts accounts() {
-        return accounts;
+        return Objects.requireNonNull(accounts);
     }
 
     <T> T bean(Class<T> type) {
@@ -106,7 +106,11 @@ public final class Host {
             if (role != Role.LEADER && role != Role.FOLLOWER) {
                 return false;
             }
-            accounts.balance(0);
+            if (accounts != null) {
+                accounts.balance(0);
+            } else {
+                bean(Orders.class).size();
+            }
             return true;
         } catch (ReadUnavailableException notYet) {
             return false;
@@ -119,7 +123,7 @@ public final class Host {
     }
 
     void fill(int from, int to) throws Exception {
-        inBatches(from, to, accounts::fill);
+        inBatches(from, to, accounts()::fill);
     }
 
     void inBatches(long from, long to, Batch batch) throws Exception {
@@ -141,9 +145,9 @@ public final class Host {
         startCallers(workload.callers(), () -> {
             long id = workload.nextKey(entries);
             switch (workload.write()) {
-                case PUT -> accounts.put(id, Accounts.Account.changed(id));
-                case READ_MODIFY_WRITE -> accounts.deposit(id);
-                case ATOMIC -> accounts.depositAtomically(id);
+                case PUT -> accounts().put(id, Accounts.Account.changed(id));
+                case READ_MODIFY_WRITE -> accounts().deposit(id);
+                case ATOMIC -> accounts().depositAtomically(id);
             }
         });
     }
@@ -166,7 +170,7 @@ public final class Host {
             try {
                 if (sent < count && pending.size() < 1_024) {
                     sent++;
-                    pending.add(accounts.keyed(new UUID(random.nextLong(), random.nextLong())));
+                    pending.add(accounts().keyed(new UUID(random.nextLong(), random.nextLong())));
                 } else {
                     pending.remove().join();
                 }

@@ -4,6 +4,7 @@ import io.raftify.benchmarks.contender.Measurement;
 import io.raftify.benchmarks.report.Spread;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
@@ -11,6 +12,12 @@ import java.util.concurrent.TimeUnit;
 
 /** The entry point of {@code benchmarks/run-stored}. */
 public final class StoredBenchmark {
+
+    private static final String USAGE = Settings.USAGE + "\n" + OperationSettings.USAGE;
+
+    private interface Run {
+        void run() throws Exception;
+    }
 
     private final Settings settings;
     private final BeanCluster stored;
@@ -25,14 +32,16 @@ public final class StoredBenchmark {
 
     public static void main(String[] arguments) throws Exception {
         if (List.of(arguments).contains("--help")) {
-            System.out.print(Settings.USAGE);
+            System.out.print(USAGE);
             return;
         }
-        Settings settings;
+        Run run;
         try {
-            settings = Settings.parse(arguments);
+            run = arguments.length > 0 && arguments[0].equals("operations")
+                    ? new OperationsBenchmark(OperationSettings.parse(Arrays.copyOfRange(arguments, 1, arguments.length)))::run
+                    : new StoredBenchmark(Settings.parse(arguments))::run;
         } catch (IllegalArgumentException invalid) {
-            System.err.print(invalid.getMessage() + "\n" + Settings.USAGE);
+            System.err.print(invalid.getMessage() + "\n" + USAGE);
             System.exit(2);
             return;
         }
@@ -40,7 +49,7 @@ public final class StoredBenchmark {
         Runtime.getRuntime()
                 .addShutdownHook(
                         new Thread(() -> ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly)));
-        new StoredBenchmark(settings).run();
+        run.run();
     }
 
     private void run() throws Exception {
