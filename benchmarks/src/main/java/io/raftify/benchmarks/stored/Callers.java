@@ -32,7 +32,8 @@ final class Callers {
     static Callers paced(int count, int perSecond, Runnable call) {
         Callers callers = new Callers();
         AtomicLong calls = new AtomicLong();
-        return callers.launch(count, () -> callers.started + calls.getAndIncrement() * 1_000_000_000L / perSecond, call);
+        return callers.launch(
+                count, () -> callers.started + calls.getAndIncrement() * 1_000_000_000L / perSecond, call);
     }
 
     private Callers launch(int count, LongSupplier nextDue, Runnable call) {

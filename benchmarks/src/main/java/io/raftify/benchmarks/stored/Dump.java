@@ -19,7 +19,8 @@ final class Dump {
     }
 
     private static String packagedJar() throws IOException {
-        File[] jars = new File("raftify-cli/target").listFiles(file -> file.getName().endsWith("-all.jar"));
+        File[] jars =
+                new File("raftify-cli/target").listFiles(file -> file.getName().endsWith("-all.jar"));
         if (jars == null || jars.length != 1) {
             throw new IOException("raftify-cli/target needs exactly one *-all.jar. Build raftify-cli, or use --cli.");
         }
@@ -50,7 +51,8 @@ final class Dump {
             }
         }
         if (process.waitFor() != 0 || lines < entries) {
-            throw new IOException("The dump ended with code %d after %,d lines. See %s".formatted(process.exitValue(), lines, log));
+            throw new IOException(
+                    "The dump ended with code %d after %,d lines. See %s".formatted(process.exitValue(), lines, log));
         }
         return Timing.since(started, entries);
     }

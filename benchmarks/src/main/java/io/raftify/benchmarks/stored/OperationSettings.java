@@ -14,7 +14,12 @@ import org.jspecify.annotations.Nullable;
  * @param cli the class path of the command line; null for its jar in this checkout
  */
 record OperationSettings(
-        List<String> parts, List<Integer> sizes, int rate, @Nullable Path data, @Nullable String cli, Settings shared) {
+        List<String> parts,
+        List<Integer> sizes,
+        int rate,
+        @Nullable Path data,
+        @Nullable String cli,
+        Settings shared) {
 
     private static final List<String> PARTS =
             List.of("dump", "scan", "p99", "rewrite", "drain", "compact", "build", "lookup", "writes");

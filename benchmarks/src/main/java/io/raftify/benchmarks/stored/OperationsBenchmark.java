@@ -28,7 +28,9 @@ final class OperationsBenchmark {
     void run() throws Exception {
         Files.createDirectories(shared.work());
         Files.createDirectories(data);
-        Dump dump = settings.includes("dump") ? new Dump(settings.cli(), shared.work().resolve("dump.log")) : null;
+        Dump dump = settings.includes("dump")
+                ? new Dump(settings.cli(), shared.work().resolve("dump.log"))
+                : null;
         SizeTable table = new SizeTable(settings.sizes());
         long started = System.nanoTime();
         try {

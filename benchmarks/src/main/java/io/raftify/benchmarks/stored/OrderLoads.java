@@ -17,14 +17,16 @@ final class OrderLoads {
     private OrderLoads() {}
 
     /** Commands before, during and after full scans. */
-    record BesideScan(Measurement before, Measurement during, Measurement after, Timing scans) implements Serializable {}
+    record BesideScan(Measurement before, Measurement during, Measurement after, Timing scans)
+            implements Serializable {}
 
     /** The mean time of one read. */
     record Reads(double getNanos, double lookUpNanos) implements Serializable {}
 
     /** Overwrites uniformly distributed keys, and changes every indexed component. */
     private static Runnable update(Orders orders, int entries) {
-        return () -> orders.put(ThreadLocalRandom.current().nextInt(entries), Orders.Order.of(serials.incrementAndGet()));
+        return () ->
+                orders.put(ThreadLocalRandom.current().nextInt(entries), Orders.Order.of(serials.incrementAndGet()));
     }
 
     static Measurement updates(Host host, int entries, int callers, Duration warmUp, Duration time)
@@ -37,7 +39,10 @@ final class OrderLoads {
         Orders orders = host.bean(Orders.class);
         AtomicLong ids = new AtomicLong(orders.size());
         return steadyState(
-                () -> orders.put(ids.getAndIncrement(), Orders.Order.of(serials.incrementAndGet())), callers, warmUp, time);
+                () -> orders.put(ids.getAndIncrement(), Orders.Order.of(serials.incrementAndGet())),
+                callers,
+                warmUp,
+                time);
     }
 
     private static Measurement steadyState(Runnable call, int callers, Duration warmUp, Duration time)
@@ -57,7 +62,8 @@ final class OrderLoads {
         Callers running = Callers.paced(callers, rate, update);
         Timing scans = OrderPasses.scanFor(orders, entries, time);
         Measurement during = running.stopAfter(Duration.ZERO);
-        return new BesideScan(before, during, Callers.paced(callers, rate, update).stopAfter(time), scans);
+        return new BesideScan(
+                before, during, Callers.paced(callers, rate, update).stopAfter(time), scans);
     }
 
     /** Alternates between both kinds of read. Each query makes many, so that the cost of the call does not hide the difference. */

@@ -51,7 +51,8 @@ final class OrderPasses {
         long started = System.nanoTime();
         Await.until("the rewrite to end", () -> orders.rewriteProgress().state() != BulkProgress.State.RUNNING);
         Timing timing = Timing.since(started, end - visited);
-        Timing.requireEqual("The number of rewritten entries", end, orders.rewriteProgress().entries());
+        Timing.requireEqual(
+                "The number of rewritten entries", end, orders.rewriteProgress().entries());
         Timing.requireEqual("The sum after the rewrite", 2L * warmUpEntries, orders.cents(warmUpEntries));
         return timing;
     }
@@ -80,7 +81,8 @@ final class OrderPasses {
     static Timing compact(Host host) {
         int entries = host.bean(Orders.class).size();
         long started = System.nanoTime();
-        CompactionReport.DirectorySize size = host.node().compact(Await.LIMIT).join().members().get(0);
+        CompactionReport.DirectorySize size =
+                host.node().compact(Await.LIMIT).join().members().get(0);
         Timing timing = Timing.since(started, entries);
         if (size.bytesAfter() >= size.bytesBefore()) {
             throw new IllegalStateException("The compaction returned no disk space: " + size);

@@ -40,7 +40,8 @@ final class SizeTable {
         }
 
         void add(String figure, double value, String remark) {
-            String text = (value < 100 ? "%.2f" : "%,.0f").formatted(value) + (remark.isEmpty() ? "" : " (" + remark + ")");
+            String text =
+                    (value < 100 ? "%.2f" : "%,.0f").formatted(value) + (remark.isEmpty() ? "" : " (" + remark + ")");
             rows.computeIfAbsent(figure, unused -> new TreeMap<>()).put(entries, new Cell(value, text));
             System.out.printf("%,d entries: %s: %s%n", entries, figure, text);
         }

@@ -38,7 +38,8 @@ public final class StoredBenchmark {
         Run run;
         try {
             run = arguments.length > 0 && arguments[0].equals("operations")
-                    ? new OperationsBenchmark(OperationSettings.parse(Arrays.copyOfRange(arguments, 1, arguments.length)))::run
+                    ? new OperationsBenchmark(
+                            OperationSettings.parse(Arrays.copyOfRange(arguments, 1, arguments.length)))::run
                     : new StoredBenchmark(Settings.parse(arguments))::run;
         } catch (IllegalArgumentException invalid) {
             System.err.print(invalid.getMessage() + "\n" + USAGE);
