@@ -123,7 +123,10 @@ final class SmallHeapMember {
     private static void runLargestCommands(Texts texts) {
         List<Runnable> commands = new ArrayList<>();
         // A lookup reads the block of the neighboring keys, so the small values get small neighbors.
-        texts.fill(0, 1_000, 0);
+        for (int key : List.of(100_000, 5_000_000)) {
+            texts.put(key, 1_000, 72, 'n');
+            texts.fill(key, 1_000, 0);
+        }
         for (int round = 0; round < 2; round++) {
             int keys = -1_000_000 * (round + 1);
             commands.add(() -> texts.put(-keys, 130_000, 72, 't'));
