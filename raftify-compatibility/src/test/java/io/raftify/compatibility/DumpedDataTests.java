@@ -68,7 +68,8 @@ class DumpedDataTests {
                         .skip(1)
                         .map(line -> line.substring(0, line.indexOf(" Line[")))
                         .toList());
-        assertThat(backup).contains("\"task\":\"orders.expire\",\"key\":\"logged\"", "größe-logged", "lock logged");
+        assertThat(backup)
+                .contains("\"task\":\"orders.expire\",\"key\":\"logged\"", "größe-logged", "\"name\":\"logged\"");
         assertThat(dump(work.resolve("n1")))
                 .contains("größe-merged", "größe-unmerged", "\"field\":\"numbers\",\"key\"");
     }
