@@ -31,7 +31,7 @@ final class SmallHeapMember {
     @Import(Texts.class)
     static class App {}
 
-    /** Serializes to about twice its estimate, which is the worst case. */
+    /** Its texts are as long as the estimate allows for, which is the worst case. */
     record Form(String a, String b, String c, String d, String e, String f, String g, List<String> lines) {
         Form {
             lines = List.copyOf(lines);
@@ -131,8 +131,8 @@ final class SmallHeapMember {
             int keys = -1_000_000 * (round + 1);
             commands.add(() -> texts.put(-keys, 130_000, 72, 't'));
             commands.add(() -> texts.put(keys - 100, 62, 530_000, 'h'));
-            commands.add(() -> texts.fill(-keys, 59_000, 0));
-            commands.add(() -> texts.fill(keys - 100, 4, 230_000));
+            commands.add(() -> texts.fill(-keys, 39_000, 0));
+            commands.add(() -> texts.fill(keys - 100, 4, 115_000));
             commands.add(() -> texts.put(keys - 200, 4, 8_380_000, 'v'));
             commands.add(() -> texts.put(keys - 200, 2, 8_380_000, 'w'));
             commands.add(() -> texts.put(keys - 300, 4, 4_190_000, 'ж'));

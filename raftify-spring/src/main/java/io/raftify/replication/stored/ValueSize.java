@@ -30,7 +30,6 @@ public record ValueSize(int valueWidth, int elementWidth) {
     /** Longer than the text of any number, time or UUID, so converting one to a string does not change the size. */
     private static final int SHORT_TEXT = 72;
 
-    private static final int SCALAR_WIDTH = 36;
     private static final int NUMBER_WIDTH = 9;
 
     private static final ClassValue<List<Field>> COMPONENTS = new ClassValue<>() {
@@ -60,9 +59,7 @@ public record ValueSize(int valueWidth, int elementWidth) {
     }
 
     private static int width(ResolvableType type) {
-        return ClassUtils.isPrimitiveOrWrapper(type.toClass())
-                ? NUMBER_WIDTH
-                : Math.max(SCALAR_WIDTH, recordWidth(type));
+        return ClassUtils.isPrimitiveOrWrapper(type.toClass()) ? NUMBER_WIDTH : Math.max(SHORT_TEXT, recordWidth(type));
     }
 
     private static int widestElement(ResolvableType type) {
@@ -84,7 +81,7 @@ public record ValueSize(int valueWidth, int elementWidth) {
     }
 
     private long element(@Nullable Object element) {
-        return Math.max(SCALAR_WIDTH, isRecord(element) ? elementWidth : 0) + content(element);
+        return Math.max(SHORT_TEXT, isRecord(element) ? elementWidth : 0) + content(element);
     }
 
     private long content(@Nullable Object value) {
