@@ -35,7 +35,7 @@ final class BlockSalvage {
     private final long generation;
     private final long oldestSequence;
     private final long checkpoint;
-    private final ProgressLog progress = new ProgressLog("Checking the LMDB file");
+    private ProgressLog progress = new ProgressLog("Checking the LMDB file");
     private Version version;
     private boolean damaged;
 
@@ -280,6 +280,7 @@ final class BlockSalvage {
     }
 
     SalvagedRows rows() {
+        progress = new ProgressLog("Reading the LMDB file");
         return new SalvagedRows() {
             private int index = -1;
             private Iterator<Row> rows = Collections.emptyIterator();
