@@ -5,9 +5,17 @@ import org.aopalliance.aop.Advice;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.Pointcut;
 import org.springframework.aop.support.AbstractPointcutAdvisor;
+import org.springframework.core.KotlinDetector;
+import org.springframework.core.MethodParameter;
+import org.springframework.util.ClassUtils;
+import reactor.core.publisher.Mono;
 
 /** Stands before methods with {@link LeaderOnly}. */
 public final class LeaderOnlyAdvisor extends AbstractPointcutAdvisor {
+
+    /** Whether Spring's other advice expects a {@code Mono} from a suspend function. */
+    private static final boolean COROUTINES_AS_MONO =
+            ClassUtils.isPresent("kotlinx.coroutines.reactor.MonoKt", LeaderOnlyAdvisor.class.getClassLoader());
 
     private final transient Pointcut methods = new LeaderOnlyPointcut();
     private final transient Advice advice;
@@ -15,12 +23,19 @@ public final class LeaderOnlyAdvisor extends AbstractPointcutAdvisor {
     /** @param leadership asked with every call, and not before the first: advice is made before the beans it serves */
     public LeaderOnlyAdvisor(Supplier<Leadership> leadership) {
         this.advice = (MethodInterceptor) call -> {
-            if (call.getMethod().getReturnType() != void.class) {
+            boolean suspending = KotlinDetector.isSuspendingFunction(call.getMethod());
+            Class<?> result = suspending
+                    ? new MethodParameter(call.getMethod(), -1).getParameterType()
+                    : call.getMethod().getReturnType();
+            if (result != void.class) {
                 throw new IllegalStateException(
                         "@LeaderOnly needs a method that returns nothing, since on other members there is nothing"
                                 + " to return: " + call.getMethod());
             }
-            return leadership.get().token().isPresent() ? call.proceed() : null;
+            if (leadership.get().token().isPresent()) {
+                return call.proceed();
+            }
+            return suspending && COROUTINES_AS_MONO ? Mono.empty() : null;
         };
     }
 

@@ -1,6 +1,7 @@
 package io.raftify.leadership;
 
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -36,6 +37,8 @@ final class LeaderOnlyPointcut extends StaticMethodMatcherPointcut {
                 type,
                 unused -> hierarchy(type)
                         .flatMap(each -> Stream.of(each.getDeclaredMethods()))
+                        // Kotlin copies the annotations of a suspend function to the static method that holds its body.
+                        .filter(method -> !(method.isSynthetic() && Modifier.isStatic(method.getModifiers())))
                         .filter(method -> AnnotatedElementUtils.isAnnotated(method, LeaderOnly.class))
                         .map(method -> AopUtils.getMostSpecificMethod(method, type))
                         .collect(Collectors.toUnmodifiableSet()));

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.KotlinDetector;
 
 /** Stands before a state machine and keeps what it was given and what came of it. */
 final class Recording implements StateMachine {
@@ -94,7 +95,9 @@ final class Recording implements StateMachine {
      */
     synchronized boolean answered(
             int before, Method method, @Nullable Object[] arguments, @Nullable Object answer, @Nullable String thrown) {
-        if (answer instanceof Future<?> || answer instanceof CompletionStage<?>) {
+        if (answer instanceof Future<?>
+                || answer instanceof CompletionStage<?>
+                || KotlinDetector.isSuspendingFunction(method)) {
             return true; // two promises cannot be compared
         }
         if (started != before) {

@@ -57,7 +57,9 @@ final class BeanClasses {
                 own.put(name, each);
                 for (Method method : each.getDeclaredMethods()) {
                     methods.put(name + " " + signature(method), method);
-                    Mark.of(method).ifPresent(mark -> marks.putIfAbsent(signature(method), mark));
+                    if (!method.getName().endsWith(KotlinCode.SUSPEND_BODY)) {
+                        Mark.of(method).ifPresent(mark -> marks.putIfAbsent(signature(method), mark));
+                    }
                 }
             }
         });

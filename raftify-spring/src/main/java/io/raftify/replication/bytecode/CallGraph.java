@@ -91,7 +91,7 @@ public final class CallGraph {
 
     /** @param listener must {@link #instantiate} the class of every existing object that a field can yield */
     public CallGraph(ClassFiles files, Consumer<Access> listener) {
-        this(files, listener, LibraryCode::contains, true);
+        this(files, listener, LibraryCode::isUnread, true);
     }
 
     private CallGraph(ClassFiles files, Consumer<Access> listener, Predicate<Class<?>> isLibrary, boolean strict) {
@@ -243,13 +243,19 @@ public final class CallGraph {
                 .filter(isLibrary.negate())
                 .flatMap(type -> Stream.of(type.getDeclaredFields()))
                 .filter(field -> field.getName().equals(name))
-                .forEach(field -> listener.accept(new Access(field, write)));
+                .forEach(field -> {
+                    if (!write && KotlinCode.isSingleton(field)) {
+                        instantiate(field.getType());
+                    } else {
+                        listener.accept(new Access(field, write));
+                    }
+                });
     }
 
     private void invoke(Class<?> from, Signature call, boolean virtual) {
         mayUseOrder |= OrderedAccess.isPossible(from, call.owner(), call.name(), call.descriptor());
         Class<?> library = call.owner();
-        while (library != null && !LibraryCode.contains(library)) {
+        while (library != null && !LibraryCode.isUnread(library)) {
             library = library.getSuperclass();
         }
         if (strict && library != null && !LibraryCode.isConfined(library, call.name())) {

@@ -18,7 +18,10 @@ enum Cause {
             "java/time/\\S+ now",
             "java/time/(Clock|InstantSource) (system|tick(Millis|Minutes|Seconds)|instant|millis)",
             "java/util/(Date|GregorianCalendar) <init>\\(\\)",
-            "java/util/Calendar getInstance"),
+            "java/util/Calendar getInstance",
+            "kotlin(/time|x/datetime)/(Clock\\S*|Instant\\$Companion) now",
+            "kotlinx/datetime/ClockKt todayIn",
+            "kotlin/time/\\S+ (markNow|elapsedNow|has(Not)?PassedNow)"),
     RANDOM(
             "draws random numbers (%s): each member draws others. Draw them from CommandContext.random(), or "
                     + "pass them as arguments.",
@@ -28,10 +31,16 @@ enum Cause {
             "java/util/(Splittable)?Random (<init>\\(\\)|next|ints|longs|doubles)",
             "java/util/concurrent/ThreadLocalRandom current",
             "java/util/random/RandomGenerator (getDefault|of|next|ints|longs|doubles)"),
+    KOTLIN_RANDOM(
+            "draws random numbers (%s): each member draws others. Use context.random().asKotlinRandom() of a "
+                    + "CommandContext as the generator, or pass the numbers as arguments.",
+            "kotlin/\\S+ shuffle(?!\\S*/Random;)"),
     UUID(
             "makes a random id (%s): each member makes another. Take it from CommandContext.uuid(), or pass it "
                     + "as an argument.",
-            "java/util/UUID randomUUID", "org/springframework/util/IdGenerator generateId"),
+            "java/util/UUID randomUUID",
+            "kotlin/uuid/Uuid\\$Companion (random|generateV)",
+            "org/springframework/util/IdGenerator generateId"),
     THREADS(
             "uses other threads (%s): what they do is no part of the command, and in no order. Do the work in "
                     + "the command itself, or outside it, before or after the call.",
@@ -42,6 +51,9 @@ enum Cause {
             "java/util/concurrent/\\S+ (acquire|await|lock|park|tryAcquire|tryLock)",
             "java/util/concurrent/(BlockingQueue (put|take)|TimeUnit (sleep|timed))",
             "java/util/concurrent/\\w*Future (get\\(|join|\\w+Async|delayedExecutor|orTimeout|completeOnTimeout)",
+            "kotlin/concurrent/(ThreadsKt|TimersKt) ",
+            "kotlinx/coroutines/(Dispatchers get(?!Unconfined)|(Delay|Timeout|Executors|ThreadPoolDispatcher)Kt )",
+            "kotlinx/coroutines/\\S+Kt (async|flowOn|future|launch|produce)",
             "org/springframework/(core/task|scheduling)/",
             "reactor/core/scheduler/"),
     IO(
@@ -59,6 +71,8 @@ enum Cause {
             "java/nio/(channels/|file/Files |file/Path toRealPath)",
             "java/sql/(?!Date|Time|Types)",
             "javax/(naming|sql)/",
+            "kotlin/io/(ConsoleKt |TextStreamsKt read\\S+Ljava/net/URL;)",
+            "kotlin/io/(Files|path/Paths)Kt (append|copy|create|delete|forEach|list|read|use|visit|walk|write)",
             "org/(apache/hc|apache/http|apache/kafka|hibernate|redisson)/",
             "org/springframework/(amqp|core/io|http/client|jdbc|jms|kafka|mail|orm|r2dbc)/",
             "org/springframework/data/(?!domain/|util/)",
@@ -78,6 +92,7 @@ enum Cause {
             "java/nio/(charset/Charset defaultCharset|file/Path toAbsolutePath)",
             "java/time/ZoneId systemDefault",
             "java/util/(Locale|TimeZone) getDefault",
+            "kotlinx/datetime/TimeZone\\$Companion currentSystemDefault",
             "org/springframework/core/env/PropertyResolver get"),
     IDENTITY(
             "uses the identity of an object (%s): it is another number in every JVM. Use what the object says of "
@@ -90,7 +105,7 @@ enum Cause {
     ARITHMETIC(
             "calculates with a method of Math whose result may depend on the processor (%s): members on other "
                     + "hardware may get another last digit. Use the method of the same name in StrictMath.",
-            "java/lang/Math (a?(cos|sin|tan)|cbrt|exp|hypot|log|pow\\()"),
+            "java/lang/Math (a?(cos|sin|tan)|cbrt|exp|hypot|log|pow\\()", "kotlin/math/MathKt (a(cos|sin|tan)h|log)"),
     UNREPLICATED_FIELD(
             "changes a field that is not replicated (%s): it is in no snapshot, so a member that was restored "
                     + "from one has another value. Mark the field @ReplicatedState; if no command depends on it, "
@@ -100,6 +115,14 @@ enum Cause {
     LOCAL_READ(
             "reads the replicated state outside a command or query (%s): it may be old, and half of a command, and a StoredMap throws. Only its result is copied: a change to any other object that it hands out makes the members diverge. "
                     + "Mark the method @ReplicatedQuery, with ReadConsistency.LOCAL if it may be old."),
+    LOCAL_PROPERTY(
+            "exposes the replicated state outside a command or query (%s): a caller may see old state, or half of a "
+                    + "command. Declare the property private, or annotate it with @get:ReplicatedQuery."),
+    LAZY("caches replicated state in a lazy property (%s): each member keeps the value of its own first use. Replace "
+            + "'by lazy' with a getter."),
+    DEFAULT_ARGUMENT(
+            "reads a property in a default argument (%s): callers evaluate it on the proxy, where the property is "
+                    + "null or zero. Use null as the default, and read the property in the function."),
     LEAK("hands out 'this' (%s): commands called on it go past the proxy and stay local. Hand out the proxy "
             + "instead: inject ObjectProvider of the bean's type and call getObject().");
 

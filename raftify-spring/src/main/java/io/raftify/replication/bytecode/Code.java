@@ -12,6 +12,7 @@ import org.objectweb.asm.Type;
 import org.objectweb.asm.tree.AbstractInsnNode;
 import org.objectweb.asm.tree.AnnotationNode;
 import org.objectweb.asm.tree.ClassNode;
+import org.objectweb.asm.tree.MethodInsnNode;
 import org.objectweb.asm.tree.MethodNode;
 import org.objectweb.asm.tree.VarInsnNode;
 import org.objectweb.asm.tree.analysis.Analyzer;
@@ -28,6 +29,7 @@ final class Code {
     private final ClassNode owner;
     private final MethodNode method;
     private final boolean own;
+    private final boolean kotlin;
     private final List<Site> sites = new ArrayList<>();
 
     /** @param own whether the class is the bean's own or one that it inherits from, so that 'this' is the bean */
@@ -35,6 +37,7 @@ final class Code {
         this.owner = owner;
         this.method = method;
         this.own = own;
+        this.kotlin = KotlinCode.isKotlin(owner);
     }
 
     /** Finds out where the values in the method come from: to be done before anything is asked of its instructions. */
@@ -79,6 +82,14 @@ final class Code {
         public SourceValue unaryOperation(AbstractInsnNode instruction, SourceValue value) {
             return instruction.getOpcode() == Opcodes.CHECKCAST ? value : super.unaryOperation(instruction, value);
         }
+
+        @Override
+        public SourceValue naryOperation(AbstractInsnNode instruction, List<? extends SourceValue> values) {
+            boolean kotlinCast = instruction instanceof MethodInsnNode call
+                    && call.owner.equals("kotlin/jvm/internal/TypeIntrinsics")
+                    && call.name.startsWith("asMutable");
+            return kotlinCast ? values.get(0) : super.naryOperation(instruction, values);
+        }
     }
 
     ClassNode owner() {
@@ -87,6 +98,18 @@ final class Code {
 
     boolean isOwn() {
         return own;
+    }
+
+    boolean isKotlin() {
+        return kotlin;
+    }
+
+    /** The names of the local variables whose scope begins at the label. */
+    Stream<String> variablesFrom(AbstractInsnNode label) {
+        return Stream.ofNullable(method.localVariables)
+                .flatMap(List::stream)
+                .filter(variable -> variable.start.equals(label))
+                .map(variable -> variable.name);
     }
 
     boolean is(int flag) {
@@ -139,6 +162,20 @@ final class Code {
             String creator = method.name.split("\\$")[1];
             return "a lambda in " + (creator.equals("new") ? "a constructor or initialiser" : creator);
         }
+        if (kotlin && method.name.contains("$lambda$")) {
+            String creator = method.name.substring(0, method.name.indexOf("$lambda$"));
+            return "a lambda in " + (creator.startsWith("_init_") ? "a constructor or initialiser" : creator);
+        }
+        if (KotlinCode.isAnonymous(owner)) {
+            return "a lambda or object expression";
+        }
+        if (kotlin && method.name.endsWith(KotlinCode.SUSPEND_BODY)) {
+            return method.name.replace(KotlinCode.SUSPEND_BODY, "")
+                    + parameters(method.desc.replaceFirst("L[^;]+;", ""));
+        }
+        if (kotlin && method.name.endsWith(KotlinCode.DEFAULTS)) {
+            return "a default argument of " + method.name.replace(KotlinCode.DEFAULTS, "");
+        }
         return switch (method.name) {
             case "<init>" -> "the constructor of " + className();
             case "<clinit>" -> "the static initialiser of " + className();
@@ -148,6 +185,7 @@ final class Code {
 
     static String parameters(String descriptor) {
         return Arrays.stream(Type.getArgumentTypes(descriptor))
+                .filter(each -> !each.getClassName().equals("kotlin.coroutines.Continuation"))
                 .map(each -> each.getClassName().replaceAll(".*[.$]", ""))
                 .collect(Collectors.joining(", ", "(", ")"));
     }

@@ -75,7 +75,7 @@ final class Entry {
             return Kind.INITIALISER;
         }
         boolean hidden = code.is(Opcodes.ACC_STATIC | Opcodes.ACC_PRIVATE);
-        if (code.is(Opcodes.ACC_SYNTHETIC) || !hidden && program.run(code.signature()) != code) {
+        if (code.is(Opcodes.ACC_SYNTHETIC | Opcodes.ACC_BRIDGE) || !hidden && program.run(code.signature()) != code) {
             return null;
         }
         Mark mark = program.classes().mark(code);
@@ -87,8 +87,12 @@ final class Entry {
                 || program.classes().isOfOwnForm(code)) {
             return Kind.INITIALISER;
         }
+        // Kotlin also generates methods that nothing calls, for inline functions and for properties.
+        boolean generated = code.isKotlin()
+                && code.annotations().isEmpty()
+                && (hidden || code.name().matches("[gs]et\\p{Lu}.*"));
         boolean helper = code.is(Opcodes.ACC_PRIVATE | Opcodes.ACC_PROTECTED)
-                && program.isCalled(code)
+                && (generated || program.isCalled(code))
                 && !BeanClasses.isAnnotated(code.annotations(), BY_SPRING);
         return helper ? null : Kind.PLAIN;
     }
@@ -114,7 +118,11 @@ final class Entry {
     String through(Code end) {
         Deque<Code> way = new ArrayDeque<>();
         for (Code each = end; each != null && each != code; each = callers.get(each)) {
-            way.addFirst(each);
+            if (!each.isKotlin()
+                    || !(each.name().endsWith(KotlinCode.SUSPEND_BODY)
+                            || each.name().startsWith("access$"))) {
+                way.addFirst(each);
+            }
         }
         return way.isEmpty()
                 ? ""

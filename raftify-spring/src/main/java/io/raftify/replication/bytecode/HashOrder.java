@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.objectweb.asm.tree.AbstractInsnNode;
+import org.objectweb.asm.tree.MethodInsnNode;
 import org.objectweb.asm.tree.TypeInsnNode;
 import org.objectweb.asm.tree.analysis.SourceValue;
 
@@ -42,6 +44,23 @@ final class HashOrder {
     private static final Pattern IN_ORDER =
             Pattern.compile("java/util/stream/Collectors (joining|reducing|to\\w*List)");
 
+    private static final Pattern KOTLIN_TABLE = Pattern.compile("kotlin/\\S+Kt (hash(Map|Set)Of|toHashSet)");
+    private static final Pattern KOTLIN_VIEW =
+            Pattern.compile("kotlin/(collections|sequences)/\\w+Kt as(Iterable|Sequence)\\(");
+
+    /** Kotlin's functions on collections show the order of their arguments, except for these. */
+    private static final Pattern KOTLIN_SHOWS = Pattern.compile("kotlin/(collections|sequences)/\\w+Kt "
+            + "(?!any|as(Iterable|Sequence)|collectionSize|contains|count|getOr|getValue|hash|(max|min)Or|none|removeAll"
+            + "|retainAll|single|sorted|sumOf(Byte|Int|Long|Short)|toHashSet|toSorted)");
+
+    private static final Pattern KOTLIN_ADD = Pattern.compile("kotlin/collections/\\w+Kt (add|put)All");
+    private static final Pattern KOTLIN_LOOP =
+            Pattern.compile("(java/lang/Iterable|kotlin/sequences/Sequence) (iterator|forEach)");
+
+    /** The variable that marks the lambda of an inline function whose result does not depend on the order. */
+    private static final Pattern KOTLIN_AGGREGATE =
+            Pattern.compile("\\$i\\$a\\$-(all|any|count|none|sumOf(Int|Long)?)-.*");
+
     private HashOrder() {}
 
     /** Which table is made there, for example {@code a HashMap}; nothing if none is. */
@@ -51,6 +70,9 @@ final class HashOrder {
         }
         if (site instanceof Call call && call.is(COLLECTED)) {
             return Stream.of(call.name().endsWith("Set") ? "a HashSet" : "a HashMap");
+        }
+        if (site instanceof Call call && call.is(KOTLIN_TABLE)) {
+            return Stream.of(call.name().contains("Set") ? "a HashSet" : "a HashMap");
         }
         String made = site instanceof Call call
                 ? call.key()
@@ -62,6 +84,9 @@ final class HashOrder {
     static @Nullable List<SourceValue> handedOn(Site site) {
         if (!(site instanceof Call call)) {
             return null;
+        }
+        if (call.is(KOTLIN_VIEW)) {
+            return call.passed();
         }
         return call.is(OF_RECEIVER)
                 ? List.of(call.receiver())
@@ -75,12 +100,35 @@ final class HashOrder {
 
     /** The operands whose order a call makes visible, if they have one. */
     static List<SourceValue> seenBy(Call call, Program program) {
-        if (call.is(SHOWS_ARGUMENTS)) {
+        if (call.is(KOTLIN_ADD)) {
+            return call.passed().subList(1, 2);
+        }
+        if (call.is(SHOWS_ARGUMENTS) || call.is(KOTLIN_SHOWS)) {
             return call.passed();
+        }
+        if (call.code().isKotlin() && (call.name().equals("iterator") || call.is(KOTLIN_LOOP))) {
+            return isInlinedAggregate(call) ? List.of() : List.of(call.receiver());
         }
         boolean collects = call.name().equals("collect")
                 && program.sources(call.passed().get(0))
                         .anyMatch(each -> each instanceof Call made && made.is(IN_ORDER));
         return !call.isStatic() && (collects || call.is(SHOWS_RECEIVER)) ? List.of(call.receiver()) : List.of();
+    }
+
+    /** Whether the loop that begins here is that of Kotlin's {@code any}, {@code count} or the like. */
+    private static boolean isInlinedAggregate(Call iterator) {
+        for (AbstractInsnNode next = iterator.instruction().getNext(); next != null; next = next.getNext()) {
+            if (next instanceof MethodInsnNode call && call.name.equals("iterator")) {
+                return false;
+            }
+            List<String> lambdas = iterator.code()
+                    .variablesFrom(next)
+                    .filter(name -> name.startsWith("$i$a$"))
+                    .toList();
+            if (!lambdas.isEmpty()) {
+                return lambdas.stream().allMatch(KOTLIN_AGGREGATE.asMatchPredicate());
+            }
+        }
+        return false;
     }
 }

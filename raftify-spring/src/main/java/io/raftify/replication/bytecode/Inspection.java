@@ -50,9 +50,11 @@ public record Inspection(
         Report report = new Report(program);
         LocalRule local = new LocalRule(program, report);
         DeterminismRule determinism = new DeterminismRule(program, report);
+        KotlinRule kotlin = new KotlinRule(program, report);
         for (Code code : program.codes()) {
             code.sites().forEach(local::look);
             code.sites().forEach(determinism::look);
+            code.sites().forEach(kotlin::look);
         }
         return report.inspection(TaskNames.in(program));
     }

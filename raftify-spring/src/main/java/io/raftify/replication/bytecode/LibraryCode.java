@@ -17,7 +17,6 @@ public final class LibraryCode {
             "org\\.springframework\\.(http\\.HttpStatus(Code)?|web\\.(server\\.ResponseStatus|ErrorResponse)Exception)",
             "reactor\\.core\\.publisher\\.Mono",
             "io\\.raftify\\.replication\\.stored\\.BulkStep",
-            "kotlin\\.jvm\\.internal\\.Intrinsics",
             "io\\.raftify\\.(annotation\\.CommandContext|node\\.ClusterClock|replication\\.Stored(Map|Index))"));
 
     /** Excludes reflection, threads, files and global registries, which lead to objects that the caller never held. */
@@ -36,7 +35,17 @@ public final class LibraryCode {
                     "io\\.PrintStream#print.*")
             + ")");
 
+    /** Excludes reflection, threads and files. */
+    private static final Pattern CONFINED_KOTLIN =
+            Pattern.compile("kotlin\\.([^.]+|(collections|comparisons|coroutines|enums"
+                    + "|jvm\\.(functions|internal)|math|properties|random|ranges|sequences|text|time|uuid)\\..*)");
+
     private LibraryCode() {}
+
+    /** Includes Kotlin's standard library, whose code is not read although the fields of its objects are. */
+    static boolean isUnread(Class<?> type) {
+        return contains(type) || type.getName().startsWith("kotlin.");
+    }
 
     public static boolean contains(Class<?> type) {
         return (type.getModule().isNamed() && JDK.matcher(type.getName()).lookingAt())
@@ -46,6 +55,7 @@ public final class LibraryCode {
     /** Whether a library method can reach the application only through its receiver and arguments. */
     static boolean isConfined(Class<?> type, String method) {
         return TRUSTED.matcher(type.getName()).matches()
+                || CONFINED_KOTLIN.matcher(type.getName()).matches()
                 || CONFINED.matcher(type.getName() + "#" + method).matches();
     }
 }

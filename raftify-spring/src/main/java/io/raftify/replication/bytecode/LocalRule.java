@@ -25,6 +25,18 @@ final class LocalRule {
                     + "|clear|compareAndSet|compute|decrement|delete|drainTo|flip|getAnd|increment|insert|lazySet|merge|offer|poll|pop"
                     + "|push|put|remove|replace|retain|set|sort|update)");
 
+    /** Kotlin's extension functions change their first argument, and its other mutators their receiver. */
+    private static final Pattern KOTLIN_CHANGE =
+            Pattern.compile("kotlin/collections/\\w+Kt (addAll|fill|putAll|remove\\w+"
+                    + "|retainAll|reverse|shuffle|sort|sortDescending|sortWith)[($]"
+                    + "|kotlin/collections/ArrayDeque (add|clear|remove|retain|set)|kotlin/properties/\\w+ setValue");
+
+    /** Kotlin inlines these calls. */
+    private static final Pattern JDK_REORDER = Pattern.compile("java/util/Collections (fill|shuffle)");
+
+    private static final Pattern KOTLIN_PART = Pattern.compile("kotlin/collections/(ArrayDeque|\\w+Kt) "
+            + "(elementAt|first|get|getValue|last|single)(OrNull)?\\(|kotlin/Lazy getValue");
+
     private static final String INDEX = "Lio/raftify/replication/StoredIndex;";
 
     private static final Pattern SETTER = Pattern.compile("\\S+ set\\p{Lu}\\S+\\)V");
@@ -57,6 +69,8 @@ final class LocalRule {
                 boolean setter = call.is(SETTER) && !classes.isOwn(call.owner()) && classes.find(call.owner()) != null;
                 if (!call.isStatic() && (setter || call.is(CHANGE))) {
                     changed(call, call.receiver(), !setter, call.name() + "()");
+                } else if (call.is(KOTLIN_CHANGE) || (call.code().isKotlin() && call.is(JDK_REORDER))) {
+                    changed(call, call.arguments().get(0), true, call.name() + "()");
                 }
             }
             return;
@@ -67,8 +81,14 @@ final class LocalRule {
         } else if (site.opcode() >= Opcodes.IASTORE && site.opcode() <= Opcodes.SASTORE) {
             changed(site, site.operand(2), true, "an element");
         } else if (field != null && (BeanClasses.isState(field) || field.desc.equals(INDEX))) {
-            report.find(Set.of(Kind.PLAIN), Cause.LOCAL_READ, site, field.name);
+            Cause cause = isAccessor(site.code(), "get", field.name) ? Cause.LOCAL_PROPERTY : Cause.LOCAL_READ;
+            report.find(Set.of(Kind.PLAIN), cause, site, field.name);
         }
+    }
+
+    /** Whether the method is the getter or setter of a Kotlin property. An {@code internal} one has a suffix. */
+    private static boolean isAccessor(Code code, String prefix, String property) {
+        return code.isKotlin() && code.name().split("[$-]", 2)[0].equalsIgnoreCase(prefix + property);
     }
 
     // Calls.
@@ -122,7 +142,7 @@ final class LocalRule {
         } else if (field == null) {
             changed(site, site.operand(1), false, instruction.name);
         } else if (BeanClasses.isState(field)) {
-            refuse(site, " assigns the field '" + field.name + "', which is @ReplicatedState");
+            refuse(site, field, " assigns the field '" + field.name + "', which is @ReplicatedState");
         } else {
             unreplicated(site, field.name);
         }
@@ -130,7 +150,7 @@ final class LocalRule {
 
     /** @param certain whether it surely is a change of what the value itself is, and not of something inside it */
     private void changed(Site site, SourceValue value, boolean certain, String how) {
-        boolean held = certain && program.sources(value).allMatch(each -> program.ownField(each) != null);
+        boolean held = certain && program.sources(value).allMatch(this::isOwnField);
         program.ownFields(program.origins(value, this::wholes)).distinct().forEach(field -> {
             String detail = field.name + ", by " + how;
             if (!BeanClasses.isState(field)) {
@@ -138,6 +158,7 @@ final class LocalRule {
             } else if (held) {
                 refuse(
                         site,
+                        field,
                         " changes what the field '" + field.name + "' holds, which is @ReplicatedState, by " + how);
             } else if (site.code().isOwn()) {
                 report.find(Set.of(Kind.PLAIN, Kind.QUERY), Cause.LOCAL_CHANGE, site, detail);
@@ -145,9 +166,24 @@ final class LocalRule {
         });
     }
 
+    /** Kotlin reads a property through its getter if that is open, and through a generated accessor from a lambda's class. */
+    private boolean isOwnField(Site source) {
+        Code getter = source instanceof Call call && call.code().isKotlin() ? program.target(call) : null;
+        if (getter == null) {
+            return program.ownField(source) != null;
+        }
+        return getter.sites().stream()
+                .filter(site -> site.opcode() == Opcodes.ARETURN)
+                .flatMap(site -> program.sources(site.operand(0)))
+                .allMatch(result -> program.ownField(result) != null);
+    }
+
     /** What a value is a part of. */
     private List<SourceValue> wholes(Site site) {
         if (site instanceof Call call) {
+            if (call.is(KOTLIN_PART)) {
+                return List.of(call.arguments().get(0));
+            }
             return !call.isStatic() && call.is(PART) ? List.of(call.receiver()) : List.of();
         }
         return switch (site.opcode()) {
@@ -163,7 +199,7 @@ final class LocalRule {
         }
     }
 
-    private void refuse(Site site, String what) {
+    private void refuse(Site site, FieldNode field, String what) {
         report.entriesTo(site)
                 .filter(entry -> entry.kind() == Kind.PLAIN || entry.kind() == Kind.QUERY)
                 .forEach(entry -> report.refuse(
@@ -171,6 +207,8 @@ final class LocalRule {
                         site,
                         what,
                         "outside any command: it would change this member alone.",
-                        "Make it a @ReplicatedCommand; or, if only commands call it, private or protected."));
+                        isAccessor(entry.code(), "set", field.name)
+                                ? "Declare the property private, or give it a 'protected set', and change it in a @ReplicatedCommand."
+                                : "Make it a @ReplicatedCommand; or, if only commands call it, private or protected."));
     }
 }

@@ -50,7 +50,7 @@ final class OrderedAccess {
             // Even the entries with one index key come in the order of the map's keys.
             return true;
         }
-        if (LibraryCode.contains(owner)
+        if (LibraryCode.isUnread(owner)
                 && TAKES_A_COLLECTION.matcher(descriptor).matches()) {
             return true;
         }

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,7 @@ import org.objectweb.asm.tree.AbstractInsnNode;
 import org.objectweb.asm.tree.ClassNode;
 import org.objectweb.asm.tree.FieldInsnNode;
 import org.objectweb.asm.tree.FieldNode;
+import org.objectweb.asm.tree.MethodInsnNode;
 import org.objectweb.asm.tree.MethodNode;
 import org.objectweb.asm.tree.VarInsnNode;
 import org.objectweb.asm.tree.analysis.SourceValue;
@@ -65,11 +67,21 @@ final class Program {
                 : value.recordComponents.stream()
                         .map(each -> each.descriptor)
                         .collect(Collectors.joining("", "(", ")V"));
+        Predicate<MethodNode> deserializes = KotlinCode.isKotlin(value)
+                ? each -> isPrimaryConstructor(value, each)
+                : each -> each.desc.equals(constructor);
         return value.methods.stream()
-                .filter(each ->
-                        each.name.equals("<clinit>") || each.name.equals("<init>") && each.desc.equals(constructor))
+                .filter(each -> each.name.equals("<clinit>") || each.name.equals("<init>") && deserializes.test(each))
                 .map(each -> code(value, each))
                 .filter(Objects::nonNull);
+    }
+
+    /** Kotlin's other constructors, such as those for default arguments, delegate to it. */
+    private static boolean isPrimaryConstructor(ClassNode value, MethodNode constructor) {
+        return Stream.of(constructor.instructions.toArray())
+                .noneMatch(each -> each instanceof MethodInsnNode call
+                        && call.name.equals("<init>")
+                        && call.owner.equals(value.name));
     }
 
     private void look(Site site) {
@@ -80,6 +92,8 @@ final class Program {
                 callers.computeIfAbsent(target, none -> new ArrayList<>()).add(call);
             }
             calledBack(call);
+        } else if (site.opcode() == Opcodes.GETSTATIC) {
+            singletonMethods(site);
         } else if (site.opcode() == Opcodes.PUTFIELD || site.opcode() == Opcodes.PUTSTATIC) {
             FieldNode field = classes.field((FieldInsnNode) site.instruction());
             if (field != null) {
@@ -127,6 +141,9 @@ final class Program {
                 : Stream.concat(
                                 type.methods.stream()
                                         .filter(each -> (each.name + each.desc).equals(signature))
+                                        // Kotlin adds such a bridge for a default method of an interface.
+                                        .filter(each -> (each.access & (Opcodes.ACC_BRIDGE | Opcodes.ACC_SYNTHETIC))
+                                                != Opcodes.ACC_BRIDGE)
                                         .map(each -> code(type, each)),
                                 Stream.concat(Stream.ofNullable(type.superName), type.interfaces.stream())
                                         .map(each -> find(each, signature)))
@@ -170,6 +187,9 @@ final class Program {
             Stream.ofNullable(target(call)).forEach(run::add);
             run.addAll(calledBack(call));
         });
+        code.sites().stream()
+                .filter(site -> site.opcode() == Opcodes.GETSTATIC)
+                .forEach(site -> run.addAll(singletonMethods(site)));
         return run;
     }
 
@@ -180,13 +200,24 @@ final class Program {
         boolean hasBean = type != null
                 && Stream.of(Type.getArgumentTypes(call.descriptor()))
                         .anyMatch(each -> classes.isOwn(each.getInternalName()));
-        return type == null || !hasBean
-                ? List.of()
-                : type.methods.stream()
-                        .filter(each -> (each.access & Opcodes.ACC_STATIC) == 0)
-                        .map(each -> code(type, each))
-                        .filter(Objects::nonNull)
-                        .toList();
+        return type != null && (hasBean || KotlinCode.isAnonymous(type)) && !KotlinCode.isContinuation(type)
+                ? instanceMethods(type)
+                : List.of();
+    }
+
+    /** Kotlin keeps a function reference that captures nothing in a static field. */
+    private List<Code> singletonMethods(Site staticRead) {
+        ClassNode type =
+                staticRead.code().isKotlin() ? classes.find(((FieldInsnNode) staticRead.instruction()).owner) : null;
+        return type != null && KotlinCode.isAnonymous(type) ? instanceMethods(type) : List.of();
+    }
+
+    private List<Code> instanceMethods(ClassNode type) {
+        return type.methods.stream()
+                .filter(each -> (each.access & Opcodes.ACC_STATIC) == 0)
+                .map(each -> code(type, each))
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     // Values.
@@ -232,6 +263,14 @@ final class Program {
         List<SourceValue> operands = made.apply(site);
         if (operands != null || !(site.instruction() instanceof FieldInsnNode field)) {
             return Stream.ofNullable(operands).flatMap(List::stream);
+        }
+        if (field.name.equals("receiver") && site.code().owner().superName.startsWith("kotlin/jvm/internal/")) {
+            // A bound function reference passes its receiver to a constructor of the standard library.
+            return callers.entrySet().stream()
+                    .filter(each -> each.getKey().owner().equals(site.code().owner())
+                            && each.getKey().name().equals("<init>"))
+                    .flatMap(each -> each.getValue().stream())
+                    .flatMap(call -> call.passed().stream());
         }
         return assignments.getOrDefault(classes.field(field), List.of()).stream()
                 .map(each -> each.operand(0));

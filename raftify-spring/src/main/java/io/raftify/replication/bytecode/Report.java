@@ -31,9 +31,14 @@ final class Report {
     void find(Set<Kind> when, Cause cause, Site site, String detail) {
         Code code = site.code();
         if (entries.stream().anyMatch(each -> when.contains(each.kind()) && each.reachesUnreviewed(code))) {
-            findings.putIfAbsent(
-                    cause + site.place(), site.place() + ", " + code.describe() + " " + cause.describe(detail));
+            add(cause, site, detail);
         }
+    }
+
+    /** Adds a finding that holds whoever calls the method. */
+    void add(Cause cause, Site site, String detail) {
+        findings.putIfAbsent(
+                cause + site.place(), site.place() + ", " + site.code().describe() + " " + cause.describe(detail));
     }
 
     /** @param what the method does there, by itself or through others */

@@ -43,6 +43,6 @@ interface Site {
             each = each.getPrevious();
         }
         String file = code().owner().sourceFile != null ? code().owner().sourceFile : code().className();
-        return each instanceof LineNumberNode number ? file + ":" + number.line : file;
+        return each instanceof LineNumberNode number ? KotlinCode.place(code().owner(), file, number.line) : file;
     }
 }

@@ -9,6 +9,7 @@ import io.raftify.replication.CommandListener.Outcome;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.admission.CommandAdmission;
 import io.raftify.replication.encoding.Sha256;
+import io.raftify.replication.kotlin.SuspendFunctions;
 import io.raftify.replication.model.RollbackPolicy;
 import io.raftify.replication.observe.CallObserver;
 import io.raftify.replication.observe.ObservedCall;
@@ -167,7 +168,8 @@ public final class CommandCaller implements TaskProposer {
                 throw new NodeStoppedException("The " + method + " cannot be called: " + OutcomeResolver.NO_MEMBER);
             }
             admission.check(method);
-            CommandWriter.Entry entry = writer.write(method, arguments, seed, node);
+            @Nullable Object[] declared = Arrays.copyOf(arguments, SuspendFunctions.parameterCount(method.method()));
+            CommandWriter.Entry entry = writer.write(method, declared, seed, node);
             observed.prepared();
             thrownHere.await(seed);
             return entry.propose(node, timeout);

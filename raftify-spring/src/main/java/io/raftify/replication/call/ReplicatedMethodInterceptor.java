@@ -3,6 +3,7 @@ package io.raftify.replication.call;
 import io.raftify.annotation.CommandContext;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.apply.AppliedContext;
+import io.raftify.replication.isolation.Copier;
 import io.raftify.replication.isolation.StateExits;
 import io.raftify.replication.model.Freshness;
 import io.raftify.replication.model.ReactiveResult;
@@ -66,7 +67,12 @@ public final class ReplicatedMethodInterceptor implements MethodInterceptor {
         if (call.accessor() != null) {
             checkSnapshot(call, invocation);
             // The method itself runs without the lock, because it may block or call commands.
-            return exits.copyUnderLock(call.accessor(), invocation.proceed());
+            Copier copier = call.accessor();
+            ReactiveResult deferred =
+                    call.form().suspending() != null ? call.form().reactive() : null;
+            return deferred != null
+                    ? deferred.map(invocation.proceed(), value -> exits.copyUnderLock(copier, value))
+                    : exits.copyUnderLock(copier, invocation.proceed());
         }
         if (call.command() != null) {
             CallProgress.markStarted();
@@ -97,7 +103,7 @@ public final class ReplicatedMethodInterceptor implements MethodInterceptor {
     /** Runs the query, while commands wait. */
     private static @Nullable Object read(BeanCalls.Call call, MethodInvocation invocation) throws Throwable {
         Object value = Objects.requireNonNull(call.isolation())
-                .run(invocation.getArguments(), () -> call.form().settle(invocation.proceed()));
+                .run(invocation.getArguments(), () -> call.form().settle(proceed(call, invocation)));
         if (RangeMap.isView(value instanceof Optional<?> optional ? optional.orElse(null) : value)) {
             throw new IllegalStateException("The query " + Declarations.describe(invocation.getMethod())
                     + " returned a StoredMap or a view of one, which can be read only within the query. Return a copy of the entries that"
@@ -175,7 +181,17 @@ public final class ReplicatedMethodInterceptor implements MethodInterceptor {
         if (command != null && command.contextParameter() >= 0) {
             invocation.getArguments()[command.contextParameter()] = context;
         }
-        return invocation.proceed();
+        return proceed(call, invocation);
+    }
+
+    /** Spring would run a suspend function only later, outside the lock. No other advice follows this one. */
+    private static @Nullable Object proceed(BeanCalls.Call call, MethodInvocation invocation) throws Throwable {
+        return call.form().suspending() == null
+                ? invocation.proceed()
+                : call.form()
+                        .callSuspending(
+                                Proxies.target(Objects.requireNonNull(invocation.getThis())),
+                                invocation.getArguments());
     }
 
     private static Freshness query(BeanCalls.Call call, MethodInvocation invocation) {

@@ -63,6 +63,13 @@ public final class BeanCatalog {
          * @throws InvocationTargetException with the exception that the method threw or promised
          */
         public @Nullable Object invoke(@Nullable Object[] arguments) throws InvocationTargetException {
+            if (form.suspending() != null) {
+                try {
+                    return form.callSuspending(object, arguments);
+                } catch (Throwable thrown) {
+                    throw new InvocationTargetException(thrown);
+                }
+            }
             Object returned;
             try {
                 returned = method.method().invoke(object, arguments);

@@ -1,6 +1,7 @@
 package io.raftify.replication.model;
 
 import io.raftify.replication.ReplicatedBeanException;
+import io.raftify.replication.kotlin.SuspendFunctions;
 import java.lang.reflect.Method;
 import org.jspecify.annotations.Nullable;
 
@@ -14,5 +15,15 @@ public record CheckedBean(String name, Class<?> type) {
      */
     public ReplicatedBeanException refused(@Nullable Method method, String problem, String remedy) {
         return new ReplicatedBeanException(name, type, method, problem, remedy);
+    }
+
+    /** Rejects a suspend function that could not suspend its caller. */
+    public void requireCoroutineSupport(Method method) {
+        if (SuspendFunctions.isSuspending(method) && !SuspendFunctions.isSupported()) {
+            throw refused(
+                    method,
+                    "The function is 'suspend', but Spring's support for coroutines is not on the class path.",
+                    "Add the dependency org.jetbrains.kotlinx:kotlinx-coroutines-reactor, or remove 'suspend'.");
+        }
     }
 }

@@ -2,9 +2,11 @@ package io.raftify.replication.model;
 
 import io.raftify.replication.support.CallScope;
 import io.raftify.replication.support.SessionPosition;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ReactiveAdapter;
 import org.springframework.core.ReactiveAdapterRegistry;
@@ -19,6 +21,15 @@ public record ReactiveResult(ReactiveAdapter adapter) {
         return adapter != null && adapter.getReactiveType() == type && !adapter.isMultiValue()
                 ? new ReactiveResult(adapter)
                 : null;
+    }
+
+    static ReactiveResult ofMono() {
+        return Objects.requireNonNull(of(Mono.class));
+    }
+
+    /** Transforms the value of a {@code Mono}, or returns any other publisher as it is. */
+    public @Nullable Object map(@Nullable Object result, UnaryOperator<@Nullable Object> mapper) {
+        return result instanceof Mono<?> mono ? mono.mapNotNull(mapper) : result;
     }
 
     /**

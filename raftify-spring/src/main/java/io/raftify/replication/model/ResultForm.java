@@ -1,8 +1,10 @@
 package io.raftify.replication.model;
 
+import io.raftify.replication.kotlin.SuspendFunctions;
 import io.raftify.replication.support.Declarations;
 import java.lang.reflect.Method;
 import java.lang.reflect.Type;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -16,19 +18,21 @@ import org.springframework.util.ClassUtils;
 
 /**
  * In which form a method hands over its result: the value itself, or a promise of it, which is a {@link CompletableFuture}
- * or a reactive type.
+ * or a reactive type. Within a proxy, a suspend function has the form of a {@code Mono}.
  *
  * @param method for people
  * @param valueType of what is written, without the promise around it; {@code void.class} if there is no value. With the bean
  *     class's type variables resolved
  * @param isPromise whether a caller gets its result in hand at once, and the value in it later
  * @param reactive null unless the method returns a reactive type
+ * @param suspending the method, if it is a suspend function
  */
 public record ResultForm(
         String method,
         Type valueType,
         boolean isPromise,
-        @Nullable ReactiveResult reactive) {
+        @Nullable ReactiveResult reactive,
+        @Nullable Method suspending) {
 
     private static final boolean REACTOR_PRESENT =
             ClassUtils.isPresent("reactor.core.publisher.Mono", ResultForm.class.getClassLoader());
@@ -36,16 +40,20 @@ public record ResultForm(
     /** The form of a method's result. */
     public static ResultForm of(Method method, Class<?> beanClass) {
         String words = beanClass.getSimpleName() + "." + Declarations.describe(method);
-        Type declared = Declarations.resolve(method.getGenericReturnType(), beanClass);
+        Type declared = Declarations.resolve(SuspendFunctions.resultType(method), beanClass);
+        if (SuspendFunctions.isSuspending(method)) {
+            ReactiveResult mono = SuspendFunctions.isSupported() ? ReactiveResult.ofMono() : null;
+            return new ResultForm(words, declared, mono != null, mono, method);
+        }
         ResolvableType type = ResolvableType.forType(declared);
         if (!isPromise(type.toClass())) {
-            return new ResultForm(words, declared, false, null);
+            return new ResultForm(words, declared, false, null, null);
         }
         ReactiveResult reactive = reactiveOf(type.toClass());
         Type value = reactive != null && reactive.adapter().isNoValue()
                 ? Void.class
                 : type.getGeneric(0).getType();
-        return new ResultForm(words, value == Void.class ? void.class : value, true, reactive);
+        return new ResultForm(words, value == Void.class ? void.class : value, true, reactive, null);
     }
 
     /** Whether a method that returns this hands over a promise. */
@@ -72,6 +80,14 @@ public record ResultForm(
             return Optional.of(type + " is read after the method has returned, beside commands that change what it"
                     + " reads; return a collection");
         }
+        if (inherits(raw, "kotlin.sequences.Sequence") || inherits(raw, "kotlinx.coroutines.flow.Flow")) {
+            return Optional.of(type + " is evaluated after the function has returned, while commands change the state;"
+                    + " return a List, for example with toList()");
+        }
+        if (inherits(raw, "kotlinx.coroutines.Job") || inherits(raw, "kotlinx.coroutines.channels.ReceiveChannel")) {
+            return Optional.of(type + " delivers its result after the function has returned; declare the function"
+                    + " 'suspend', and return the value itself");
+        }
         if (isPublisher(raw)) {
             return Optional.of(type + " is a promise of a kind that cannot be handed out, since a call has one result;"
                     + " return a CompletableFuture or a Mono, for example of a list");
@@ -82,9 +98,16 @@ public record ResultForm(
     }
 
     private static boolean isPublisher(Class<?> raw) {
-        return Flow.Publisher.class.isAssignableFrom(raw)
-                || Declarations.levels(raw).stream()
-                        .anyMatch(each -> each.getName().equals("org.reactivestreams.Publisher"));
+        return Flow.Publisher.class.isAssignableFrom(raw) || inherits(raw, "org.reactivestreams.Publisher");
+    }
+
+    private static boolean inherits(Class<?> raw, String optionalType) {
+        return Declarations.levels(raw).stream().anyMatch(each -> each.getName().equals(optionalType));
+    }
+
+    /** Runs a suspend function to its end, and returns its value. */
+    public @Nullable Object callSuspending(Object target, @Nullable Object[] arguments) throws Throwable {
+        return SuspendFunctions.callWithoutSuspending(method, Objects.requireNonNull(suspending), target, arguments);
     }
 
     /**
@@ -94,7 +117,7 @@ public record ResultForm(
      * @throws IllegalStateException if the value is not there yet
      */
     public @Nullable Object settle(@Nullable Object returned) throws Throwable {
-        if (!isPromise) {
+        if (!isPromise || suspending != null) {
             return returned;
         }
         if (returned == null) {

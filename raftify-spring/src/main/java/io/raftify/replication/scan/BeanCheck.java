@@ -55,7 +55,9 @@ final class BeanCheck {
             throw bean.refused(
                     firstMarked(),
                     "The class is final, so a call cannot be intercepted and would stay local.",
-                    bean.type().isRecord() ? "Make it a class instead of a record." : "Remove 'final' from the class.");
+                    bean.type().isRecord()
+                            ? "Make it a class instead of a record."
+                            : KotlinCheck.fixForFinal(bean.type(), "Remove 'final' from the class."));
         }
         Method local = LifecycleCheck.calledByTheContainer(scan.methods(), definition, bean.type(), beanFactory);
         if (local != null) {
@@ -94,6 +96,7 @@ final class BeanCheck {
     /** What can be said of the bean itself. */
     ReplicatedBean check(Object proxy) {
         new ProxyCheck(bean, scan.methods()).check(proxy);
+        KotlinCheck.checkSuspendFunctions(bean, scan.commands().keySet(), scan.methods());
         Object target = Proxies.target(proxy);
         Map<Method, ReplicatedMethod> commands = new LinkedHashMap<>();
         scan.commands().forEach((method, command) -> commands.put(method, signatures.command(command, method)));

@@ -66,6 +66,7 @@ public record BeanScan(
         List<Field> state = new ArrayList<>();
         for (Class<?> level : Declarations.levels(bean.type())) {
             requireReadable(bean, level);
+            KotlinCheck.checkDeclarations(bean, level);
             for (Method declared : Declarations.methods(level)) {
                 for (Annotation meaning : meanings(declared)) {
                     Method method = ownMethod(bean, declared);
@@ -199,7 +200,7 @@ public record BeanScan(
             throw bean.refused(
                     own,
                     "The method is final, so a call of it cannot be intercepted and would stay local.",
-                    "Remove 'final' from the method.");
+                    KotlinCheck.fixForFinal(own, "Remove 'final' from the method."));
         }
         if (AopUtils.isEqualsMethod(own) || AopUtils.isHashCodeMethod(own)) {
             throw bean.refused(

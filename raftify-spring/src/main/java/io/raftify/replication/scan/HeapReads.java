@@ -190,6 +190,9 @@ public final class HeapReads {
             followLambda(value);
         } else if (!isLibrary(value.getClass())) {
             hold(value);
+        } else if (value.getClass().getName().matches("kotlin\\.\\w+LazyImpl") && objects.add(value)) {
+            // Kotlin's 'by lazy' holds its initializer, and later its value.
+            ReflectionUtils.doWithLocalFields(value.getClass(), held -> follow(valueOf(held, value)));
         }
     }
 

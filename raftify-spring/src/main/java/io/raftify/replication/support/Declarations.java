@@ -15,6 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.core.GenericTypeResolver;
+import org.springframework.core.KotlinDetector;
 
 /** Where one and the same method of a bean may stand: in its class, in what that extends, in every interface of any of them. */
 public final class Declarations {
@@ -106,6 +107,7 @@ public final class Declarations {
     public static String describe(Method method) {
         return method.getName()
                 + Arrays.stream(method.getParameterTypes())
+                        .limit(method.getParameterCount() - (KotlinDetector.isSuspendingFunction(method) ? 1 : 0))
                         .map(Class::getSimpleName)
                         .collect(Collectors.joining(", ", "(", ")"));
     }

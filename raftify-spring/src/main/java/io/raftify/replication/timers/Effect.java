@@ -1,7 +1,9 @@
 package io.raftify.replication.timers;
 
 import io.raftify.annotation.Attempt;
+import io.raftify.replication.kotlin.SuspendFunctions;
 import io.raftify.replication.model.CheckedBean;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.Arrays;
@@ -25,7 +27,15 @@ record Effect(
         Object[] arguments = Arrays.stream(method.getParameterTypes())
                 .map(type -> type == String.class ? key : attempt)
                 .toArray();
-        AopUtils.invokeJoinpointUsingReflection(bean, method, arguments);
+        if (!SuspendFunctions.isSuspending(method)) {
+            AopUtils.invokeJoinpointUsingReflection(bean, method, arguments);
+            return;
+        }
+        try {
+            SuspendFunctions.callBlocking(method, bean, arguments);
+        } catch (InvocationTargetException thrown) {
+            throw thrown.getTargetException();
+        }
     }
 
     boolean needsFormatLevel() {

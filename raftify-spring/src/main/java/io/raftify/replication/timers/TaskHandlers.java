@@ -10,6 +10,7 @@ import io.raftify.leadership.LeaderOnly;
 import io.raftify.replication.CommandCodec;
 import io.raftify.replication.ReplicatedBeanException;
 import io.raftify.replication.ReplicatedMethod;
+import io.raftify.replication.kotlin.SuspendFunctions;
 import io.raftify.replication.model.CheckedBean;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.model.Signatures;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.core.KotlinDetector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.util.ReflectionUtils;
@@ -118,22 +120,25 @@ public final class TaskHandlers {
     }
 
     private static void checkEffect(CheckedBean bean, Method method, boolean recurring) {
-        List<Class<?>> parameters = List.of(method.getParameterTypes());
+        List<Class<?>> parameters =
+                List.of(method.getParameterTypes()).subList(0, SuspendFunctions.parameterCount(method));
         boolean withKey =
                 parameters.equals(List.of(String.class)) || parameters.equals(List.of(String.class, Attempt.class));
         boolean withoutKey = parameters.isEmpty() || parameters.equals(List.of(Attempt.class));
-        if (method.getReturnType() != void.class || !(withKey || (recurring && withoutKey))) {
+        if (SuspendFunctions.resultType(method) != void.class || !(withKey || (recurring && withoutKey))) {
             throw bean.refused(
                     method,
                     "The @LeaderEffect method has an unsupported signature.",
-                    "Declare it as void " + method.getName()
-                            + "(String key, Attempt attempt), and return when the work is done.");
+                    "Declare it as " + signature(method, "Attempt", "attempt") + ", and return when the work is done.");
         }
+        bean.requireCoroutineSupport(method);
         if ((method.getModifiers() & (Modifier.PRIVATE | Modifier.STATIC | Modifier.FINAL)) != 0) {
             throw bean.refused(
                     method,
                     "The @LeaderEffect method is private, static or final, so it cannot be called through a proxy.",
-                    "Remove the modifier.");
+                    KotlinDetector.isKotlinType(bean.type())
+                            ? "Make it a public function of the class, and declare it 'open' or use the kotlin-spring compiler plugin."
+                            : "Remove the modifier.");
         }
         for (Class<? extends Annotation> other :
                 List.of(Async.class, LeaderOnly.class, ReplicatedCommand.class, ReplicatedQuery.class)) {
@@ -146,6 +151,13 @@ public final class TaskHandlers {
                         "Remove one of the two annotations.");
             }
         }
+    }
+
+    /** The signature of a handler, in the language of the method. */
+    private static String signature(Method method, String type, String parameter) {
+        return KotlinDetector.isKotlinType(method.getDeclaringClass())
+                ? "fun " + method.getName() + "(key: String, " + parameter + ": " + type + "): Unit"
+                : "void " + method.getName() + "(String key, " + type + " " + parameter + ")";
     }
 
     private static Effect resolve(
@@ -233,14 +245,13 @@ public final class TaskHandlers {
         checkName(bean, method, command.command());
         TaskAttributes attributes = new TaskAttributes(bean, method, declared, placeholders);
         boolean withoutKey = attributes.isRecurring() && command.argumentTypes().isEmpty();
-        if (method.getReturnType() != void.class
+        if (SuspendFunctions.resultType(method) != void.class
                 || !(withoutKey || command.argumentTypes().equals(List.of(String.class)))
                 || command.keyArgument() >= 0) {
             throw bean.refused(
                     method,
                     "The @ReplicatedTimer method has an unsupported signature.",
-                    "Declare it as void " + method.getName()
-                            + "(String key, CommandContext context), without @IdempotencyKey.");
+                    "Declare it as " + signature(method, "CommandContext", "context") + ", without @IdempotencyKey.");
         }
         if (ReplicatedBean.isLibrary(bean.type())) {
             throw bean.refused(method, "A @LibraryBean cannot have a timer.", "Remove one of the two annotations.");

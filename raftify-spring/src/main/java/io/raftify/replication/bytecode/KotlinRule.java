@@ -1,0 +1,120 @@
+package io.raftify.replication.bytecode;
+
+import io.raftify.replication.bytecode.Entry.Kind;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.objectweb.asm.Opcodes;
+import org.objectweb.asm.Type;
+import org.objectweb.asm.tree.FieldInsnNode;
+import org.objectweb.asm.tree.analysis.SourceValue;
+
+/** The mistakes that only Kotlin code can make. */
+final class KotlinRule {
+
+    private static final String RANDOM = "kotlin/random/Random";
+
+    /** Calls that suspend or start a coroutine. The two constructors are inlined from {@code suspendCoroutine} and its like. */
+    private static final Pattern WAIT = Pattern.compile("kotlinx/coroutines/\\S+ (launch|async|future|mono|produce|"
+            + "\\S+Lkotlin/coroutines/Continuation;\\)Ljava/lang/Object;)"
+            + "|(kotlin/coroutines/SafeContinuation|kotlinx/coroutines/CancellableContinuationImpl) <init>");
+
+    private static final Pattern LAZY = Pattern.compile("kotlin/LazyKt lazy");
+
+    private final Program program;
+    private final Report report;
+
+    KotlinRule(Program program, Report report) {
+        this.program = program;
+        this.report = report;
+    }
+
+    void look(Site site) {
+        if (!site.code().isKotlin()) {
+            return;
+        }
+        if (site instanceof Call call) {
+            if (call.is(WAIT)) {
+                refuseWait(call);
+            } else if (call.is(LAZY)) {
+                checkLazy(call);
+            } else if (program.target(call) == null
+                    && !call.owner().equals("kotlin/jvm/internal/Intrinsics")
+                    && generators(call).anyMatch(this::outlivesTheCommand)) {
+                report.find(Set.of(Kind.COMMAND), Cause.KOTLIN_RANDOM, call, call.describe());
+            }
+        } else if (site.opcode() == Opcodes.GETFIELD) {
+            checkDefault(site);
+        }
+    }
+
+    private void refuseWait(Call call) {
+        report.entriesTo(call)
+                .filter(entry -> entry.kind() == Kind.COMMAND
+                        && KotlinCode.isSuspending(entry.code().signature())
+                        && entry.reachesUnreviewed(call.code()))
+                .forEach(entry -> report.refuse(
+                        entry,
+                        call,
+                        " calls " + call.describe(),
+                        "but a command cannot wait or start a coroutine: the outcome would depend on each member's timing.",
+                        "Do that before or after the call, or in a @LeaderEffect."));
+    }
+
+    private static Stream<SourceValue> generators(Call call) {
+        Stream.Builder<SourceValue> generators = Stream.builder();
+        if (call.owner().equals(RANDOM) || call.owner().equals(RANDOM + "$Default")) {
+            generators.add(call.receiver());
+        }
+        Type[] types = Type.getArgumentTypes(call.descriptor());
+        for (int i = 0; i < types.length; i++) {
+            if (types[i].getInternalName().equals(RANDOM)) {
+                generators.add(call.passed().get(i));
+            }
+        }
+        return generators.build();
+    }
+
+    /** True for {@code Random.Default} and for a generator in a property, but not for one that the command has seeded. */
+    private boolean outlivesTheCommand(SourceValue generator) {
+        return program.origins(generator).stream()
+                .anyMatch(origin -> origin.opcode() == Opcodes.GETSTATIC || program.ownField(origin) != null);
+    }
+
+    private void checkLazy(Call call) {
+        Deque<Code> open = new ArrayDeque<>();
+        program.sources(call.passed().get(call.passed().size() - 1))
+                .filter(source -> source instanceof Call)
+                .flatMap(source -> Stream.ofNullable(program.target((Call) source)))
+                .forEach(open::add);
+        Set<Code> visited = new HashSet<>();
+        for (Code code = open.poll(); code != null; code = open.poll()) {
+            if (visited.add(code)) {
+                program.ownFields(code.sites())
+                        .filter(BeanClasses::isState)
+                        .forEach(field -> report.find(Set.of(Kind.INITIALISER), Cause.LAZY, call, field.name));
+                open.addAll(program.runBy(code));
+            }
+        }
+    }
+
+    /** A caller evaluates default arguments on the proxy, whose own fields are empty. */
+    private void checkDefault(Site site) {
+        Code code = site.code();
+        FieldInsnNode instruction = (FieldInsnNode) site.instruction();
+        if (code.isOwn()
+                && code.name().endsWith(KotlinCode.DEFAULTS)
+                && program.classes().isOwn(instruction.owner)) {
+            boolean replicated = code.calls()
+                    .filter(call -> code.name().equals(call.name() + KotlinCode.DEFAULTS))
+                    .map(call -> program.run(call.name() + call.descriptor()))
+                    .anyMatch(function -> function != null && program.classes().mark(function) != null);
+            if (replicated) {
+                report.add(Cause.DEFAULT_ARGUMENT, site, instruction.name);
+            }
+        }
+    }
+}
