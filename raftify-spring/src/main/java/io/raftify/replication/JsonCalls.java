@@ -5,6 +5,7 @@ import io.raftify.replication.call.CallRules;
 import io.raftify.replication.json.JsonArguments;
 import io.raftify.replication.json.JsonResults;
 import io.raftify.replication.json.RemoteJson;
+import io.raftify.replication.kotlin.SuspendFunctions;
 import io.raftify.replication.model.BeanCatalog;
 import io.raftify.replication.model.ReactiveResult;
 import io.raftify.replication.model.ReplicatedBean;
@@ -19,6 +20,7 @@ import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.core.KotlinDetector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.util.ReflectionUtils;
@@ -87,8 +89,8 @@ public final class JsonCalls {
             for (Method query : bean.queries().keySet()) {
                 // Clients of a renamed bean keep working.
                 if (CallRules.isRemote(bean.type())
-                        && (name.equals(bean.name() + "." + query.getName())
-                                || name.equals(bean.state().storedName() + "." + query.getName()))) {
+                        && (isNamed(query, bean.name(), name)
+                                || isNamed(query, bean.state().storedName(), name))) {
                     named.add(query);
                     of = bean;
                 }
@@ -103,16 +105,25 @@ public final class JsonCalls {
         return call(of.name(), of.type(), named.get(0), arguments);
     }
 
+    /** Kotlin appends a suffix to the name of a function that is {@code internal} or uses a value class. */
+    private static boolean isNamed(Method query, String bean, String name) {
+        return name.equals(bean + "." + query.getName())
+                || (KotlinDetector.isKotlinType(query.getDeclaringClass())
+                        && name.equals(bean + "." + query.getName().split("[$-]", 2)[0]));
+    }
+
     private String call(String beanName, Class<?> beanClass, Method method, String arguments) throws Exception {
         Object bean = beanFactory.getBean(beanName);
         @Nullable Object[] read = reader.read(method, beanClass, arguments.isEmpty() ? "[]" : arguments);
         Method callable = AopUtils.selectInvocableMethod(method, bean.getClass());
         ReflectionUtils.makeAccessible(callable);
         try {
-            Object value = callable.invoke(bean, read);
+            boolean suspending = SuspendFunctions.isSuspending(method);
+            Object value =
+                    suspending ? SuspendFunctions.callBlocking(callable, bean, read) : callable.invoke(bean, read);
             CallProgress.markStarted(); // Asynchronous advice may proceed on another thread.
             ReactiveResult reactive = ResultForm.of(method, beanClass).reactive();
-            if (reactive != null && value != null) {
+            if (reactive != null && value != null && !suspending) {
                 value = reactive.toFuture(value);
             }
             Object result = value instanceof CompletionStage<?> promise

@@ -2,6 +2,7 @@ package io.raftify.replication.json;
 
 import io.raftify.annotation.CommandContext;
 import io.raftify.replication.UnsupportedArgumentException;
+import io.raftify.replication.kotlin.SuspendFunctions;
 import io.raftify.replication.support.Declarations;
 import java.lang.reflect.Method;
 import java.lang.reflect.Parameter;
@@ -100,7 +101,7 @@ public final class JsonArguments {
             if (parser.nextToken() != JsonToken.START_ARRAY) {
                 throw refused(reading + " of " + called + " are no JSON array.");
             }
-            for (int i = 0; i < parameters.length; i++) {
+            for (int i = 0; i < SuspendFunctions.parameterCount(method); i++) {
                 if (parameters[i].getType() == CommandContext.class) {
                     continue;
                 }

@@ -3,6 +3,7 @@ package io.raftify.replication.model;
 import io.raftify.annotation.CommandContext;
 import io.raftify.annotation.IdempotencyKey;
 import io.raftify.replication.ReplicatedMethod;
+import io.raftify.replication.kotlin.SuspendFunctions;
 import io.raftify.replication.support.Declarations;
 import java.lang.reflect.Method;
 import java.lang.reflect.Parameter;
@@ -34,7 +35,7 @@ public final class Signatures {
         List<Integer> keys = keyParameters(method, beanClass);
         Parameter[] parameters = method.getParameters();
         Type[] types = method.getGenericParameterTypes();
-        for (int i = 0; i < parameters.length; i++) {
+        for (int i = 0; i < SuspendFunctions.parameterCount(method); i++) {
             if (parameters[i].getType() == CommandContext.class && context < 0 && !keys.contains(i)) {
                 // Another one is an argument, and none that can be written.
                 context = i;

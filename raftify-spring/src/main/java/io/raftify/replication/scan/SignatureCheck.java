@@ -56,7 +56,7 @@ final class SignatureCheck {
         if (command.contextParameter() >= 0) {
             written.remove(command.contextParameter());
         }
-        for (int i = 0; i < written.size(); i++) {
+        for (int i = 0; i < command.argumentTypes().size(); i++) {
             Optional<String> problem =
                     codecs.primary().problemWith(command.argumentTypes().get(i));
             if (problem.isPresent()) {
