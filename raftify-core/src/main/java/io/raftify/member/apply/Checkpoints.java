@@ -207,7 +207,7 @@ public final class Checkpoints implements ReplicaTables, MemberTables.Owner, Dis
     /** Deleted data keeps its space until the next snapshot, and on a full disk no further commands make one due. */
     private boolean mayReturnSpace() {
         long pause = RECLAIM_NANOS * (1 + heapStateBytes / RECLAIM_BYTES_PER_SECOND);
-        return room.refusal() != null
+        return room.isLow()
                 && (space().fileBytes() > heapStateBytes || room.reserve().isOpen())
                 && !postponesSnapshots()
                 && System.nanoTime() - storedAt > pause;

@@ -220,6 +220,11 @@ public final class DiskRoom implements SnapshotSchedule.Room {
         return reason + (diskReserve.isOpen() ? "; the reserve is open, but not for this command. " : ". ") + WAY_OUT;
     }
 
+    /** Whether there is too little room, or nearly so, as on a member whose peers filled up just before it. */
+    boolean isLow() {
+        return shortage != null || left < reserve / 2;
+    }
+
     /** Whether another member should lead, since it has room, and this one has had none for some time. */
     public boolean isBetterElsewhere() {
         Shortage now = shortage;
