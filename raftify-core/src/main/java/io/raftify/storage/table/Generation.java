@@ -28,6 +28,7 @@ final class Generation implements AutoCloseable {
     private final long id;
     private final Path path;
     private final BlockFile file;
+    private final LastLargeBlock large = new LastLargeBlock();
     private final List<PinnedView> views = new CopyOnWriteArrayList<>();
 
     /** Fair, so that a long merge lets others in between its transactions. */
@@ -100,7 +101,9 @@ final class Generation implements AutoCloseable {
     /** A reader without a view may outlast the file, and then continues with the successor. */
     Block covering(byte[] key) throws IOException {
         try {
-            return Block.read(file, path, id, key);
+            FileHeader version = header;
+            Block known = large.covering(key, version);
+            return known != null ? known : large.keep(Block.read(file, path, id, key), version);
         } catch (IOException failed) {
             Generation next = successor;
             if (!spent || next == null) {

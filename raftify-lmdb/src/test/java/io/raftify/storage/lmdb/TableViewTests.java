@@ -80,6 +80,23 @@ class TableViewTests {
         }
     }
 
+    /** Verifying the large row for each lookup would read 800 GB. */
+    @Test
+    void absentKeysBesideALargeRowDoNotReadItAgain() throws IOException {
+        try (TableFixture member = new TableFixture(directory, true)) {
+            StateTable table = member.table("t");
+            table.put(key(Integer.MAX_VALUE), new byte[8 << 20]);
+            member.checkpoint();
+
+            assertThat(IntStream.range(0, 100_000).mapToObj(row -> table.get(key(row))))
+                    .containsOnlyNulls();
+
+            table.put(key(Integer.MAX_VALUE), value(0, 2));
+            member.checkpoint();
+            assertThat(table.get(key(Integer.MAX_VALUE))).isEqualTo(value(0, 2));
+        }
+    }
+
     /** Passing every earlier deletion in each scan would take 5 billion steps. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
