@@ -2,9 +2,11 @@ package io.raftify.replication.bytecode;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Field;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +19,7 @@ import org.objectweb.asm.tree.FieldInsnNode;
 import org.objectweb.asm.tree.IincInsnNode;
 import org.objectweb.asm.tree.MethodNode;
 import org.objectweb.asm.tree.VarInsnNode;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Finds out whether the canonical constructor of a record keeps its arguments as they are. It may check them.
@@ -34,13 +37,23 @@ public final class PlainConstructor {
      * @throws IOException if the class file cannot be read
      */
     public static @Nullable String changedComponent(Class<?> record) throws IOException {
+        return changedField(
+                record,
+                Stream.of(record.getRecordComponents())
+                        .map(component ->
+                                Objects.requireNonNull(ReflectionUtils.findField(record, component.getName())))
+                        .toList());
+    }
+
+    /** As {@link #changedComponent}, for the constructor of any class that takes these fields of its own, in this order. */
+    public static @Nullable String changedField(Class<?> record, List<Field> fields) throws IOException {
         Map<Integer, String> bySlot = new HashMap<>();
         int slot = 1;
-        for (RecordComponent component : record.getRecordComponents()) {
+        for (Field component : fields) {
             bySlot.put(slot, component.getName());
             slot += Type.getType(component.getType()).getSize();
         }
-        for (AbstractInsnNode instruction : canonical(record).instructions) {
+        for (AbstractInsnNode instruction : canonical(record, fields).instructions) {
             String changed = changedBy(instruction, bySlot, Type.getInternalName(record));
             if (changed != null) {
                 return changed;
@@ -66,7 +79,7 @@ public final class PlainConstructor {
         return null;
     }
 
-    private static MethodNode canonical(Class<?> record) throws IOException {
+    private static MethodNode canonical(Class<?> record, List<Field> fields) throws IOException {
         ClassNode node = new ClassNode();
         try (InputStream in = record.getResourceAsStream("/" + Type.getInternalName(record) + ".class")) {
             new ClassReader(in).accept(node, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
@@ -75,7 +88,7 @@ public final class PlainConstructor {
         }
         String descriptor = Type.getMethodDescriptor(
                 Type.VOID_TYPE,
-                Stream.of(record.getRecordComponents())
+                fields.stream()
                         .map(component -> Type.getType(component.getType()))
                         .toArray(Type[]::new));
         return node.methods.stream()
