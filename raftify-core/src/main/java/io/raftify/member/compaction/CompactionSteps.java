@@ -165,7 +165,7 @@ final class CompactionSteps {
 
     private void truncateLogThrough(long index) throws IOException {
         step = "waiting for lagging members before truncating the log";
-        Condition truncated = () -> context.store().log().getFirstLogIndex() > index;
+        Condition truncated = () -> consensus.state().firstIndex() > index;
         if (!await(RETENTION_GRACE, truncated)) {
             step = "truncating the log";
             require(QUORUM_TIMEOUT, () -> {
