@@ -14,7 +14,7 @@ import io.raftify.annotation.ReplicatedState;
 import io.raftify.node.UnsupportedEntryException;
 import io.raftify.replication.bytecode.Inspection;
 import io.raftify.testnode.SingleMemberNode;
-import java.time.Duration;
+import java.time.Period;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -69,7 +69,7 @@ class IndexDeclarationTests {
 
     record ByCoupon(Optional<String> coupon) {}
 
-    record ByDelay(Duration delay) {}
+    record ByDelay(Period delay) {}
 
     record Lowered(long cents, String buyer) {
         Lowered {

@@ -4,6 +4,7 @@ import io.raftify.replication.encoding.SealedTypes;
 import io.raftify.replication.encoding.SerializedNames;
 import io.raftify.replication.encoding.WrittenField;
 import io.raftify.replication.stored.RangeMap;
+import io.raftify.replication.stored.ValueClasses;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -104,7 +105,7 @@ final class SortedKeys {
                 SealedTypes.subtypesOf(type).forEach(each -> addKey(each.type(), pathOf(each, path)));
             }
         } else if (hasFields(raw) && stored) {
-            for (WrittenField component : WrittenField.all(type)) {
+            for (WrittenField component : ValueClasses.components(type)) {
                 order.add(component.name());
                 addKey(component.type(), path + "." + component.name());
             }

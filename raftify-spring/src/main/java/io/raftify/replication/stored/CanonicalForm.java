@@ -4,6 +4,7 @@ import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.encoding.SealedTypes;
 import io.raftify.replication.encoding.WrittenField;
 import java.io.ByteArrayOutputStream;
+import java.util.AbstractMap.SimpleEntry;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -67,7 +68,7 @@ final class CanonicalForm extends ValueSerializerModifier {
         if (SealedTypes.isSealed(type.toClass())) {
             return SealedTypes.typesOf(type).anyMatch(CanonicalForm::hasFloatingPointKeys);
         }
-        if (type.toClass().isRecord()) {
+        if (ValueClasses.isComposite(type.toClass())) {
             return WrittenField.all(type).stream().anyMatch(field -> hasFloatingPointKeys(field.type()));
         }
         Class<?> key = type.asMap().getGeneric(0).toClass();
@@ -155,9 +156,13 @@ final class CanonicalForm extends ValueSerializerModifier {
                 return elements.stream()
                         .map(element -> {
                             bytes.reset();
-                            serializer.serialize(element, out, context);
+                            if (element == null) {
+                                out.writeNull();
+                            } else {
+                                serializer.serialize(element, out, context);
+                            }
                             out.flush();
-                            return Map.<byte[], Object>entry(bytes.toByteArray(), element);
+                            return new SimpleEntry<byte[], Object>(bytes.toByteArray(), element);
                         })
                         .sorted(Map.Entry.comparingByKey(Arrays::compareUnsigned))
                         .map(Map.Entry::getValue)

@@ -2,7 +2,6 @@ package io.raftify.replication.stored;
 
 import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.encoding.SerializedNames;
-import io.raftify.replication.encoding.WrittenField;
 import java.lang.reflect.Array;
 import java.util.HashMap;
 import java.util.List;
@@ -30,8 +29,8 @@ sealed interface ComponentReader {
 
     static ComponentReader of(ResolvableType type, CborFormat cbor) {
         Class<?> raw = type.toClass();
-        return raw.isRecord()
-                ? new OfRecord(WrittenField.all(type).stream()
+        return ValueClasses.isComposite(raw)
+                ? new OfRecord(ValueClasses.components(type).stream()
                         .map(field -> Map.entry(field.name(), of(field.type(), cbor)))
                         .toList())
                 : new OfScalar(raw, cbor.reader(ResolvableType.forClass(IndexComponents.boxed(type))));

@@ -50,7 +50,7 @@ final class EntryView<K, V> extends AbstractSet<Map.Entry<K, V>> {
     public boolean contains(@Nullable Object candidate) {
         return candidate instanceof Map.Entry<?, ?> entry
                 && entry.getValue() != null
-                && entry.getValue().equals(map.get(entry.getKey()));
+                && ValueCopies.matches(entry.getValue(), map.get(entry.getKey()));
     }
 
     @Override

@@ -15,7 +15,13 @@ import org.jspecify.annotations.Nullable;
 final class HeapEntries implements Entries {
 
     @SuppressWarnings("ArrayRecordComponent")
-    record HeapRow(byte[] position, Object key, Object value) implements Row {}
+    record HeapRow(byte[] position, Object key, Object value) implements Row {
+
+        @Override
+        public Object value() {
+            return ValueCopies.of(value);
+        }
+    }
 
     private final NavigableMap<byte[], Row> rows = new TreeMap<>(Arrays::compareUnsigned);
     private final Map<Class<?>, HeapIndex> indexes = new LinkedHashMap<>();
@@ -35,7 +41,7 @@ final class HeapEntries implements Entries {
     @Override
     public @Nullable Object put(byte[] position, Object key, Object value) {
         keyClass = classOf(key);
-        return change(position, new HeapRow(position, Keys.asDecoded(key), value));
+        return change(position, new HeapRow(position, Keys.asDecoded(key), ValueCopies.of(value)));
     }
 
     static Class<?> classOf(Object object) {

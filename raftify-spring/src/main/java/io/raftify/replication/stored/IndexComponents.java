@@ -2,7 +2,6 @@ package io.raftify.replication.stored;
 
 import io.raftify.replication.bytecode.GeneratedEquals;
 import io.raftify.replication.bytecode.PlainConstructor;
-import io.raftify.replication.encoding.ImmutableTypes;
 import io.raftify.replication.encoding.UnfitValueException;
 import java.io.IOException;
 import java.lang.reflect.Field;
@@ -20,7 +19,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
 
-/** Checks the record of an index, and finds its components in the types of a map. */
+/** Checks the record or class of an index, and finds its components in the types of a map. */
 final class IndexComponents {
 
     private static final Logger log = LoggerFactory.getLogger(IndexComponents.class);
@@ -40,7 +39,10 @@ final class IndexComponents {
 
     /** @throws IllegalArgumentException if the class cannot be an index of any map */
     static void check(Class<?> index) {
-        if (!index.isRecord() || Keys.components(index).isEmpty()) {
+        if (!index.isRecord() && ValueClasses.isApplicationClass(index)) {
+            checkClass(index);
+        }
+        if (Keys.components(index).isEmpty()) {
             throw rejected(
                     index,
                     "it is not a record with components",
@@ -58,6 +60,27 @@ final class IndexComponents {
         }
     }
 
+    private static void checkClass(Class<?> index) {
+        UnfitMapException unfit = ValueClasses.problemWith(index);
+        if (unfit != null) {
+            throw rejected(index, String.valueOf(unfit.getMessage()), unfit.fix());
+        }
+        for (Field field : Keys.components(index)) {
+            if (field.getDeclaringClass() != index) {
+                throw rejected(
+                        index, "it inherits '" + field.getName() + "'", "Declare the field in the class itself.");
+            }
+            checkType(index, field);
+        }
+        try {
+            var unused = new KeyType(ResolvableType.forClass(index));
+        } catch (UnfitValueException unsupported) {
+            throw rejected(index, String.valueOf(unsupported.getMessage()), Keys.SUPPORTED);
+        } catch (UnfitMapException asKey) {
+            throw rejected(index, String.valueOf(asKey.getMessage()), asKey.fix());
+        }
+    }
+
     private static void checkType(Class<?> index, Field component) {
         ResolvableType type = ResolvableType.forField(component);
         Class<?> raw = type.toClass();
@@ -72,9 +95,6 @@ final class IndexComponents {
             throw rejected(
                     index, has, "Declare it as " + type.getGeneric(0) + ", and look up an empty Optional with null.");
         }
-        if (!ImmutableTypes.contains(type)) {
-            throw rejected(index, has + ", which is mutable or recursive", Keys.SUPPORTED);
-        }
         try {
             var unused = new KeyType(type);
         } catch (UnfitValueException unsupported) {
@@ -87,7 +107,7 @@ final class IndexComponents {
     /** Entries are indexed without running any code of the record, so a lookup would miss what that code makes equal. */
     private static void checkCode(Class<?> index) throws IOException {
         String fix = "To search by a normalized form, such as lower case, store that form in a component of the value.";
-        String changed = PlainConstructor.changedComponent(index);
+        String changed = PlainConstructor.changedField(index, Keys.components(index));
         if (changed != null) {
             throw rejected(
                     index,
@@ -117,14 +137,14 @@ final class IndexComponents {
         List<Source> sources = new ArrayList<>();
         for (Field component : Keys.components(index)) {
             String name = component.getName();
-            Source source = value.toClass().isRecord() || !name.equals(WHOLE_VALUE)
+            Source source = ValueClasses.isComposite(value.toClass()) || !name.equals(WHOLE_VALUE)
                     ? Optional.ofNullable(find(name, value, false)).orElseGet(() -> find(name, key, true))
                     : new Source(false, null, withoutOptional(value));
             String has = "its index " + index.getSimpleName() + " has the component '" + name + "'";
             if (source == null) {
                 throw new UnfitMapException(
                         has + ", which neither " + describe(value) + " nor " + describe(key) + " has",
-                        (value.toClass().isRecord()
+                        (ValueClasses.isComposite(value.toClass())
                                         ? "Give it the name and type of a component of the value or the key."
                                         : "Name it '" + WHOLE_VALUE + "' to index the whole value.")
                                 + " Entries with equal index keys sort by their map key without a component for it.");
@@ -150,12 +170,12 @@ final class IndexComponents {
     }
 
     private static Stream<Field> components(ResolvableType type) {
-        return type.toClass().isRecord() ? Keys.components(type.toClass()).stream() : Stream.empty();
+        return ValueClasses.isComposite(type.toClass()) ? Keys.components(type.toClass()).stream() : Stream.empty();
     }
 
     private static String describe(ResolvableType type) {
         return type.toClass().getSimpleName()
-                + (type.toClass().isRecord()
+                + (ValueClasses.isComposite(type.toClass())
                         ? components(type).map(Field::getName).collect(Collectors.joining(", ", "(", ")"))
                         : "");
     }

@@ -58,7 +58,7 @@ final class IndexFormat {
             }
         }
         record = new ComponentReader.OfRecord(inValue);
-        wholeValue = !valueType.toClass().isRecord();
+        wholeValue = !ValueClasses.isComposite(valueType.toClass());
         // A map whose rows change gets a new table, and with it new indexes.
         kind = HexFormat.of().toHexDigits(WrittenForms.hash(VERSION + Arrays.toString(places) + record.layout()));
     }

@@ -3,8 +3,15 @@ package io.raftify.replication.stored;
 import java.lang.reflect.Field;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.MonthDay;
+import java.time.Year;
+import java.time.YearMonth;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -15,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
 
 /**
- * Finds key records whose own {@code equals} method treats different components as equal. A stored map compares components, so it
+ * Finds key types whose own {@code equals} method treats different components as equal. A stored map compares components, so it
  * would miss such a key. The search changes one component at a time, and reports only a pair of keys that proves the mismatch.
  */
 @NullMarked
@@ -51,7 +58,27 @@ final class KeyEquality {
             Instant.EPOCH,
             Instant.ofEpochSecond(0, 1),
             LocalDate.of(2000, 1, 1),
-            LocalDate.of(2000, 1, 2));
+            LocalDate.of(2000, 1, 2),
+            LocalDateTime.MIN,
+            LocalDateTime.MIN.plusNanos(1),
+            LocalTime.NOON,
+            LocalTime.NOON.plusNanos(1),
+            Instant.EPOCH.atOffset(ZoneOffset.UTC),
+            Instant.EPOCH.atOffset(ZoneOffset.MAX),
+            LocalTime.NOON.atOffset(ZoneOffset.UTC),
+            LocalTime.NOON.atOffset(ZoneOffset.UTC).withOffsetSameInstant(ZoneOffset.ofHours(1)),
+            Instant.EPOCH.atZone(ZoneOffset.UTC),
+            Instant.EPOCH.atZone(ZoneOffset.MAX),
+            Duration.ofSeconds(1),
+            Duration.ofSeconds(1, 1),
+            Year.of(2000),
+            Year.of(2001),
+            YearMonth.of(2000, 1),
+            YearMonth.of(2000, 2),
+            MonthDay.of(1, 1),
+            MonthDay.of(1, 2),
+            ZoneOffset.UTC,
+            ZoneOffset.MAX);
 
     private KeyEquality() {}
 
@@ -126,7 +153,7 @@ final class KeyEquality {
                     "0" + text,
                     text.replaceFirst("[0-8]", "9").replaceFirst("[a-y]", "z").replaceFirst("[A-Y]", "Z"));
         }
-        if (component instanceof Record) {
+        if (component != null && ValueClasses.isOrdered(component.getClass())) {
             List<Object> others = new ArrayList<>();
             for (int i = 0; i < Keys.components(component.getClass()).size(); i++) {
                 others.addAll(withOtherComponent(component, i));

@@ -1,23 +1,29 @@
 package io.raftify.replication.stored;
 
 import io.raftify.replication.bytecode.GeneratedEquals;
+import io.raftify.replication.encoding.Differences;
 import io.raftify.replication.encoding.RecordChecks;
 import io.raftify.replication.encoding.SerializedNames;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.ValueChecks;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.core.KotlinDetector;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 /** The declared type of a map's keys. Decodes keys that were written with the same type. */
 final class KeyType {
@@ -33,37 +39,87 @@ final class KeyType {
     private final boolean ownEquals;
 
     /**
-     * Analyzes an immutable type.
+     * Analyzes a type.
      *
      * @throws UnfitValueException if it cannot be a key
+     * @throws UnfitMapException if it cannot be a key for a reason that has a fix of its own
      */
     KeyType(ResolvableType type) {
+        this(type, "", new HashSet<>());
+    }
+
+    private KeyType(ResolvableType type, String place, Set<String> enclosing) {
         raw = ClassUtils.resolvePrimitiveIfNecessary(type.toClass());
         constants = raw.isEnum() ? List.of(raw.getEnumConstants()) : List.of();
-        if (raw.isRecord()) {
-            for (Field field : Keys.components(raw)) {
-                components.put(SerializedNames.of(field), new KeyType(ResolvableType.forField(field, type)));
+        boolean composite = ValueClasses.isComposite(raw);
+        if (composite) {
+            if (!enclosing.add(type.toString())) {
+                throw new UnfitValueException(raw.getName() + " contains itself, and cannot be in a key");
             }
+            for (Field field : Keys.components(raw)) {
+                String within = " ('" + field.getName() + "' of " + raw.getSimpleName() + ")";
+                components.put(
+                        SerializedNames.of(field),
+                        new KeyType(ResolvableType.forField(field, type), within, enclosing));
+            }
+            enclosing.remove(type.toString());
         } else if (!raw.isEnum() && ScalarKey.of(raw) == null) {
-            throw new UnfitValueException(raw.getName() + " cannot be in a key");
+            String refusal = raw.getTypeName() + " cannot be in a key" + place;
+            UnfitMapException unfit = ValueClasses.isApplicationClass(raw) ? ValueClasses.problemWith(raw) : null;
+            throw unfit == null
+                    ? new UnfitValueException(refusal)
+                    : new UnfitMapException(refusal + ": " + unfit.getMessage(), unfit.fix());
         }
-        constructor = raw.isRecord() ? Keys.constructor(raw) : null;
-        ownEquals = raw.isRecord() && !GeneratedEquals.isIn(raw);
+        if (ValueClasses.isClass(raw)) {
+            checkClass();
+        }
+        constructor = composite ? Keys.constructor(raw) : null;
+        ownEquals = composite && !GeneratedEquals.isIn(raw);
         if (ownEquals) {
             checkEquals();
         }
+    }
+
+    private void checkClass() {
+        if (!ValueClasses.isOrdered(raw)) {
+            throw new UnfitMapException(
+                    raw.getName()
+                            + " is in a key, which sorts by the parameters of the one constructor that takes all of "
+                            + components.keySet() + ", but it has no such constructor or several",
+                    KotlinDetector.isKotlinType(raw)
+                            ? "Declare every property in the primary constructor, and compile with -java-parameters."
+                            : "Give it one constructor with a parameter of the same name and type for each field, and compile with -parameters.");
+        }
+        Method equals = Objects.requireNonNull(ReflectionUtils.findMethod(raw, "equals", Object.class));
+        if (equals.getDeclaringClass() == Object.class) {
+            throw new UnfitMapException(
+                    raw.getName() + " is in a key but has no equals method, and a StoredMap finds keys by their fields",
+                    equalsFix());
+        }
+    }
+
+    private String equalsFix() {
+        if (raw.isRecord()) {
+            return EQUALS_FIX;
+        }
+        return (KotlinDetector.isKotlinType(raw)
+                        ? "Make it a data class without an equals method of its own."
+                        : "Let equals and hashCode compare every field exactly, or make it a record.")
+                + " Normalize the fields in the constructor, and move those that do not identify an entry to the value.";
     }
 
     private void checkEquals() {
         Object sample = sample();
         String problem = sample == null ? null : KeyEquality.problemWith(sample);
         if (problem != null) {
-            throw new UnfitMapException(problem, EQUALS_FIX);
+            throw new UnfitMapException(problem, equalsFix());
         }
-        log.warn(
-                "{} is in the key of a StoredMap and has its own equals method, which the map does not call: it finds a key only by identical components. {}",
-                raw.getName(),
-                EQUALS_FIX);
+        if (raw.isRecord()) {
+            log.warn(
+                    "{} is in the key of a StoredMap and has its own equals method, which the map does not call: it finds a key only by identical components. {}",
+                    raw.getName(),
+                    EQUALS_FIX);
+        }
     }
 
     private @Nullable Object sample() {
@@ -88,16 +144,35 @@ final class KeyType {
     }
 
     private void checkEqualsOf(Object key) {
+        if (!raw.isRecord()) {
+            checkConstructorOf(key);
+        }
         String problem = ownEquals ? KeyEquality.problemWith(key) : null;
         if (problem != null) {
-            ValueChecks.reject(problem + "; remove the method, and normalize the components in the constructor");
+            ValueChecks.reject(problem
+                    + (raw.isRecord() ? "; remove the method" : "; compare every field exactly")
+                    + ", and normalize the components in the constructor");
         }
         Iterator<@Nullable Object> values = Keys.valuesOf(key).iterator();
         for (KeyType component : components.values()) {
             Object value = values.next();
-            if (value instanceof Record) {
+            if (value != null && component.constructor != null) {
                 component.checkEqualsOf(value);
             }
+        }
+    }
+
+    /** What {@link RecordChecks} does for a record. */
+    private void checkConstructorOf(Object key) {
+        List<@Nullable Object> values = Keys.valuesOf(key);
+        RecordChecks.beforeWriting(values.toArray());
+        Object again = KeyEquality.sample(raw, values);
+        if (again == null || Differences.between(key, again) != null) {
+            ValueChecks.reject("the constructor of " + raw.getName() + (again == null ? " rejects" : " changes")
+                    + " its own output; move that step to a factory method");
+        } else if (!key.equals(again)) {
+            ValueChecks.reject("the equals method of " + raw.getName()
+                    + " treats keys with the same fields as different; compare every field with equals");
         }
     }
 
@@ -135,7 +210,9 @@ final class KeyType {
             values.add(component.read(in));
         }
         Object key = Keys.create(Objects.requireNonNull(constructor), values);
-        RecordChecks.afterReading(key, values.toArray());
+        if (raw.isRecord()) {
+            RecordChecks.afterReading(key, values.toArray());
+        }
         return key;
     }
 }

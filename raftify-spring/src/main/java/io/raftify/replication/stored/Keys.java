@@ -4,7 +4,6 @@ import io.raftify.node.StateTable;
 import io.raftify.replication.encoding.SerializedNames;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
-import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,7 +20,7 @@ import org.springframework.util.ReflectionUtils;
  * <pre>
  * key = 0                 a null component
  *     | 1 ordinal name    an enum constant
- *     | 2 key*            the components of a record
+ *     | 2 key*            the components of a record or {@linkplain ValueClasses class}
  *     | tag value         a {@link ScalarKey}
  * </pre>
  */
@@ -31,21 +30,9 @@ final class Keys {
     static final int ENUM = 1;
     static final int RECORD = 2;
     static final int ORDINAL_BYTES = 2;
-    static final String SUPPORTED = "Use a string, number, UUID, Instant, LocalDate, enum, or a record of these.";
+    static final String SUPPORTED =
+            "Use a string, number, UUID, date, time, Duration, enum, or a record or immutable class of these.";
     static final Comparator<Object> ORDER = Comparator.comparing(Keys::encode, Arrays::compareUnsigned);
-
-    private static final ClassValue<List<Field>> COMPONENTS = new ClassValue<>() {
-        @Override
-        protected List<Field> computeValue(Class<?> type) {
-            List<Field> fields = new ArrayList<>();
-            for (RecordComponent component : type.getRecordComponents()) {
-                Field field = Objects.requireNonNull(ReflectionUtils.findField(type, component.getName()));
-                field.setAccessible(true);
-                fields.add(field);
-            }
-            return fields;
-        }
-    };
 
     private static final ClassValue<List<String>> CONSTANT_NAMES = new ClassValue<>() {
         @Override
@@ -58,12 +45,12 @@ final class Keys {
 
     private Keys() {}
 
-    /** The fields of a record, in declaration order. */
+    /** The fields of a record or class, in the order of its constructor's parameters. */
     static List<Field> components(Class<?> type) {
-        return COMPONENTS.get(type);
+        return ValueClasses.fields(type);
     }
 
-    /** The canonical constructor of a record. */
+    /** The constructor that takes the {@link #components}. */
     static Constructor<?> constructor(Class<?> type) {
         try {
             return ReflectionUtils.accessibleConstructor(
@@ -90,7 +77,7 @@ final class Keys {
             KeyInput in = new KeyInput(encode(key));
             return ScalarKey.read(in.read(), in);
         }
-        if (!(key instanceof Record)) {
+        if (!ValueClasses.isOrdered(key.getClass())) {
             return key;
         }
         List<@Nullable Object> values = valuesOf(key);
@@ -135,7 +122,7 @@ final class Keys {
             out.write(NULL);
         } else if (key instanceof Enum<?> constant) {
             writeEnum(constant, out);
-        } else if (key instanceof Record) {
+        } else if (ValueClasses.isOrdered(key.getClass())) {
             out.write(RECORD);
             for (Field component : components(key.getClass())) {
                 write(ReflectionUtils.getField(component, key), out);

@@ -1,5 +1,6 @@
 package io.raftify.replication.stored;
 
+import java.time.ZonedDateTime;
 import java.util.AbstractMap;
 import java.util.Collection;
 import java.util.Collections;
@@ -124,6 +125,34 @@ public class RangeMap<K, V> extends AbstractMap<K, V> implements NavigableMap<K,
         return position == null ? null : (V) entries().remove(position);
     }
 
+    @Override
+    public boolean remove(@Nullable Object key, @Nullable Object value) {
+        boolean found = holds(key, value);
+        if (found) {
+            remove(key);
+        }
+        return found;
+    }
+
+    @Override
+    public boolean replace(K key, V oldValue, V newValue) {
+        boolean found = holds(key, oldValue);
+        if (found) {
+            put(key, newValue);
+        }
+        return found;
+    }
+
+    private boolean holds(@Nullable Object key, @Nullable Object value) {
+        V stored = get(key);
+        return stored != null && (stored.equals(value) || ValueCopies.hasSameContent(value, stored));
+    }
+
+    @Override
+    public boolean containsValue(@Nullable Object value) {
+        return values().contains(value);
+    }
+
     /** The default would report a rejected write as a concurrent modification. */
     @Override
     public void replaceAll(BiFunction<? super K, ? super V, ? extends V> function) {
@@ -162,7 +191,10 @@ public class RangeMap<K, V> extends AbstractMap<K, V> implements NavigableMap<K,
     @Override
     public @Nullable Comparator<? super K> comparator() {
         Class<?> keyClass = entries().keyClass();
-        Comparator<Object> ascending = keyClass == null || keyClass.isRecord() ? Keys.ORDER : null;
+        Comparator<Object> ascending =
+                keyClass == null || keyClass == ZonedDateTime.class || ValueClasses.isComposite(keyClass)
+                        ? Keys.ORDER
+                        : null;
         return range.descending() ? Collections.reverseOrder(ascending) : ascending;
     }
 

@@ -3,7 +3,6 @@ package io.raftify.replication.stored;
 import io.raftify.node.StateTable;
 import io.raftify.replication.bytecode.ConstructorFingerprint;
 import io.raftify.replication.encoding.CborFormat;
-import io.raftify.replication.encoding.ImmutableTypes;
 import io.raftify.replication.encoding.Redacted;
 import io.raftify.replication.encoding.SealedTypes;
 import io.raftify.replication.encoding.StateSchema;
@@ -30,14 +29,15 @@ final class RowFormat {
     private final ObjectWriter writer;
     private final ObjectReader reader;
     private final long fingerprint;
+    private final boolean needsCopies;
 
     RowFormat(ResolvableType keyType, ResolvableType valueType, CborFormat cbor) {
         this.keyType = keyType;
         this.valueType = valueType;
         this.cbor = cbor;
         keys = keysOf(keyType, cbor);
-        requireSerializable(valueType, cbor, "values", "Use a record.");
-        ValueTypes.requireImmutable(valueType);
+        requireSerializable(valueType, cbor, "values", "Use a record or an immutable class.");
+        needsCopies = ValueTypes.requireImmutable(valueType);
         writer = CanonicalForm.writer(cbor, valueType);
         reader = cbor.reader(valueType);
         // Another Jackson or constructor may give other bytes for the same entry, which would look like divergence.
@@ -48,9 +48,6 @@ final class RowFormat {
 
     private static KeyType keysOf(ResolvableType type, CborFormat cbor) {
         requireSerializable(type, cbor, "keys", Keys.SUPPORTED);
-        if (!ImmutableTypes.contains(type)) {
-            throw new UnfitMapException("its key type " + type + " is mutable or recursive", Keys.SUPPORTED);
-        }
         try {
             return new KeyType(type);
         } catch (UnfitValueException unsupported) {
@@ -74,7 +71,7 @@ final class RowFormat {
         if (SealedTypes.isSealed(type.toClass())) {
             return SealedTypes.typesOf(type).flatMap(RowFormat::records);
         }
-        return type.toClass().isRecord()
+        return ValueClasses.isComposite(type.toClass())
                 ? Stream.concat(
                         Stream.of(type.toClass()),
                         WrittenField.all(type).stream().flatMap(field -> records(field.type())))
@@ -125,6 +122,11 @@ final class RowFormat {
                             + ". A record's constructor must accept its own output.",
                     rejected);
         }
+    }
+
+    /** A decoded value as the application gets it: it shares nothing that can change. */
+    Object detach(Object value) {
+        return needsCopies ? ValueCopies.of(value) : value;
     }
 
     /** The row for an entry that comes from a heap map or from another version. */

@@ -3,14 +3,13 @@ package io.raftify.replication.stored;
 import io.raftify.replication.encoding.UnfitValueException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
-import java.time.Instant;
-import java.time.LocalDate;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
 
@@ -21,7 +20,7 @@ import org.springframework.util.ClassUtils;
  */
 record ScalarKey<T>(int tag, Class<T> type, BiConsumer<T, KeyOutput> writer, Function<KeyInput, T> reader) {
 
-    private static final List<ScalarKey<?>> ALL = List.of(
+    private static final List<ScalarKey<?>> BASIC = List.of(
             new ScalarKey<>(3, String.class, (key, out) -> out.text(key), KeyInput::text),
             new ScalarKey<>(4, Long.class, (key, out) -> out.signed(key, 8), in -> in.signed(8)),
             new ScalarKey<>(5, Integer.class, (key, out) -> out.signed(key, 4), in -> (int) in.signed(4)),
@@ -37,17 +36,10 @@ record ScalarKey<T>(int tag, Class<T> type, BiConsumer<T, KeyOutput> writer, Fun
                     14,
                     UUID.class,
                     (key, out) -> out.signed(key.getMostSignificantBits(), 8).signed(key.getLeastSignificantBits(), 8),
-                    in -> new UUID(in.signed(8), in.signed(8))),
-            new ScalarKey<>(
-                    15,
-                    Instant.class,
-                    (key, out) -> out.signed(key.getEpochSecond(), 8).signed(key.getNano(), 4),
-                    in -> Instant.ofEpochSecond(in.signed(8), in.signed(4))),
-            new ScalarKey<>(
-                    16,
-                    LocalDate.class,
-                    (key, out) -> out.signed(key.toEpochDay(), 8),
-                    in -> LocalDate.ofEpochDay(in.signed(8))));
+                    in -> new UUID(in.signed(8), in.signed(8))));
+
+    private static final List<ScalarKey<?>> ALL =
+            Stream.concat(BASIC.stream(), TimeKeys.all().stream()).toList();
 
     private static final Map<Class<?>, ScalarKey<?>> BY_TYPE =
             ALL.stream().collect(Collectors.toMap(ScalarKey::type, each -> each));

@@ -127,7 +127,7 @@ public final class StoredField {
     }
 
     private static boolean containsRecord(ResolvableType type) {
-        return type.toClass().isRecord()
+        return ValueClasses.isComposite(type.toClass())
                 || SealedTypes.isSealed(type.toClass())
                 || Stream.of(type.getGenerics()).anyMatch(StoredField::containsRecord);
     }

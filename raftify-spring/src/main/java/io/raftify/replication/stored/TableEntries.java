@@ -296,7 +296,7 @@ final class TableEntries implements Entries {
             if (value == null) {
                 value = rejected.value(position, bytes);
             }
-            return value;
+            return format.detach(value);
         }
 
         @Override

@@ -1,6 +1,7 @@
 package io.raftify.replication.stored;
 
 import io.raftify.replication.bytecode.DefensiveCopies;
+import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.encoding.ImmutableTypes;
 import io.raftify.replication.encoding.SealedTypes;
 import io.raftify.replication.encoding.WrittenField;
@@ -11,7 +12,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.springframework.core.KotlinDetector;
 import org.springframework.core.ResolvableType;
+import org.springframework.util.function.SingletonSupplier;
 
 /** Rejects mutable value types: a change to a value that the map returned would be lost silently. */
 final class ValueTypes {
@@ -20,64 +23,101 @@ final class ValueTypes {
 
     private final Set<String> enclosing = new HashSet<>();
 
+    /** Rows are deserialized as arguments are, through constructors, which the format of heap state does not check. */
+    private final SingletonSupplier<CborFormat> trees = SingletonSupplier.of(CborFormat::new);
+
+    private boolean needsCopies;
+
     private ValueTypes() {}
 
-    /** @throws UnfitMapException if a value of this serializable type can change */
-    static void requireImmutable(ResolvableType type) {
-        new ValueTypes().check(type, "its value type " + type);
+    /**
+     * Checks a serializable type.
+     *
+     * @return whether a value may have parts that {@link ValueCopies} has to protect
+     * @throws UnfitMapException if a value can change
+     */
+    static boolean requireImmutable(ResolvableType type) {
+        ValueTypes types = new ValueTypes();
+        types.check(type, "its value type " + type, Object.class);
+        return types.needsCopies;
     }
 
-    private void check(ResolvableType type, String place) {
+    /** @param owner the composite that has a field with this type in it; {@code Object} if there is none */
+    private void check(ResolvableType type, String place, Class<?> owner) {
         Class<?> raw = type.toClass();
         if (ImmutableTypes.contains(type)) {
             return;
         }
-        if (raw == Optional.class) {
-            check(type.getGeneric(0), place);
+        if (raw == byte[].class) {
+            needsCopies = true;
+        } else if (raw == Optional.class) {
+            check(type.getGeneric(0), place, owner);
         } else if (SealedTypes.isSealed(raw)) {
             SealedTypes.typesOf(type)
                     .forEach(subtype ->
-                            check(subtype, "the subtype " + subtype.toClass().getSimpleName() + " of " + place));
-        } else if (raw.isRecord()) {
-            checkRecord(type);
+                            check(subtype, "the subtype " + subtype.toClass().getSimpleName() + " of " + place, owner));
+        } else if (ValueClasses.isComposite(raw)) {
+            checkComposite(type);
+        } else if (COPYABLE.contains(raw) && owner != Object.class && ValueCopies.freezesCollectionsOf(owner)) {
+            needsCopies = true;
+            checkElements(type, place, owner);
         } else {
-            throw new UnfitMapException(place + " is mutable", fixFor(raw));
+            UnfitMapException unfit = ValueClasses.isApplicationClass(raw) ? ValueClasses.problemWith(raw) : null;
+            throw unfit != null
+                    ? new UnfitMapException(place + " is not immutable: " + unfit.getMessage(), unfit.fix())
+                    : new UnfitMapException(place + " is mutable", fixFor(raw, owner));
         }
     }
 
-    private void checkRecord(ResolvableType type) {
+    private void checkComposite(ResolvableType type) {
+        Class<?> raw = type.toClass();
         if (!enclosing.add(type.toString())) {
             throw new UnfitMapException(
-                    "the record " + type.toClass().getSimpleName() + " in its values contains itself",
+                    (raw.isRecord() ? "the record " : "the class ") + raw.getSimpleName()
+                            + " in its values contains itself",
                     "Store each one under its own key, and refer to it by that key.");
         }
-        WrittenField.all(type).forEach(this::checkComponent);
+        WrittenField.all(type).forEach(component -> checkComponent(component, raw));
         enclosing.remove(type.toString());
+        Optional<String> problem =
+                raw.isRecord() ? Optional.empty() : trees.obtain().problemWith(type);
+        if (problem.isPresent()) {
+            throw new UnfitMapException(
+                    "its values cannot be deserialized: " + problem.get(),
+                    KotlinDetector.isKotlinType(raw)
+                            ? "Declare each parameter of the primary constructor as a val."
+                            : "Give the class a constructor with a parameter of the same name for each field.");
+        }
     }
 
-    private void checkComponent(WrittenField component) {
+    private void checkComponent(WrittenField component, Class<?> owner) {
         Field field = component.field();
-        String owner = field.getDeclaringClass().getSimpleName();
-        String place = "the component '" + field.getName() + "' of " + owner;
-        if (!COPYABLE.contains(field.getType())) {
-            check(component.type(), place);
+        String name = field.getDeclaringClass().getSimpleName();
+        String kind = KotlinDetector.isKotlinType(owner) ? "property" : owner.isRecord() ? "component" : "field";
+        String place = "the " + kind + " '" + field.getName() + "' of " + name;
+        if (!COPYABLE.contains(field.getType()) || ValueCopies.freezesCollectionsOf(owner)) {
+            check(component.type(), place, owner);
         } else if (DefensiveCopies.protect(field)) {
-            Stream.of(component.type().getGenerics()).forEach(element -> check(element, "an element of " + place));
+            checkElements(component.type(), place, owner);
         } else {
             throw new UnfitMapException(
                     place + " is mutable",
-                    "Copy it in the record's constructor: " + owner + " { " + field.getName() + " = "
+                    "Copy it in the record's constructor: " + name + " { " + field.getName() + " = "
                             + field.getType().getSimpleName() + ".copyOf(" + field.getName()
                             + "); }. To change a value, put a new one.");
         }
     }
 
-    private static String fixFor(Class<?> mutable) {
-        if (mutable == byte[].class) {
-            return "Store the bytes as a Base64 string.";
+    private void checkElements(ResolvableType collection, String place, Class<?> owner) {
+        Stream.of(collection.getGenerics()).forEach(element -> check(element, "an element of " + place, owner));
+    }
+
+    private static String fixFor(Class<?> mutable, Class<?> owner) {
+        if (!mutable.isArray() && !Iterable.class.isAssignableFrom(mutable) && !Map.class.isAssignableFrom(mutable)) {
+            return "Make " + mutable.getSimpleName() + " a record. To change a value, put a new one.";
         }
-        return mutable.isArray() || Iterable.class.isAssignableFrom(mutable) || Map.class.isAssignableFrom(mutable)
-                ? "Use a record with a List, Set or Map component, and copy it with copyOf in the record's constructor. For a collection that keeps growing, use a second StoredMap with a record key, such as (orderId, line)."
-                : "Make " + mutable.getSimpleName() + " a record. To change a value, put a new one.";
+        return owner != Object.class && ValueCopies.freezesCollectionsOf(owner)
+                ? "Declare it as a List, Set or Map. To change a value, put a new one."
+                : "Use a record with a List, Set or Map component, and copy it with copyOf in the record's constructor; in Kotlin, use a data class with such a val. For a collection that keeps growing, use a second StoredMap with a record key, such as (orderId, line).";
     }
 }

@@ -2,6 +2,7 @@ package io.raftify.replication.stored;
 
 import java.util.AbstractCollection;
 import java.util.Spliterator;
+import org.jspecify.annotations.Nullable;
 
 /** The values of a {@link RangeMap}. */
 final class ValueView<V> extends AbstractCollection<V> {
@@ -30,6 +31,30 @@ final class ValueView<V> extends AbstractCollection<V> {
     @Override
     public boolean isEmpty() {
         return map.isEmpty();
+    }
+
+    @Override
+    public boolean contains(@Nullable Object value) {
+        return skipTo(value, iterator());
+    }
+
+    @Override
+    public boolean remove(@Nullable Object value) {
+        Cursor<V> cursor = iterator();
+        boolean found = skipTo(value, cursor);
+        if (found) {
+            cursor.remove();
+        }
+        return found;
+    }
+
+    private static boolean skipTo(@Nullable Object value, Cursor<?> cursor) {
+        while (cursor.hasNext()) {
+            if (ValueCopies.matches(value, cursor.next())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     @Override

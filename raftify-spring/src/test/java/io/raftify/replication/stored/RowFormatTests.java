@@ -179,8 +179,8 @@ class RowFormatTests {
                         forClass(Outer.class), "'lines' of Uncopied",
                         forClass(Ranked.class), "a List, Set or Map component",
                         forClass(Chain.class), "contains itself",
-                        forClass(Counter.class), "Make Counter a record",
-                        forClass(byte[].class), "Base64",
+                        forClass(Counter.class), "the field 'count' of Counter is mutable",
+                        forClass(int[].class), "a List, Set or Map component",
                         forClassWithGenerics(List.class, String.class), "Use a record")
                 .forEach((type, advice) -> {
                     UnfitMapException unfit = catchThrowableOfType(UnfitMapException.class, () -> format(type));

@@ -1,0 +1,143 @@
+package io.raftify.replication.stored;
+
+import io.raftify.replication.encoding.WrittenField;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Parameter;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.KotlinDetector;
+import org.springframework.core.ResolvableType;
+
+/**
+ * Recognizes the classes that a stored map treats as it does records: final classes with final fields. Heap state and results do not,
+ * because such a class may hold an array or a collection, and its objects have an identity there.
+ *
+ * @since 0.1.0
+ */
+@NullMarked
+public final class ValueClasses {
+
+    /** @param ordered whether one constructor takes all fields, which are then in the order of its parameters */
+    private record Layout(boolean composite, List<Field> fields, boolean ordered) {}
+
+    private static final ClassValue<Layout> LAYOUTS = new ClassValue<>() {
+        @Override
+        protected Layout computeValue(Class<?> type) {
+            if (!type.isRecord() && (!isApplicationClass(type) || problemWith(type) != null)) {
+                return new Layout(false, List.of(), false);
+            }
+            List<Field> fields = declaredFields(type);
+            if (!fields.stream().allMatch(Field::trySetAccessible) && !type.isRecord()) {
+                return new Layout(false, List.of(), false);
+            }
+            List<List<Field>> orders = type.isRecord()
+                    ? List.of(Stream.of(type.getRecordComponents())
+                            .map(component -> Objects.requireNonNull(named(component.getName(), fields)))
+                            .toList())
+                    : Stream.of(type.getDeclaredConstructors())
+                            .filter(constructor -> constructor.getParameterCount() == fields.size())
+                            .map(constructor -> fieldsOf(constructor, fields))
+                            .filter(taken -> taken.size() == fields.size())
+                            .toList();
+            return orders.size() == 1 ? new Layout(true, orders.get(0), true) : new Layout(true, fields, false);
+        }
+    };
+
+    private ValueClasses() {}
+
+    /** Whether it is a record, or a class that counts as one. */
+    static boolean isComposite(Class<?> type) {
+        return LAYOUTS.get(type).composite;
+    }
+
+    /** Whether it is no record, but counts as one. */
+    static boolean isClass(Class<?> type) {
+        return !type.isRecord() && isComposite(type);
+    }
+
+    /** The accessible fields of a composite. Their order is the same on every JVM only if it {@link #isOrdered}. */
+    static List<Field> fields(Class<?> type) {
+        return LAYOUTS.get(type).fields;
+    }
+
+    static boolean isOrdered(Class<?> type) {
+        return LAYOUTS.get(type).ordered;
+    }
+
+    /** The fields of a key type, in the order in which it sorts by them. */
+    public static List<WrittenField> components(ResolvableType type) {
+        List<WrittenField> all = WrittenField.all(type);
+        return fields(type.toClass()).stream()
+                .flatMap(field -> all.stream().filter(each -> each.field().equals(field)))
+                .toList();
+    }
+
+    /** Whether it is a concrete class that is serialized by its fields. */
+    static boolean isApplicationClass(Class<?> type) {
+        return !Modifier.isAbstract(type.getModifiers())
+                && !type.isArray()
+                && !type.isPrimitive()
+                && !type.isHidden()
+                && Stream.of(Enum.class, Collection.class, Map.class).noneMatch(kind -> kind.isAssignableFrom(type))
+                && Stream.of("java.", "javax.", "jdk.", "sun.").noneMatch(type.getName()::startsWith);
+    }
+
+    /** Why the fields of an application's class may change or be lost; null if they cannot. */
+    static @Nullable UnfitMapException problemWith(Class<?> type) {
+        boolean kotlin = KotlinDetector.isKotlinType(type);
+        String name = type.getSimpleName();
+        for (Field field : declaredFields(type)) {
+            String member = (kotlin ? "the property '" : "the field '") + field.getName() + "' of "
+                    + field.getDeclaringClass().getSimpleName();
+            if (!Modifier.isFinal(field.getModifiers())) {
+                return new UnfitMapException(
+                        member + " is mutable",
+                        kotlin
+                                ? "Declare it with val. To change a value, put a copy()."
+                                : "Make the field final, or make " + name
+                                        + " a record. To change a value, put a new one.");
+            }
+            if (Modifier.isTransient(field.getModifiers())) {
+                return new UnfitMapException(
+                        member + " is transient and would not be stored",
+                        kotlin
+                                ? "Remove @Transient, or compute it in a getter."
+                                : "Remove 'transient', or compute it in a method.");
+            }
+        }
+        return Modifier.isFinal(type.getModifiers()) || type.isSealed()
+                ? null
+                : new UnfitMapException(
+                        name + " is not final, so a subclass may be mutable",
+                        kotlin ? "Remove 'open' from the class." : "Make the class final, or make it a record.");
+    }
+
+    private static List<Field> declaredFields(Class<?> type) {
+        return WrittenField.all(ResolvableType.forClass(type)).stream()
+                .map(WrittenField::field)
+                .toList();
+    }
+
+    /** The fields that have the name and type of a parameter. */
+    private static List<Field> fieldsOf(Constructor<?> constructor, List<Field> fields) {
+        return Stream.of(constructor.getParameters())
+                .filter(Parameter::isNamePresent)
+                .flatMap(parameter -> Stream.ofNullable(named(parameter.getName(), fields))
+                        .filter(field -> field.getType() == parameter.getType()))
+                .toList();
+    }
+
+    private static @Nullable Field named(String name, List<Field> fields) {
+        return fields.stream()
+                .filter(field -> field.getName().equals(name))
+                .findFirst()
+                .orElse(null);
+    }
+}
