@@ -1,5 +1,6 @@
 package io.raftify.replication.stored;
 
+import io.raftify.replication.encoding.SealedTypes;
 import io.raftify.replication.encoding.WrittenField;
 import java.lang.reflect.Field;
 import java.math.BigDecimal;
@@ -18,7 +19,8 @@ import org.springframework.util.ReflectionUtils;
 /**
  * Estimates the serialized size of a value so that versions with different value types agree. Only long texts and the lengths of
  * collections are taken from the value. Names, numbers and short texts are covered by two widths, which the proposer of a command
- * derives from its own types. Outcomes depend on {@link #of}, so it is part of the log format.
+ * derives from its own types. Outcomes depend on {@link #of}, so it is part of the log format. An {@linkplain ValueClasses immutable
+ * class} counts as the record with the same fields.
  *
  * @param valueWidth counted for a value that is a record, including the records in its components
  * @param elementWidth counted for each record in a collection
@@ -51,7 +53,13 @@ public record ValueSize(int valueWidth, int elementWidth) {
         if (type.toClass() == Optional.class) {
             return recordWidth(type.getGeneric(0));
         }
-        return type.toClass().isRecord()
+        if (SealedTypes.isSealed(type.toClass())) {
+            return SealedTypes.subtypesOf(type).stream()
+                    .mapToInt(subtype -> subtype.tag().length() + recordWidth(subtype.type()))
+                    .max()
+                    .orElse(0);
+        }
+        return ValueClasses.isComposite(type.toClass())
                 ? WrittenField.all(type).stream()
                         .mapToInt(component -> component.name().length() + 1 + width(component.type()))
                         .sum()
@@ -63,7 +71,13 @@ public record ValueSize(int valueWidth, int elementWidth) {
     }
 
     private static int widestElement(ResolvableType type) {
-        Stream<Integer> widths = type.toClass().isRecord()
+        if (SealedTypes.isSealed(type.toClass())) {
+            return SealedTypes.typesOf(type)
+                    .mapToInt(ValueSize::widestElement)
+                    .max()
+                    .orElse(0);
+        }
+        Stream<Integer> widths = ValueClasses.isComposite(type.toClass())
                 ? WrittenField.all(type).stream().map(component -> widestElement(component.type()))
                 : Stream.of(type.getGenerics())
                         .map(part -> Math.max(
@@ -77,7 +91,9 @@ public record ValueSize(int valueWidth, int elementWidth) {
     }
 
     private static boolean isRecord(@Nullable Object value) {
-        return value instanceof Optional<?> optional ? isRecord(optional.orElse(null)) : value instanceof Record;
+        return value instanceof Optional<?> optional
+                ? isRecord(optional.orElse(null))
+                : value != null && ValueClasses.isComposite(value.getClass());
     }
 
     private long element(@Nullable Object element) {
@@ -92,7 +108,7 @@ public record ValueSize(int valueWidth, int elementWidth) {
             bytes = Math.max(0, number.precision() - SHORT_TEXT);
         } else if (value instanceof byte[] raw) {
             bytes = raw.length;
-        } else if (value instanceof Record) {
+        } else if (value != null && ValueClasses.isComposite(value.getClass())) {
             for (Field component : COMPONENTS.get(value.getClass())) {
                 bytes += content(ReflectionUtils.getField(component, value));
             }
