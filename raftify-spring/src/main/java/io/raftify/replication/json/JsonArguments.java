@@ -14,6 +14,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.core.KotlinDetector;
+import org.springframework.core.Nullness;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -113,6 +115,9 @@ public final class JsonArguments {
                 read[i] = reader.forType(json.constructType(type))
                         .without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
                         .readValue(parser);
+                if (read[i] == null && isNonNullInKotlin(method, parameters[i])) {
+                    throw refused(reading + " of " + called + " must not be null.");
+                }
             }
             reading = "What follows the arguments";
             if (parser.nextToken() != JsonToken.END_ARRAY || parser.nextToken() != null) {
@@ -122,6 +127,13 @@ public final class JsonArguments {
             throw refused(reading + " of " + called + " cannot be read: " + reason(unreadable));
         }
         return read;
+    }
+
+    /** A suspend function does not check its own arguments. A value class, which changes the name, may wrap a null. */
+    private static boolean isNonNullInKotlin(Method method, Parameter parameter) {
+        return KotlinDetector.isKotlinType(method.getDeclaringClass())
+                && !method.getName().contains("-")
+                && Nullness.forParameter(parameter) == Nullness.NON_NULL;
     }
 
     /** With the field, and without Jackson's advice to configure the mapper, which a remote caller cannot follow. */
