@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aop.ClassFilter;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.StaticMethodMatcherPointcut;
+import org.springframework.core.KotlinDetector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.util.ConcurrentReferenceHashMap;
@@ -26,7 +27,19 @@ final class LeaderOnlyPointcut extends StaticMethodMatcherPointcut {
 
     @Override
     public boolean matches(Method method, Class<?> type) {
-        return implementations(type).contains(AopUtils.getMostSpecificMethod(method, type));
+        Method own = AopUtils.getMostSpecificMethod(method, type);
+        Set<Method> guarded = implementations(type);
+        return guarded.contains(own)
+                || (KotlinDetector.isSuspendingFunction(own)
+                        && guarded.stream().anyMatch(each -> isBridgePair(own, each)));
+    }
+
+    /** Spring does not resolve the bridge of a generic suspend function. */
+    private static boolean isBridgePair(Method one, Method other) {
+        return one.isBridge() != other.isBridge()
+                && one.getDeclaringClass() == other.getDeclaringClass()
+                && one.getName().equals(other.getName())
+                && one.getParameterCount() == other.getParameterCount();
     }
 
     /**

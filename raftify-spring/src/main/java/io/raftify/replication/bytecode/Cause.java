@@ -53,7 +53,7 @@ enum Cause {
             "java/util/concurrent/\\w*Future (get\\(|join|\\w+Async|delayedExecutor|orTimeout|completeOnTimeout)",
             "kotlin/concurrent/(ThreadsKt|TimersKt) ",
             "kotlinx/coroutines/(Dispatchers get(?!Unconfined)|(Delay|Timeout|Executors|ThreadPoolDispatcher)Kt )",
-            "kotlinx/coroutines/\\S+Kt (async|flowOn|future|launch|produce)",
+            "kotlinx/coroutines/\\S+Kt (async|flowOn|flux|future|launch|mono|produce)",
             "org/springframework/(core/task|scheduling)/",
             "reactor/core/scheduler/"),
     IO(

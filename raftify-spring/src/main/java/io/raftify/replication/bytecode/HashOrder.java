@@ -51,9 +51,11 @@ final class HashOrder {
     /** Kotlin's functions on collections show the order of their arguments, except for these. */
     private static final Pattern KOTLIN_SHOWS = Pattern.compile("kotlin/(collections|sequences)/\\w+Kt "
             + "(?!any|as(Iterable|Sequence)|collectionSize|contains|count|getOr|getValue|hash|(max|min)Or|none|removeAll"
-            + "|retainAll|single|sorted|sumOf(Byte|Int|Long|Short)|toHashSet|toSorted)");
+            + "|retainAll|single|sorted|sumOf(Byte|Int|Long|Short)|toHashSet|toSorted|\\w+Of(NotNull)?\\()");
 
     private static final Pattern KOTLIN_ADD = Pattern.compile("kotlin/collections/\\w+Kt (add|put)All");
+    private static final Pattern KOTLIN_FILTER =
+            Pattern.compile("kotlin/(collections|sequences)/\\w+Kt (intersect|minus|subtract)");
     private static final Pattern KOTLIN_LOOP =
             Pattern.compile("(java/lang/Iterable|kotlin/sequences/Sequence) (iterator|forEach)");
 
@@ -100,6 +102,9 @@ final class HashOrder {
 
     /** The operands whose order a call makes visible, if they have one. */
     static List<SourceValue> seenBy(Call call, Program program) {
+        if (call.is(KOTLIN_FILTER)) {
+            return call.passed().subList(0, 1);
+        }
         if (call.is(KOTLIN_ADD)) {
             return call.passed().subList(1, 2);
         }

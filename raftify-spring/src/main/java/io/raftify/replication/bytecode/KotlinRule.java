@@ -54,7 +54,7 @@ final class KotlinRule {
     private void refuseWait(Call call) {
         report.entriesTo(call)
                 .filter(entry -> entry.kind() == Kind.COMMAND
-                        && KotlinCode.isSuspending(entry.code().signature())
+                        && isAsynchronous(entry.code())
                         && entry.reachesUnreviewed(call.code()))
                 .forEach(entry -> report.refuse(
                         entry,
@@ -62,6 +62,12 @@ final class KotlinRule {
                         " calls " + call.describe(),
                         "but a command cannot wait or start a coroutine: the outcome would depend on each member's timing.",
                         "Do that before or after the call, or in a @LeaderEffect."));
+    }
+
+    /** Any other command that starts a coroutine may still be correct, so it only gets a finding. */
+    private static boolean isAsynchronous(Code command) {
+        return KotlinCode.isSuspending(command.signature())
+                || command.signature().endsWith(")Lkotlinx/coroutines/Deferred;");
     }
 
     private static Stream<SourceValue> generators(Call call) {
@@ -80,7 +86,13 @@ final class KotlinRule {
 
     /** True for {@code Random.Default} and for a generator in a property, but not for one that the command has seeded. */
     private boolean outlivesTheCommand(SourceValue generator) {
-        return program.origins(generator).stream()
+        return program
+                .origins(
+                        generator,
+                        site -> site instanceof Call call && call.owner().equals("kotlin/Lazy")
+                                ? call.arguments()
+                                : null)
+                .stream()
                 .anyMatch(origin -> origin.opcode() == Opcodes.GETSTATIC || program.ownField(origin) != null);
     }
 

@@ -34,8 +34,9 @@ final class LocalRule {
     /** Kotlin inlines these calls. */
     private static final Pattern JDK_REORDER = Pattern.compile("java/util/Collections (fill|shuffle)");
 
-    private static final Pattern KOTLIN_PART = Pattern.compile("kotlin/collections/(ArrayDeque|\\w+Kt) "
-            + "(elementAt|first|get|getValue|last|single)(OrNull)?\\(|kotlin/Lazy getValue");
+    private static final Pattern KOTLIN_PART = Pattern.compile(
+            "kotlin/collections/(ArrayDeque|\\w+Kt) "
+                    + "(elementAt|first|get|getValue|last|single)(OrNull)?\\(|kotlin/Lazy getValue|java/lang/Iterable iterator");
 
     private static final String INDEX = "Lio/raftify/replication/StoredIndex;";
 
@@ -181,7 +182,7 @@ final class LocalRule {
     /** What a value is a part of. */
     private List<SourceValue> wholes(Site site) {
         if (site instanceof Call call) {
-            if (call.is(KOTLIN_PART)) {
+            if (call.code().isKotlin() && call.is(KOTLIN_PART)) {
                 return List.of(call.arguments().get(0));
             }
             return !call.isStatic() && call.is(PART) ? List.of(call.receiver()) : List.of();

@@ -11,11 +11,14 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.core.GenericTypeResolver;
 import org.springframework.core.KotlinDetector;
+import org.springframework.core.ResolvableType;
+import org.springframework.util.ClassUtils;
 
 /** Where one and the same method of a bean may stand: in its class, in what that extends, in every interface of any of them. */
 public final class Declarations {
@@ -74,7 +77,32 @@ public final class Declarations {
 
     /** The method that runs when this one is called on a bean of the class, whichever type it is called through. */
     public static Method own(Method called, Class<?> beanClass) {
-        return AopUtils.getMostSpecificMethod(called, beanClass);
+        Method own = AopUtils.getMostSpecificMethod(called, beanClass);
+        return own.isBridge() && KotlinDetector.isSuspendingFunction(own)
+                ? bridgedSuspendFunction(own, beanClass)
+                : own;
+    }
+
+    /** Spring fails to resolve this bridge, because it compares the function's result type with the JVM's return type. */
+    private static Method bridgedSuspendFunction(Method bridge, Class<?> beanClass) {
+        Class<?> owner = bridge.getDeclaringClass();
+        return levels(owner).stream()
+                .flatMap(level -> methods(level).stream())
+                .filter(generic -> generic.getName().equals(bridge.getName())
+                        && Arrays.equals(generic.getParameterTypes(), bridge.getParameterTypes()))
+                .map(generic -> IntStream.range(0, generic.getParameterCount())
+                        .mapToObj(i -> ResolvableType.forMethodParameter(generic, i, owner)
+                                .toClass())
+                        .map(ClassUtils::resolvePrimitiveIfNecessary)
+                        .toList())
+                .flatMap(parameters -> methods(owner).stream()
+                        .filter(method -> method.getName().equals(bridge.getName())
+                                && parameters.equals(Arrays.stream(method.getParameterTypes())
+                                        .map(ClassUtils::resolvePrimitiveIfNecessary)
+                                        .toList())))
+                .findFirst()
+                .map(method -> own(method, beanClass))
+                .orElse(bridge);
     }
 
     /** Every place that declares the class's own method, itself first. */

@@ -5,6 +5,7 @@ package io.raftify.samplekotlin.calls
 import io.raftify.annotation.CommandContext
 import io.raftify.annotation.Deterministic
 import io.raftify.annotation.ReplicatedCommand
+import io.raftify.annotation.ReplicatedQuery
 import io.raftify.annotation.ReplicatedState
 import java.io.File
 import java.nio.file.Path
@@ -44,6 +45,8 @@ private object Ids {
 
 class DeterminismTests {
 
+    class Seat(var taken: Boolean)
+
     class Ticket(val validUntil: Long) {
         init {
             require(validUntil > System.currentTimeMillis()) // found: clock
@@ -61,7 +64,11 @@ class DeterminismTests {
         @ReplicatedState
         private val names = hashSetOf("a", "b")
 
+        @ReplicatedState
+        private val seats = mutableListOf<Seat>()
+
         private val generator = Random(42)
+        private val lazyGenerator by lazy { Random(42) }
         private val started = source.markNow()
         private val cache = mutableListOf<Int>()
         private var observed by Delegates.notNull<Int>()
@@ -83,6 +90,7 @@ class DeterminismTests {
             generator.nextInt() // found: random numbers
             numbers.shuffled(generator) // found: random numbers
             sharedGenerator.nextInt() // found: random numbers
+            lazyGenerator.nextInt() // found: random numbers
             numbers.pick()
             Ids.next()
             Uuid.generateV7() // found: random id
@@ -139,6 +147,9 @@ class DeterminismTests {
         @ReplicatedCommand("default")
         fun withDefault(amount: Int = numbers.size) = amount // found: default
 
+        @ReplicatedQuery
+        fun extend() = seats.forEach { it.taken = true } // found: outside a command
+
         companion object {
             private var calls = 0
         }
@@ -183,6 +194,8 @@ class DeterminismTests {
             table[name] = table.getValue(name) + if (table.values.any { it > LIMIT }) 1 else table.values.sum()
             table[name] = table.values.sumOf { it * 2 } + table.count { it.value > 1 } + table.values.max()
             table -= table.keys.sorted().first()
+            listOf(name) - table.keys
+            listOf(table).size
             items.getOrPut(name) { Item(name, 0) }
             for ((key, item) in items) items[key] = item.copy(count = item.count + 1)
             return when (size) {

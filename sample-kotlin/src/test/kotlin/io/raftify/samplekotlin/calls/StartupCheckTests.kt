@@ -21,6 +21,8 @@ import org.assertj.core.api.Assertions.assertThat
 import org.junit.jupiter.api.Test
 import org.junit.jupiter.api.assertThrows
 import org.junit.jupiter.api.extension.ExtendWith
+import org.junit.jupiter.params.ParameterizedTest
+import org.junit.jupiter.params.provider.ValueSource
 import org.springframework.beans.factory.annotation.Autowired
 import org.springframework.beans.factory.getBean
 import org.springframework.boot.test.context.TestComponent
@@ -97,6 +99,9 @@ class StartupCheckTests {
             scope.launch { } // refused: cannot wait
             helper()
         }
+
+        @ReplicatedCommand("deferred")
+        fun deferred() = scope.async { 1 } // refused: cannot wait
 
         private suspend fun helper() = CompletableFuture<Int>().await() // refused: cannot wait
     }
@@ -179,6 +184,37 @@ class StartupCheckTests {
         companion object {
             val DEFAULT_TIMES = listOf(1, 2).size
         }
+    }
+
+    interface Store<T : Any> {
+        suspend fun put(value: T): T?
+
+        suspend fun all(): List<T>
+    }
+
+    abstract class BaseStore<T : Any> : Store<T> {
+        @ReplicatedState
+        private val values = mutableListOf<T>()
+
+        @ReplicatedCommand("store.put")
+        override suspend fun put(value: T) = values.lastOrNull().also { values += value }
+
+        @ReplicatedQuery
+        override suspend fun all(): List<T> = values
+    }
+
+    @TestComponent
+    class Names : BaseStore<String>() {
+        override suspend fun put(value: String) = super.put(value.trim())
+    }
+
+    @TestComponent
+    class Blocking(private val names: Store<String>) {
+        @ReplicatedState
+        private var calls = 0
+
+        @ReplicatedCommand("blocking.put")
+        fun put(name: String) = runBlocking { names.put("$name ${++calls}") }
     }
 
     class Final {
@@ -313,6 +349,20 @@ class StartupCheckTests {
             bean += 7
 
             assertThat(listOf(bean.count, bean.size(), bean.isEmpty(), bean.lastName())).containsExactly(3, 8, false, "n7")
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = [true, false])
+    fun `inherited suspend functions work through both kinds of proxy`(classProxy: Boolean) {
+        assertThat(inspect(Names::class).findings() + inspect(Blocking::class).findings()).isEmpty()
+        memberWith(Names::class, Blocking::class).withPropertyValues("spring.aop.proxy-target-class=$classProxy").run {
+            val names = it.getBean<Store<String>>()
+            runBlocking {
+                assertThat(names.put(" ann ")).isNull()
+                assertThat(it.getBean<Blocking>().put("bob")).isEqualTo("ann")
+                assertThat(names.all()).containsExactly("ann", "bob 1")
+            }
         }
     }
 

@@ -12,6 +12,7 @@ import io.raftify.annotation.ReplicatedTimer
 import io.raftify.leadership.LeaderOnly
 import io.raftify.replication.JsonCalls
 import io.raftify.replication.ReplicatedBeans
+import io.raftify.replication.UnsupportedArgumentException
 import io.raftify.test.RaftCluster
 import io.raftify.test.RaftClusterTest
 import io.raftify.test.RaftifyAssertions.assertThatBean
@@ -51,7 +52,7 @@ import tools.jackson.databind.json.JsonMapper
 class SuspendTests {
 
     @EnableAutoConfiguration
-    @Import(Accounts::class, Teller::class, Outside::class)
+    @Import(Accounts::class, Teller::class, Outside::class, Count::class)
     class Application
 
     enum class Wait { DELAY, YIELD, WITH_CONTEXT, ASYNC, LAUNCH, TIMEOUT, FUTURE, CALLBACK, SWALLOWED }
@@ -181,6 +182,18 @@ class SuspendTests {
         }
     }
 
+    abstract class Job<T> {
+        @LeaderOnly
+        abstract suspend fun run(input: T)
+    }
+
+    @TestComponent
+    class Count : Job<AtomicInteger>() {
+        override suspend fun run(input: AtomicInteger) {
+            input.incrementAndGet()
+        }
+    }
+
     @TestComponent
     class Outside(private val accounts: Accounts) {
         val seen = ConcurrentLinkedQueue<String>()
@@ -271,6 +284,17 @@ class SuspendTests {
     }
 
     @Test
+    fun `a query never sees a command between two reads`() = runBlocking<Unit> {
+        val teller = teller
+        accounts.add("max", 100)
+        accounts.add("ned", 0)
+        val transfers = launch(Dispatchers.Default) { repeat(50) { teller.transfer("max", "ned", 30) } }
+        do {
+            assertThat(teller.sum("max", "ned")).isEqualTo(100)
+        } while (transfers.isActive)
+    }
+
+    @Test
     fun `a query that would suspend fails there`() = runBlocking<Unit> {
         val afterwards = AtomicInteger()
         for (wait in Wait.entries) {
@@ -314,7 +338,8 @@ class SuspendTests {
         await().atMost(Duration.ofSeconds(30)).until {
             val calls = AtomicInteger()
             runBlocking { cluster.nodes().forEach { it.bean(Outside::class.java).report(calls) } }
-            calls.get() == 1
+            runBlocking { cluster.nodes().forEach { it.bean(Count::class.java).run(calls) } }
+            calls.get() == 2
         }
     }
 
@@ -329,6 +354,8 @@ class SuspendTests {
         assertThat(remote.query("$bean.all", "")).contains("\"kim\":2")
         assertThat(remote.command("accounts.close", """["kim"]""", "")).isEqualTo("null")
         assertThat(remote.query("$bean.balance", """["kim"]""")).isEqualTo("null")
+        assertThat(assertThrows<UnsupportedArgumentException> { remote.command("accounts.add", "[null, 1]", "") })
+            .hasMessageContaining("'name' of add(String, int) must not be null")
         assertThrows<IllegalArgumentException> { remote.command("accounts.close", """["kim"]""", "") }
     }
 
