@@ -27,7 +27,8 @@ class LayersTests {
     /** From the bottom up. A package may use those of the layers below it. */
     private static final List<Set<String>> LAYERS = List.of(
             Set.of("kotlin"),
-            Set.of("support", "wire", "encoding", "bytecode"),
+            Set.of("support", "wire", "bytecode"),
+            Set.of("encoding"),
             Set.of("graph", "stored"),
             Set.of("state"),
             Set.of("upgrade", "divergence"),

@@ -148,7 +148,7 @@ enum Cause {
                 .findFirst();
     }
 
-    private boolean has(String call) {
+    boolean has(String call) {
         return calls != null && calls.matcher(call).lookingAt();
     }
 
