@@ -34,8 +34,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -288,6 +290,44 @@ class SnapshotQueryTests {
         }
     }
 
+    static class ReadsThroughAComposedLambda extends Base {
+        private final Comparator<Long> byDistance = Comparator.comparing(id -> Math.abs(id - next));
+
+        @ReplicatedQuery(snapshot = true)
+        public List<Long> report() {
+            return Stream.of(1L, 2L).sorted(byDistance).toList();
+        }
+    }
+
+    static class ReadsThroughALambdaInAMap extends Base {
+        private final Map<String, LongSupplier> reports = new TreeMap<>();
+
+        ReadsThroughALambdaInAMap() {
+            reports.put("next", () -> next);
+        }
+
+        @ReplicatedQuery(snapshot = true)
+        public long report(String name) {
+            return Objects.requireNonNull(reports.get(name)).getAsLong();
+        }
+    }
+
+    static class ReadsThroughACallback extends Base {
+        private final IsIssued issued = new IsIssued();
+
+        class IsIssued implements LongPredicate {
+            @Override
+            public boolean test(long id) {
+                return id < next;
+            }
+        }
+
+        @ReplicatedQuery(snapshot = true)
+        public long report() {
+            return LongStream.of(1, 2).filter(issued).count();
+        }
+    }
+
     static class ReadsThroughAHelper extends Base {
         private final Converter converter = new Converter(rates);
 
@@ -340,6 +380,9 @@ class SnapshotQueryTests {
                 Arguments.of("Base.next", new Class<?>[] {ReadsAScalar.class}),
                 Arguments.of("ReadsAView.currencies", new Class<?>[] {ReadsAView.class}),
                 Arguments.of("Base.next", new Class<?>[] {ReadsThroughALambda.class}),
+                Arguments.of("Base.next", new Class<?>[] {ReadsThroughAComposedLambda.class}),
+                Arguments.of("Base.next", new Class<?>[] {ReadsThroughALambdaInAMap.class}),
+                Arguments.of("Base.next", new Class<?>[] {ReadsThroughACallback.class}),
                 Arguments.of("Base.rates", new Class<?>[] {ReadsThroughAHelper.class}),
                 Arguments.of("Base.next", new Class<?>[] {ReadsAnotherBean.class, Base.class}),
                 Arguments.of("ReadsStreamedState.count", new Class<?>[] {ReadsStreamedState.class}));
@@ -393,6 +436,29 @@ class SnapshotQueryTests {
             assertThat(out).hasToString("[\"Pears\",\"nuts\"]");
             assertThat(context.getBean(RaftNode.class).warnings()).doesNotContainKey("checkSkipped");
         });
+    }
+
+    static class HasOtherCallbacks extends Base {
+        final Comparator<Long> byDistance = Comparator.comparing(id -> Math.abs(id - next));
+        private final Comparator<Long> bySize;
+
+        HasOtherCallbacks() {
+            Stream.generate(() -> next).close();
+            bySize = Comparator.comparing(id -> Math.abs(id));
+        }
+
+        @ReplicatedQuery(snapshot = true)
+        public List<Long> report() {
+            return Stream.of(-2L, 1L).sorted(bySize).toList();
+        }
+    }
+
+    @Test
+    void callbacksInFieldsThatItDoesNotUseMayReadHeapState() {
+        context(HasOtherCallbacks.class)
+                .run(context -> assertThat(
+                                context.getBean(HasOtherCallbacks.class).report())
+                        .containsExactly(1L, -2L));
     }
 
     static class TimeoutWithoutSnapshot {

@@ -140,6 +140,31 @@ public final class CallGraph {
         }
     }
 
+    /**
+     * Adds the callbacks that are created where the field is assigned, or filled by a constructor. A library may hide them, as {@code
+     * Comparator.comparing} does, and may be their only caller.
+     */
+    public void holdCallbacksOf(Field field) {
+        Class<?> owner = field.getDeclaringClass();
+        for (MethodNode method : files.methodsOf(owner)) {
+            FieldStatements.filling(field, method).forEach(instruction -> holdCallback(owner, instruction));
+        }
+    }
+
+    private void holdCallback(Class<?> from, AbstractInsnNode instruction) {
+        if (instruction instanceof InvokeDynamicInsnNode) {
+            visit(from, instruction);
+        } else if (instruction instanceof TypeInsnNode created && instruction.getOpcode() == Opcodes.NEW) {
+            Class<?> type = load(from, created.desc);
+            hold(type);
+            supertypes(type)
+                    .filter(library -> library.isInterface() && isLibrary.test(library))
+                    .flatMap(library -> Stream.of(library.getDeclaredMethods()))
+                    .filter(method -> Modifier.isAbstract(method.getModifiers()))
+                    .forEach(method -> dispatch(signatureOf(method), type));
+        }
+    }
+
     /** Adds an instance method as an entry point. */
     public void call(Method method) {
         callVirtual(signatureOf(method));

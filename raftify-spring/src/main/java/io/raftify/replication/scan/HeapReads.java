@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
@@ -144,6 +145,14 @@ public final class HeapReads {
         return ImmutableTypes.contains(ResolvableType.forField(field));
     }
 
+    /** Whether the type is a value, or a collection or map of values, and so holds no callback. */
+    private static boolean isData(ResolvableType type) {
+        boolean container =
+                Collection.class.isAssignableFrom(type.toClass()) || Map.class.isAssignableFrom(type.toClass());
+        return ImmutableTypes.contains(type)
+                || (container && Stream.of(type.getGenerics()).allMatch(HeapReads::isData));
+    }
+
     /** Such as {@code List.of()}, which unrelated fields hold too. */
     private static boolean isShared(Object value) {
         return value.getClass()
@@ -167,6 +176,9 @@ public final class HeapReads {
         if (state != null) {
             found.add(state);
         } else if (!Modifier.isStatic(field.getModifiers()) && used.add(field)) {
+            if (!isData(ResolvableType.forField(field))) {
+                code.holdCallbacksOf(field);
+            }
             List.copyOf(objects).forEach(object -> follow(field, object));
         }
     }
