@@ -80,6 +80,7 @@ public final class BulkChange<K> {
             Map.Entry<K, V> next = position == null ? map.firstEntry() : map.higherEntry(position);
             if (next == null) {
                 job.end(State.DONE);
+                position = null; // Its entry may have been removed in order to erase it.
             } else {
                 action.accept(next.getKey(), next.getValue());
                 job.countEntry();
@@ -89,7 +90,7 @@ public final class BulkChange<K> {
         }
     }
 
-    /** The key of the last entry that the job visited; null before the first. */
+    /** The key of the last entry that the job visited; null before the first, and once the job is done. */
     public @Nullable K position() {
         return position;
     }

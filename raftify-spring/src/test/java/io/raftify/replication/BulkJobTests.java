@@ -115,6 +115,21 @@ class BulkJobTests {
         return steps;
     }
 
+    /** A key that stays in the heap state would survive the erasure of its entry. */
+    @Test
+    void finishedJobDoesNotKeepARemovedKey() {
+        StoredMap<String, Integer> orders = StoredMap.create();
+        orders.put("ada@example.com", 1);
+        BulkChange<String> removal = new BulkChange<>();
+        removal.start("remove");
+
+        assertThat(removal.removeIf(orders, (buyer, count) -> true)).isFalse();
+
+        assertThat(removal.position()).isNull();
+        removal.start("remove");
+        assertThat(removal.progress()).isEqualTo(new BulkProgress("remove", State.DONE, 1));
+    }
+
     @Test
     void changeResumesAtTheFailedEntryAndNeverRepeats() {
         run((texts, node) -> {
