@@ -184,6 +184,57 @@ class OtherBuildsTests {
         assertThatStateIsKept(classes, "shop.Application", "Order(by=me, items=[Item(name=pen, price=3)])");
     }
 
+    @Test
+    void withAStoredMapOfValuesByLombok() throws Exception {
+        assumeCompilers();
+        Files.writeString(directory.resolve("Application.java"), """
+                package shop;
+
+                import io.raftify.annotation.*;
+                import io.raftify.replication.*;
+                import java.time.YearMonth;
+                import java.util.*;
+                import lombok.*;
+                import org.springframework.boot.SpringApplication;
+                import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+                import org.springframework.context.annotation.Import;
+
+                @Value class OrderId { YearMonth month; int number; }
+
+                @Value @Builder class Order { @NonNull String by; @Singular List<String> items; byte[] scan; }
+
+                @Value class ByBuyer { String by; }
+
+                class Shop {
+                    @ReplicatedState private final StoredMap<OrderId, Order> orders = StoredMap.create();
+                    private final StoredIndex<ByBuyer, OrderId, Order> byBuyer = orders.index(ByBuyer.class);
+
+                    @ReplicatedCommand("shop.put")
+                    public Order put(OrderId id, Order order) { return orders.put(id, order); }
+
+                    @ReplicatedQuery
+                    public List<Order> of(String by) { return byBuyer.get(new ByBuyer(by)).map(Map.Entry::getValue).toList(); }
+                }
+
+                @EnableAutoConfiguration
+                @Import(Shop.class)
+                public class Application {
+                    public static void main(String[] args) {
+                        try (var context = SpringApplication.run(Application.class, args)) {
+                            Shop shop = context.getBean(Shop.class);
+                            Order order = Order.builder().by("me").item("pen").scan(new byte[] {7}).build();
+                            Order before = shop.put(new OrderId(YearMonth.of(2026, 1), 1), order);
+                            System.out.println("before " + before + ", now " + shop.of("me"));
+                        }
+                    }
+                }
+                """);
+        Path classes = directory.resolve("classes");
+        javac(classes, classPath(COMPILERS.resolve("lombok.jar").toString()), directory);
+
+        assertThatStateIsKept(classes, "shop.Application", "Order(by=me, items=[pen], scan=[7])");
+    }
+
     private static void assumeCompilers() {
         assumeTrue(Files.isDirectory(COMPILERS), "the compilers come with -Pfull");
     }

@@ -83,6 +83,15 @@ class ValuePositionsTests {
                 @ReplicatedCommand("clear") public void clear() { map.clear(); }
                 @ReplicatedQuery public java.util.List<Object> get() { return java.util.List.of(map.containsKey(in) ? map.firstKey() : "missing"); }
             }
+            public static class IndexKey#N {
+                public record Row(#B value) {}
+                Object in;
+                @ReplicatedState final StoredMap<Long, Row> map = StoredMap.create();
+                final io.raftify.replication.StoredIndex<Row, Long, Row> index = map.index(Row.class);
+                @ReplicatedCommand("put") public void put() { map.put(1L, new Row((#B) in)); }
+                @ReplicatedCommand("clear") public void clear() { map.clear(); }
+                @ReplicatedQuery public java.util.List<Object> get() { return java.util.List.of(index.get(new Row((#B) in)).findAny().orElseThrow().getValue().value()); }
+            }
             public static class StoredValue#N {
                 public record Row(#T value) { public Row { #COPY } }
                 Object in;
@@ -127,7 +136,7 @@ class ValuePositionsTests {
                 .mapToObj(i -> dynamicTest(types.get(i).toString(), () -> {
                     Cells cells = new Cells(types.get(i));
                     cells.run(beans.loadClass("generated.Beans$Calls" + i), cells::calls);
-                    for (String position : List.of("Heap", "StoredKey", "StoredValue")) {
+                    for (String position : List.of("Heap", "StoredKey", "IndexKey", "StoredValue")) {
                         cells.run(
                                 beans.loadClass("generated.Beans$" + position + i),
                                 (context, bean) -> cells.state(position, context, bean));
@@ -208,14 +217,15 @@ class ValuePositionsTests {
             if (key.matches(".*(Optional|OffsetTime).*")) {
                 return true;
             }
-            if (position.startsWith("StoredKey")) {
+            if (position.matches("(Stored|Index)Key.*")) {
                 return !type.toString()
                         .matches("(?i)string|char(acter)?|boolean|byte|short|int(eger)?|long|float|double|big.*"
-                                + "|uuid|instant|localdate|level|dayofweek|money");
+                                + "|uuid|instant|local(date|time).*|offset.*|zoneddatetime|zoneoffset|duration|year.*|monthday"
+                                + "|level|dayofweek|money|fare");
             }
             return position.startsWith("StoredValue")
                     && !COPYABLE.contains(raw)
-                    && (raw.isArray()
+                    && ((raw.isArray() && raw != byte[].class)
                             || raw == SupportedValues.Account.class
                             || raw == SupportedValues.Parcel.class
                             || type.type().getGenerics().length > 0);

@@ -91,6 +91,62 @@ public final class SupportedValues {
     /** An immutable record. */
     public record Money(long cents, String currency) {}
 
+    /** An immutable class with the components of {@link Money}. */
+    public static final class Fare {
+
+        private final long cents;
+        private final String currency;
+
+        public Fare(long cents, String currency) {
+            this.cents = cents;
+            this.currency = currency;
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Fare that && cents == that.cents && Objects.equals(currency, that.currency);
+        }
+
+        @Override
+        public int hashCode() {
+            return Objects.hash(cents, currency);
+        }
+
+        @Override
+        public String toString() {
+            return "Fare[" + cents + ", " + currency + "]";
+        }
+    }
+
+    /** A class with final fields that keeps the array and the list that it is given. */
+    public static final class Attachment {
+
+        private final byte[] content;
+        private final List<String> tags;
+
+        public Attachment(byte[] content, List<String> tags) {
+            this.content = content;
+            this.tags = tags;
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Attachment that
+                    && Arrays.equals(content, that.content)
+                    && Objects.equals(tags, that.tags);
+        }
+
+        @Override
+        public int hashCode() {
+            return Objects.hash(Arrays.hashCode(content), tags);
+        }
+
+        @Override
+        public String toString() {
+            return "Attachment[" + Arrays.toString(content) + ", " + tags + "]";
+        }
+    }
+
     /** A mutable class with private fields and no accessors. */
     public static final class Account {
 
@@ -402,10 +458,15 @@ public final class SupportedValues {
                 .toList();
     }
 
-    /** A record, a class and an {@code Optional}. */
+    /** A record, three classes and an {@code Optional}. */
     public static List<Supported> composites() {
         return List.of(
                 of(Money.class, new Money(700, "EUR"), new Money(Long.MIN_VALUE, "")),
+                of(Fare.class, new Fare(700, "EUR"), new Fare(Long.MIN_VALUE, "")),
+                of(
+                        Attachment.class,
+                        new Attachment(new byte[] {0, -1}, List.of("b", "a")),
+                        new Attachment(new byte[0], List.of())),
                 of(Account.class, new Account(700, "ann"), new Account(0, null)),
                 of(generic(Optional.class, String.class), Optional.of("tea"), Optional.of(""), Optional.empty()));
     }

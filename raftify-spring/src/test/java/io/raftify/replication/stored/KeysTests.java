@@ -4,13 +4,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.SupportedValues;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.MonthDay;
+import java.time.OffsetDateTime;
+import java.time.OffsetTime;
+import java.time.Year;
+import java.time.YearMonth;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -73,6 +85,46 @@ class KeysTests {
         check(Priority.class, () -> random.nextBoolean() ? Priority.LOW : Priority.HIGH);
     }
 
+    @Test
+    void everyTimeKeepsItsNaturalOrderAndItsValue() {
+        // Few instants, so that equal ones with different offsets meet.
+        Supplier<Instant> instants = () -> Instant.ofEpochSecond(random.nextInt(-2, 2), random.nextInt(2));
+        Supplier<ZoneOffset> offsets = () -> ZoneOffset.ofTotalSeconds(random.nextInt(-64_800, 64_801));
+        Supplier<LocalTime> times = () -> LocalTime.MIDNIGHT.plusNanos(number());
+        checkWithEdges(
+                LocalDateTime.class, () -> LocalDate.ofEpochDay(number() >> 40).atTime(times.get()));
+        checkWithEdges(LocalTime.class, times);
+        checkWithEdges(OffsetDateTime.class, () -> instants.get().atOffset(offsets.get()));
+        checkWithEdges(OffsetTime.class, () -> OffsetTime.ofInstant(instants.get(), offsets.get()));
+        checkWithEdges(Duration.class, () -> Duration.ofSeconds(number() >> 2, random.nextInt()));
+        checkWithEdges(Year.class, () -> Year.of((int) (number() >> 35)));
+        checkWithEdges(YearMonth.class, () -> YearMonth.of(0, 1).plusMonths(number() >> 35));
+        checkWithEdges(MonthDay.class, () -> MonthDay.from(LocalDate.ofYearDay(2000, random.nextInt(1, 367))));
+        checkWithEdges(ZoneOffset.class, offsets);
+        check(ZonedDateTime.class, () -> instants.get().atZone(offsets.get()));
+        check(
+                ZonedDateTime.class,
+                () -> Instant.ofEpochSecond(random.nextInt())
+                        .atZone(ZoneId.of(random.nextBoolean() ? "Europe/Berlin" : "Asia/Tokyo")));
+    }
+
+    @Test
+    void zonedKeyDoesNotDependOnTheOffsetOfItsRegion() {
+        List<ZonedDateTime> keys = Stream.of("-01:00", "+18:00", "Asia/Tokyo", "Europe/Berlin", "UTC")
+                .map(zone -> Instant.EPOCH.atZone(ZoneId.of(zone)))
+                .toList();
+
+        assertThat(keys).isSortedAccordingTo(Keys.ORDER);
+        assertThat(Keys.encode(keys.get(4)))
+                .asHexString()
+                .isEqualTo("15" + "8000000000000000" + "80000000" + "8186A0" + "56554400");
+    }
+
+    private <T extends Comparable<? super T>> void checkWithEdges(Class<T> type, Supplier<T> values) {
+        List<Object> edges = SupportedValues.valuesOf(type);
+        check(type, () -> random.nextInt(4) == 0 ? type.cast(edges.get(random.nextInt(edges.size()))) : values.get());
+    }
+
     private <T extends Comparable<? super T>> void check(Class<T> type, Supplier<T> values) {
         ResolvableType declared = ResolvableType.forClassWithGenerics(Pair.class, type);
         KeyType keys = new KeyType(declared);
@@ -120,7 +172,7 @@ class KeysTests {
         for (int round = 0; round < 2_000; round++) {
             byte[] bytes = new byte[random.nextInt(1, 40)];
             random.nextBytes(bytes);
-            bytes[0] = (byte) random.nextInt(18);
+            bytes[0] = (byte) random.nextInt(28);
             assertThat(catchThrowable(() -> keys.decode(bytes))).matches(thrown -> !(thrown instanceof Error));
         }
     }
