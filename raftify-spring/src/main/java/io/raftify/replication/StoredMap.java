@@ -12,10 +12,11 @@ import java.util.stream.Stream;
  * private final StoredMap&lt;Long, Account&gt; accounts = StoredMap.create();
  * </pre>
  *
- * <p>Keys are strings, numbers, characters, booleans, {@code UUID}s, {@code Instant}s, {@code LocalDate}s and enums in their
- * natural order, or records of these, which sort by their components in declaration order with null first. {@code put} throws
- * {@link IllegalArgumentException} for a key of more than 500 encoded bytes. Values must be of an immutable type; a record may have
- * {@code List}, {@code Set} and {@code Map} components if its constructor copies them with {@code copyOf}. Neither keys nor values
+ * <p>Keys are strings, numbers, characters, booleans, {@code UUID}s, enums and the comparable {@code java.time} types in their natural
+ * order, or records and immutable classes of these, which sort by the parameters of their constructor with null first. {@code put} throws
+ * {@link IllegalArgumentException} for a key of more than 500 encoded bytes. Values must be of an immutable type, which includes final
+ * classes with final fields. They may hold {@code byte[]}, which every read and write copies. A class may have {@code List}, {@code Set}
+ * and {@code Map} fields, which are read unmodifiable; a record must copy them with {@code copyOf}. Neither keys nor values
  * may be null.
  *
  * <p>Only commands may change the map, and only commands and queries may read it or its views; anything else throws {@link
@@ -34,7 +35,7 @@ public sealed interface StoredMap<K, V> extends NavigableMap<K, V> permits Defau
      * ReplicatedState}. The start fails unless each component of the record has the name and type of a component of this map's values,
      * or else of its keys. A component named {@code value} stands for a value that is not a record.
      *
-     * @param type a record whose components could be in a key, and whose constructor keeps them unchanged
+     * @param type a record or immutable class whose components could be in a key, and whose constructor keeps them unchanged
      * @throws IllegalArgumentException if the class is not such a record
      * @throws IllegalStateException if the application has started without this index
      * @since 0.1.0

@@ -109,7 +109,7 @@ class StoredClassChangeTests {
         private final StoredMap<Fare, byte[]> map = StoredMap.create();
 
         @ReplicatedState
-        private final BulkChange<Fare> change = new BulkChange<>();
+        private BulkChange<Fare> change = new BulkChange<>();
 
         @ReplicatedCommand("fill")
         public void fill() {
