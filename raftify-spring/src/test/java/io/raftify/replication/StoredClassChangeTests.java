@@ -140,6 +140,8 @@ class StoredClassChangeTests {
             assertThat(sweep.step()).isTrue();
             node.restore(node.writeSnapshot());
 
+            assertThat(sweep.lengths()).containsExactly(1 << 10, 1 << 10, 1 << 20, 1 << 20, 1 << 20);
+            assertThat(sweep.step()).isTrue();
             assertThat(sweep.step()).isFalse();
             assertThat(sweep.lengths()).hasSize(5).containsOnly(1 << 10);
         });
