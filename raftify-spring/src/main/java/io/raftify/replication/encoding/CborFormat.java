@@ -93,6 +93,7 @@ public final class CborFormat {
                         .rebuild()
                         .addModule(new SimpleModule("raftify-absent").setDeserializerModifier(new AbsentPrimitives()))
                         .addModule(RecordChecks.module())
+                        .addModule(KotlinValues.module(true))
                         .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
                         .enable(EnumFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
                         .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
@@ -107,6 +108,7 @@ public final class CborFormat {
                 .mapper
                 .rebuild()
                 .addModule(new SimpleModule("raftify-state").setDeserializerModifier(new ExactContainers()))
+                .addModule(KotlinValues.module(false))
                 .build());
     }
 
@@ -183,6 +185,7 @@ public final class CborFormat {
                 .addModule(module)
                 .addModule(Locales.storedForms())
                 .addModule(SealedValues.module())
+                .addModule(KotlinValues.module(false))
                 .annotationIntrospector(new FieldsOnlyIntrospector())
                 .addHandler(new UnknownFields.Handler())
                 .changeDefaultVisibility(visibility -> visibility

@@ -1,5 +1,6 @@
 package io.raftify.replication.encoding;
 
+import io.raftify.replication.kotlin.KotlinTypes;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.WildcardType;
 import java.math.BigDecimal;
@@ -34,6 +35,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
@@ -126,7 +128,7 @@ final class EncodableTypes {
     }
 
     private @Nullable String walk(ResolvableType type, Set<String> seen) {
-        if (type.getType() instanceof WildcardType) {
+        if (isOpenWildcard(type)) {
             return name(type) + " is a wildcard and does not say what is in it; name the type";
         }
         Class<?> raw = type.resolve();
@@ -142,11 +144,15 @@ final class EncodableTypes {
         if (raw.isArray()) {
             return walk(type.getComponentType(), seen);
         }
+        String ofKotlin = KotlinRefusals.of(raw);
+        if (ofKotlin != null) {
+            return ofKotlin;
+        }
         if (raw.getTypeParameters().length > 0 && type.getType() instanceof Class<?>) {
             return name(type) + " is used without type parameters and does not say what is in it; name them";
         }
         for (ResolvableType generic : type.getGenerics()) {
-            if (generic.getType() instanceof WildcardType) {
+            if (isOpenWildcard(generic)) {
                 return name(type) + " has a wildcard and does not say what is in it; name the type";
             }
         }
@@ -159,8 +165,13 @@ final class EncodableTypes {
         return SealedTypes.isSealed(raw) ? walkSubtypes(type, seen) : walkClass(type, raw, seen);
     }
 
+    /** A wildcard with an upper bound stands for that bound. Kotlin compiles {@code List<Color>} to one. */
+    private static boolean isOpenWildcard(ResolvableType type) {
+        return type.getType() instanceof WildcardType wildcard && wildcard.getUpperBounds()[0] == Object.class;
+    }
+
     private @Nullable String walkClass(ResolvableType type, Class<?> raw, Set<String> seen) {
-        String refused = refusal(type, raw);
+        String refused = ofState && KotlinTypes.isObject(raw) ? KotlinRefusals.ofState(raw) : refusal(type, raw);
         return refused != null ? refused : walkFields(type, raw, seen);
     }
 
@@ -212,7 +223,7 @@ final class EncodableTypes {
         if (raw != null && isEnum(raw)) {
             return SerializedNames.conflictIn(raw);
         }
-        boolean usable = !(key.getType() instanceof WildcardType)
+        boolean usable = !isOpenWildcard(key)
                 && raw != null
                 && (ClassUtils.isPrimitiveWrapper(raw) || SCALARS.contains(raw) && !NOT_AS_KEY.contains(raw));
         return usable
@@ -227,7 +238,8 @@ final class EncodableTypes {
         }
         if (raw.isInterface() || Modifier.isAbstract(raw.getModifiers())) {
             return name(type) + " is " + (raw.isInterface() ? "an interface" : "abstract")
-                    + " and does not say which class to create; use a concrete class or a record, or seal it";
+                    + " and does not say which class to create; use a concrete class or a "
+                    + (KotlinTypes.isKotlin(raw) ? "data class" : "record") + ", or seal it";
         }
         if (raw.isAnonymousClass()
                 || raw.isLocalClass() && !raw.isRecord()
@@ -260,7 +272,8 @@ final class EncodableTypes {
             names.add(field.name());
             String problem = walk(field.type(), seen);
             if (problem != null) {
-                return "its field " + raw.getSimpleName() + "." + field.name() + ": " + problem;
+                return "its field " + raw.getSimpleName() + "." + field.name() + ": "
+                        + Objects.requireNonNullElse(KotlinRefusals.of(field.field()), problem);
             }
         }
         return ofState && !raw.isRecord() ? null : creationProblem(type, raw, names);
@@ -277,7 +290,14 @@ final class EncodableTypes {
                         + reader.getClass().getName();
             }
             ValueInstantiator instantiator = gettable.getValueInstantiator();
+            if (KotlinTypes.isObject(raw) || KotlinTypes.isPlainData(raw)) {
+                return null;
+            }
             if (!instantiator.canCreateUsingDefault() && !instantiator.canCreateFromObjectWith()) {
+                if (KotlinTypes.isKotlin(raw)) {
+                    return name(type)
+                            + " cannot be created again: use a class whose constructor parameters are all a val or var, compiled with -java-parameters";
+                }
                 return name(type) + " cannot be created again: make it a record, or give it a no-argument constructor"
                         + " (or one whose parameters are named like its fields, compiled with -parameters)";
             }

@@ -1,9 +1,11 @@
 package io.raftify.replication.graph;
 
 import io.raftify.replication.encoding.FinalFields;
+import io.raftify.replication.encoding.MissingProperties;
 import io.raftify.replication.encoding.RecordChecks;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.graph.Shape.Part;
+import io.raftify.replication.kotlin.KotlinTypes;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.RecordComponent;
@@ -31,10 +33,16 @@ final class Blueprint {
     private final List<Part> parts;
     private final @Nullable Constructor<?> constructor;
 
+    /** Null unless Kotlin compiled the class. */
+    private final @Nullable MissingProperties missing;
+
     Blueprint(Class<?> type, List<Part> fields) {
         this.type = type;
         this.parts = type.isRecord() ? inOrder(type, fields) : fields;
         this.constructor = constructor(type);
+        this.missing = KotlinTypes.isKotlin(type)
+                ? new MissingProperties(type, parts.stream().map(Part::ofObject).toList(), true)
+                : null;
     }
 
     private static List<Part> inOrder(Class<?> type, List<Part> fields) {
@@ -92,6 +100,9 @@ final class Blueprint {
             fill(created, values);
             return created;
         }
+        if (missing != null) {
+            missing.complete(values);
+        }
         for (int i = 0; i < values.length; i++) {
             if (values[i] == NOT_WRITTEN) {
                 values[i] = nothing(parts.get(i).shape().raw());
@@ -103,7 +114,7 @@ final class Blueprint {
     }
 
     /** Stands for a value that was not written. */
-    static final Object NOT_WRITTEN = new Object();
+    static final Object NOT_WRITTEN = MissingProperties.MISSING;
 
     private static @Nullable Object nothing(Class<?> type) {
         if (type.isPrimitive()) {
@@ -113,6 +124,9 @@ final class Blueprint {
     }
 
     Object empty() {
+        if (KotlinTypes.isObject(type)) {
+            return KotlinTypes.instanceOf(type);
+        }
         if (constructor != null) {
             try {
                 return create(constructor);
@@ -135,6 +149,12 @@ final class Blueprint {
     }
 
     void fill(Object object, @Nullable Object[] values) {
+        if (KotlinTypes.isObject(type)) {
+            return;
+        }
+        if (missing != null) {
+            missing.complete(values);
+        }
         for (int i = 0; i < values.length; i++) {
             if (values[i] != NOT_WRITTEN) {
                 FinalFields.set(parts.get(i).ofObject(), object, values[i]);

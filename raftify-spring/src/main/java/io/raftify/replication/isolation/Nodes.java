@@ -2,6 +2,7 @@ package io.raftify.replication.isolation;
 
 import io.raftify.replication.encoding.ImmutableTypes;
 import io.raftify.replication.graph.Contents;
+import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.stored.RangeMap;
 import java.io.InputStream;
 import java.lang.reflect.Modifier;
@@ -97,7 +98,9 @@ final class Nodes {
     private Kind kindOf(Class<?> type) {
         if (type.isArray()) {
             return Kind.ARRAY;
-        } else if (ImmutableTypes.contains(ResolvableType.forClass(type)) || Logger.class.isAssignableFrom(type)) {
+        } else if (ImmutableTypes.contains(ResolvableType.forClass(type))
+                || Logger.class.isAssignableFrom(type)
+                || KotlinTypes.isObject(type)) {
             return Kind.SHARED;
         } else if (Throwable.class.isAssignableFrom(type)) {
             return Kind.THROWABLE;

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.raftify.node.RaftException;
 import io.raftify.replication.RemoteCommandException;
 import io.raftify.replication.ReplicatedMethod;
+import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.model.BeanCatalog;
 import io.raftify.replication.model.ResultForm;
 import io.raftify.replication.wire.BusinessException;
@@ -122,6 +123,10 @@ public final class BusinessExceptions {
 
     /** Its trace leads from where the command threw to where it was called, as if there were no other thread in between. */
     private static Exception traced(Exception told, Throwable thrown) {
+        if (KotlinTypes.isObject(told.getClass())) {
+            // All callers share it, and its trace would grow with each call.
+            return told;
+        }
         StackTraceElement[] there = thrown.getStackTrace();
         int called = 0;
         while (called < there.length && !there[called].getClassName().equals(BeanCatalog.Target.class.getName())) {
@@ -179,9 +184,10 @@ public final class BusinessExceptions {
         return !RaftException.class.isAssignableFrom(type);
     }
 
-    /** A checked exception the method does not declare would surprise every caller's catch clauses; a promise has none. */
+    /** A checked exception the method does not declare would surprise every caller's catch clauses. A promise has none, and Kotlin declares none. */
     private static boolean isDeclared(ReplicatedMethod method, Class<?> type) {
         return RuntimeException.class.isAssignableFrom(type)
+                || KotlinTypes.isKotlin(method.method().getDeclaringClass())
                 || ResultForm.isPromise(method.method().getReturnType())
                 || Arrays.stream(method.method().getExceptionTypes()).anyMatch(each -> each.isAssignableFrom(type));
     }

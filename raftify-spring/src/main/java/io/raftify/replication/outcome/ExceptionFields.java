@@ -5,12 +5,18 @@ import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.encoding.Conversions;
 import io.raftify.replication.encoding.SealedTypes;
 import io.raftify.replication.encoding.ValueChecks;
+import io.raftify.replication.encoding.WrittenField;
+import io.raftify.replication.kotlin.KotlinTypes;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.WildcardType;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
 import sun.reflect.ReflectionFactory;
@@ -24,7 +30,7 @@ public final class ExceptionFields {
     /** In bytes; it is kept with the outcome, as a message is. */
     private static final int LARGEST = 64 << 10;
 
-    private static final int SEALED_TYPES_LEVEL = 3;
+    private static final int NEWER_TYPES_LEVEL = 3;
 
     private static final CborFormat FORMAT = new CborFormat();
     private static final Conversions CONVERSIONS = new Conversions(FORMAT);
@@ -43,9 +49,9 @@ public final class ExceptionFields {
      * The fields of a class by name.
      *
      * @param complete whether all of them can be written; if not, none is
-     * @param sealed whether one of them holds a sealed type
+     * @param newer whether one of them holds a type that preview 3 does not serialize
      */
-    private record Own(Map<String, Field> fields, boolean complete, boolean sealed) {}
+    private record Own(Map<String, Field> fields, boolean complete, boolean newer) {}
 
     private static Own find(Class<?> type) {
         Map<String, Field> fields = new LinkedHashMap<>();
@@ -64,15 +70,31 @@ public final class ExceptionFields {
                 }
             }
         }
-        boolean sealed = fields.values().stream()
-                .anyMatch(field -> !SealedTypes.within(ResolvableType.forField(field), false)
-                        .isEmpty());
-        return new Own(complete ? fields : Map.of(), complete, sealed);
+        boolean newer = complete
+                && fields.values().stream().anyMatch(field -> isNewer(ResolvableType.forField(field), new HashSet<>()));
+        return new Own(complete ? fields : Map.of(), complete, newer);
     }
 
-    /** Preview 3 writes no fields of an exception that holds a sealed type, and all members must keep the same outcome. */
+    private static boolean isNewer(ResolvableType type, Set<String> seen) {
+        Class<?> raw = type.toClass();
+        if (type.getType() instanceof WildcardType || SealedTypes.isSealed(raw) || KotlinTypes.isPlainData(raw)) {
+            return true;
+        }
+        if (raw.isArray()) {
+            return isNewer(type.getComponentType(), seen);
+        }
+        boolean hasFields = !raw.isEnum() && !raw.getName().startsWith("java.") && seen.add(type.toString());
+        return Stream.of(type.getGenerics()).anyMatch(each -> isNewer(each, seen))
+                || (hasFields
+                        && WrittenField.all(type).stream()
+                                .anyMatch(each ->
+                                        !Modifier.isTransient(each.field().getModifiers())
+                                                && isNewer(each.type(), seen)));
+    }
+
+    /** Preview 3 writes no fields of an exception that holds a sealed type, a wildcard or a Kotlin pair, and all members must keep the same outcome. */
     static boolean areWrittenAt(Class<?> type, int formatLevel) {
-        return formatLevel >= SEALED_TYPES_LEVEL || !OF.get(type).sealed();
+        return formatLevel >= NEWER_TYPES_LEVEL || !OF.get(type).newer();
     }
 
     /** Empty also if they cannot be written, would come back changed, or are too large. */
@@ -103,6 +125,9 @@ public final class ExceptionFields {
             @Nullable String message,
             @Nullable Throwable cause,
             Map<String, ByteString> written) {
+        if (KotlinTypes.isObject(type)) {
+            return singleton(type);
+        }
         Own own = OF.get(type);
         if (!own.complete()) {
             return null;
@@ -125,6 +150,14 @@ public final class ExceptionFields {
         }
         boolean equal = Objects.equals(Breakdown.message(created), message) && Breakdown.cause(created) == cause;
         return equal ? created : null;
+    }
+
+    private static @Nullable Exception singleton(Class<? extends Exception> type) {
+        try {
+            return type.cast(KotlinTypes.instanceOf(type));
+        } catch (LinkageError notUsableHere) {
+            return null;
+        }
     }
 
     private static boolean put(Exception into, Field field, ByteString written) {

@@ -4,6 +4,7 @@ import io.raftify.annotation.CommandContext;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.codec.Codecs;
+import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.model.CheckedBean;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.model.ResultForm;
@@ -12,6 +13,7 @@ import io.raftify.replication.model.Signatures;
 import io.raftify.replication.support.DeclaredDuration;
 import java.lang.reflect.Method;
 import java.lang.reflect.Parameter;
+import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,7 +65,8 @@ final class SignatureCheck {
                 throw bean.refused(
                         method,
                         "The argument '" + written.get(i).getName() + "' cannot be encoded: " + problem.get() + ".",
-                        "Change the type of the argument, or pass what the command needs to know in another form.");
+                        "Change the type of the argument, or pass what the command needs to know in another form."
+                                + kotlinHint(method, command.argumentTypes().get(i)));
             }
         }
         Optional<String> problem = codecs.primary().problemWith(command.resultType());
@@ -71,9 +74,17 @@ final class SignatureCheck {
             throw bean.refused(
                     method,
                     "The result cannot be encoded: " + problem.get() + ".",
-                    "Change the type of the result, or return what the caller needs to know in another form.");
+                    "Change the type of the result, or return what the caller needs to know in another form."
+                            + kotlinHint(method, command.resultType()));
         }
         return command;
+    }
+
+    private static String kotlinHint(Method method, Type refused) {
+        return KotlinTypes.isKotlin(method.getDeclaringClass())
+                        && refused.getTypeName().matches(".*(java\\.lang\\.Object|\\?[,>]).*")
+                ? " In Kotlin, Any, * and Result compile to such a type: use a data class or a sealed type, and throw exceptions."
+                : "";
     }
 
     void query(Method method) {

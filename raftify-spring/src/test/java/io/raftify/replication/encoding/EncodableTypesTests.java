@@ -71,8 +71,11 @@ class EncodableTypesTests {
         @Says("has a wildcard")
         List<?> wildcard();
 
-        @Says("has a wildcard")
+        @Says("is abstract")
         List<? extends Number> boundedWildcard();
+
+        @Says("has a wildcard")
+        List<? super String> lowerBound();
 
         @Says("is a type variable")
         <T> List<T> variable();

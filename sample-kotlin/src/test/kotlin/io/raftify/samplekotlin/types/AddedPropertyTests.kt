@@ -1,0 +1,217 @@
+package io.raftify.samplekotlin.types
+
+import io.raftify.annotation.ReplicatedCommand
+import io.raftify.annotation.ReplicatedQuery
+import io.raftify.annotation.ReplicatedState
+import io.raftify.replication.encoding.CborFormat
+import java.time.Instant
+import java.util.UUID
+import kotlin.random.Random
+import kotlin.time.Duration
+import kotlin.time.Duration.Companion.minutes
+import org.assertj.core.api.Assertions.assertThat
+import org.assertj.core.api.Assertions.catchThrowable
+import org.junit.jupiter.api.Test
+import org.springframework.core.ResolvableType
+
+class AddedPropertyTests {
+    data class Before(val cents: Long, val id: UUID = UUID.randomUUID(), val note: String? = "none")
+
+    data class After(
+        val cents: Long,
+        val id: UUID = UUID.randomUUID(),
+        val note: String? = "none",
+        val currency: String = "EUR",
+        val retries: Int = 3,
+        val open: Boolean = true,
+        val rate: Double = 1.5,
+        val channel: String? = "web",
+        val coupon: String?,
+        val color: Color = Color.GREEN,
+        val tags: List<String> = listOf("old"),
+        val doubled: Long = cents * 2,
+        val label: String = "$doubled $currency",
+        val grace: Duration = 5.minutes,
+        val payment: Payment = Payment.Cash,
+    ) {
+        var views = 0
+        val history = mutableListOf("created")
+        val tax = cents / 10
+    }
+
+    abstract class Orders<T : Any> {
+        @ReplicatedState
+        private val orders = mutableListOf<T>()
+
+        @ReplicatedCommand("add")
+        open fun add(order: T) {
+            orders += order
+        }
+
+        @ReplicatedQuery
+        open fun first(): T = orders.first()
+    }
+
+    open class OrdersBefore : Orders<Before>()
+
+    open class OrdersAfter : Orders<After>()
+
+    private val order = Before(100, note = null)
+
+    private fun assertUpgraded(upgraded: After) {
+        assertThat(upgraded).isEqualTo(After(100, order.id, note = null, coupon = null))
+        assertThat(listOf(upgraded.views, upgraded.history, upgraded.tax)).containsExactly(0, listOf("created"), 10L)
+    }
+
+    private fun snapshot() = running(OrdersBefore::class.java) {
+        bean.add(order)
+        node.writeSnapshot()
+    }
+
+    @Test
+    fun `objects in a snapshot get the defaults`() = running(OrdersAfter::class.java) {
+        node.restore(snapshot())
+
+        assertUpgraded(bean.first())
+    }
+
+    @Test
+    fun `arguments in old log entries get the defaults`() {
+        val entries = running(OrdersBefore::class.java) {
+            bean.add(order)
+            node.entries()
+        }
+        running(OrdersAfter::class.java) {
+            entries.forEach { node.arrives(it).join() }
+
+            assertUpgraded(bean.first())
+        }
+    }
+
+    data class Required(val cents: Long, val currency: String)
+
+    data class RequiredNumber(val cents: Long, val retries: Int)
+
+    data class RandomId(val cents: Long = 0, val key: UUID = UUID.randomUUID())
+
+    data class RandomNumber(val cents: Long, val lot: Int = Random.nextInt())
+
+    data class Stamped(val cents: Long) {
+        val created: Instant = Instant.now()
+    }
+
+    data class Indirect(val cents: Long, val since: Instant = STARTED) {
+        companion object {
+            private val STARTED = Instant.now()
+        }
+    }
+
+    data class Counted(val cents: Long, val number: Int = next++) {
+        companion object {
+            var next = 0
+        }
+    }
+
+    abstract class Entity {
+        val key: UUID = UUID.randomUUID()
+    }
+
+    data class Inherited(val cents: Long) : Entity()
+
+    @Test
+    fun `a property without a usable default is rejected by name`() {
+        mapOf(
+            Required::class to "Required.currency has no stored value, and has no default",
+            RequiredNumber::class to "RequiredNumber.retries has no stored value, and has no default",
+            RandomId::class to "RandomId.key has no stored value, and its default is not deterministic",
+            RandomNumber::class to "RandomNumber.lot has no stored value, and its default is not deterministic",
+            Stamped::class to "because it uses Instant.now()",
+            Indirect::class to "because it uses Instant.now()",
+            Counted::class to "because it uses the variable",
+            Inherited::class to "because it uses UUID.randomUUID()",
+        ).forEach { (type, message) -> assertThat(catchThrowable { convert(order, type.java) }).hasMessageContaining(message) }
+    }
+
+    open class RequiredOrders : Orders<Required>()
+
+    open class RandomOrders : Orders<RandomId>()
+
+    class Changing(var cents: Long, val initial: Long = cents)
+
+    open class ChangingOrders : Orders<Changing>()
+
+    @Test
+    fun `a snapshot is not restored without a usable default`() {
+        val snapshot = snapshot()
+        mapOf(
+            RequiredOrders::class to "Required.currency has no stored value",
+            RandomOrders::class to "UUID.randomUUID()",
+            ChangingOrders::class to "depends on 'cents', which can change",
+        ).forEach { (type, message) ->
+            assertThat(running(type.java) { catchThrowable { node.restore(snapshot) } }.messages()).contains(message)
+        }
+    }
+
+    data class Noted(val cents: Long, val note: String = "none")
+
+    @Test
+    fun `a null that was stored in a non-null property becomes the default`() {
+        assertThat(convert(order, Noted::class.java)).isEqualTo(Noted(100, "none"))
+    }
+
+    class Parent(val children: MutableList<Child> = mutableListOf())
+
+    class Child(val parent: Parent) {
+        init {
+            parent.children += this
+        }
+    }
+
+    class LaterParent(val children: MutableList<LaterChild> = mutableListOf(), val tags: Set<String> = setOf("old"))
+
+    class LaterChild(val parent: LaterParent, val name: String = "unnamed") {
+        init {
+            parent.children += this
+        }
+    }
+
+    open class Family {
+        @ReplicatedState
+        private var root = Parent()
+
+        @ReplicatedCommand("add")
+        open fun add() {
+            Child(root)
+        }
+    }
+
+    open class LaterFamily {
+        @ReplicatedState
+        private var root = LaterParent()
+
+        @ReplicatedCommand("add")
+        open fun add() {
+            LaterChild(root)
+        }
+
+        @ReplicatedQuery
+        open fun describe() = root.children.map { it.name } + root.tags
+    }
+
+    @Test
+    fun `a default does not repeat the side effects of a constructor`() {
+        val snapshot = running(Family::class.java) {
+            bean.add()
+            node.writeSnapshot()
+        }
+        running(LaterFamily::class.java) {
+            node.restore(snapshot)
+
+            assertThat(bean.describe()).containsExactly("unnamed", "old")
+        }
+    }
+
+    private fun <T : Any> convert(value: Any, type: Class<T>): T = CborFormat().run {
+        reader(ResolvableType.forClass(type)).readValue(writer(ResolvableType.forInstance(value)).writeValueAsBytes(value))
+    }
+}
