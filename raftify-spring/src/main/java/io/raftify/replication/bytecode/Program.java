@@ -54,10 +54,6 @@ final class Program {
         this.classes = classes;
         classes.own().forEach(each -> each.methods.forEach(method -> code(each, method)));
         readingValues = classes.values().stream().flatMap(this::reading).toList();
-        analyzeWaiting();
-    }
-
-    private void analyzeWaiting() {
         for (Code next = waiting.poll(); next != null; next = waiting.poll()) {
             next.analyze(sites);
             next.sites().forEach(this::look);
@@ -180,11 +176,6 @@ final class Program {
         return target == null || !target.isOwn() || target.isStatic() || isSelf(call.receiver()) ? target : null;
     }
 
-    /** Like {@link #target}, but whatever the receiver is. */
-    @Nullable Code callee(Call call) {
-        return targets.get(call);
-    }
-
     boolean isCalled(Code code) {
         return callers.getOrDefault(code, List.of()).stream().anyMatch(each -> each.code() != code);
     }
@@ -283,26 +274,6 @@ final class Program {
         }
         return assignments.getOrDefault(classes.field(field), List.of()).stream()
                 .map(each -> each.operand(0));
-    }
-
-    /** The instructions whose results go into a static field when its class is initialized. */
-    Stream<Site> initialValue(FieldInsnNode read) {
-        return assignments.getOrDefault(classes.field(read), List.of()).stream()
-                .flatMap(write ->
-                        origins(write.operand(0), site -> site instanceof Call call ? call.arguments() : null)
-                                .stream());
-    }
-
-    /** Analyzes the static initializers of the classes whose fields the known methods read. */
-    Program withStaticInitializers() {
-        for (int known = 0; known < codes.size(); ) {
-            known = codes.size();
-            List.copyOf(sites.values()).stream()
-                    .filter(site -> site.opcode() == Opcodes.GETSTATIC)
-                    .forEach(site -> find(((FieldInsnNode) site.instruction()).owner, "<clinit>()V"));
-            analyzeWaiting();
-        }
-        return this;
     }
 
     /** Whether a value may be the bean's object itself, the one behind its proxy. */
