@@ -47,6 +47,9 @@ class StartupCheckTests {
         @ReplicatedState
         var count = 0 // refused: Declare the property private
 
+        @ReplicatedState
+        internal var hidden = 0 // refused: Declare the property private
+
         @get:ReplicatedQuery
         val size get() = list.size
 
@@ -243,6 +246,14 @@ class StartupCheckTests {
     }
 
     @TestComponent
+    class StateInCompanion : Counter() {
+        companion object {
+            @ReplicatedState
+            private var total = 0
+        }
+    }
+
+    @TestComponent
     class Delegated : Counter() {
         @delegate:ReplicatedState
         private val list by lazy { mutableListOf<Int>() }
@@ -372,6 +383,7 @@ class StartupCheckTests {
         assertRejected(Final::class, "'open'", "kotlin-spring")
         assertRejected(Singleton::class, "Declare a class instead of an 'object'")
         assertRejected(InCompanion::class, "companion object")
+        assertRejected(StateInCompanion::class, "'total' is in a companion object")
         assertRejected(Delegated::class, "'list' is delegated")
         assertRejected(Overloaded::class, "@JvmOverloads")
         assertRejected(ReturnsFlow::class, "toList()")

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.assertThrows
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration
 import org.springframework.boot.test.context.TestComponent
 import org.springframework.context.annotation.Import
-import tools.jackson.databind.json.JsonMapper
+import tools.jackson.module.kotlin.jacksonMapperBuilder
 
 @RaftClusterTest(classes = [SuspendTests.Application::class], properties = ["raftify.determinism.check=fail"])
 class SuspendTests {
@@ -59,6 +59,8 @@ class SuspendTests {
 
     @JvmInline
     value class Owner(val name: String)
+
+    class Frozen(val account: String) : Exception()
 
     @TestComponent
     class Accounts {
@@ -81,6 +83,12 @@ class SuspendTests {
 
         @ReplicatedCommand("accounts.take")
         suspend fun take(name: String): Int? = balances.remove(name)
+
+        @ReplicatedCommand("accounts.rename")
+        suspend fun rename(owner: Owner): Owner = if (owner.name in balances) Owner(owner.name + "!") else throw Frozen(owner.name)
+
+        @ReplicatedCommand("accounts.group")
+        suspend fun group(waits: List<Wait>): Map<String, List<Wait>> = waits.groupBy { it.name.take(1) }
 
         @ReplicatedCommand("accounts.later")
         fun addLater(name: String): Deferred<Int> = CompletableDeferred(balances.merge(name, 1, Int::plus)!!)
@@ -232,6 +240,9 @@ class SuspendTests {
         assertThat(accounts.add("ann", 4)).isEqualTo(5)
         assertThat(accounts.addLater("ann").await()).isEqualTo(6)
         assertThat(accounts.owner("ann")).isEqualTo(Owner("ann"))
+        assertThat(accounts.rename(Owner("ann"))).isEqualTo(Owner("ann!"))
+        assertThat(assertThrows<Frozen> { accounts.rename(Owner("nobody")) }.account).isEqualTo("nobody")
+        assertThat(accounts.group(listOf(Wait.DELAY))).isEqualTo(mapOf("D" to listOf(Wait.DELAY)))
         assertThat(accounts.take("ann")).isEqualTo(6)
         assertThat(accounts.take("ann")).isNull()
         assertThat(accounts.balance("ann")).isNull()
@@ -346,11 +357,12 @@ class SuspendTests {
     @Test
     fun `remote calls name functions as the source does`() {
         val context = cluster.follower().context()
-        val remote = JsonCalls(context.getBean(ReplicatedBeans::class.java), context, JsonMapper())
+        val remote = JsonCalls(context.getBean(ReplicatedBeans::class.java), context, jacksonMapperBuilder().build())
         val bean = context.getBeanNamesForType(Accounts::class.java).single()
 
         assertThat(remote.command("accounts.add", """["kim", 2]""", "once")).isEqualTo("2")
         assertThat(remote.command("accounts.add", """["kim", 2]""", "once")).isEqualTo("2")
+        assertThat(remote.query("$bean.owner", """["kim"]""")).isEqualTo("\"kim\"")
         assertThat(remote.query("$bean.all", "")).contains("\"kim\":2")
         assertThat(remote.command("accounts.close", """["kim"]""", "")).isEqualTo("null")
         assertThat(remote.query("$bean.balance", """["kim"]""")).isEqualTo("null")
