@@ -6,6 +6,7 @@ import io.raftify.replication.encoding.RecordChecks;
 import io.raftify.replication.encoding.SerializedNames;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.ValueChecks;
+import io.raftify.replication.kotlin.KotlinTypes;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -20,7 +21,6 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.core.KotlinDetector;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
@@ -31,6 +31,8 @@ final class KeyType {
     private static final Logger log = LoggerFactory.getLogger(KeyType.class);
     private static final String EQUALS_FIX =
             "Remove equals and hashCode. Normalize the components in the constructor, and move those that do not identify an entry to the value.";
+
+    private static final Set<String> KOTLIN_KEYS = Set.of("kotlin.Pair", "kotlin.Triple", "kotlin.time.Instant");
 
     private final Class<?> raw;
     private final List<?> constants;
@@ -57,6 +59,7 @@ final class KeyType {
                 throw new UnfitValueException(raw.getName() + " contains itself, and cannot be in a key");
             }
             for (Field field : Keys.components(raw)) {
+                checkOrder(field);
                 String within = " ('" + field.getName() + "' of " + raw.getSimpleName() + ")";
                 components.put(
                         SerializedNames.of(field),
@@ -80,13 +83,36 @@ final class KeyType {
         }
     }
 
+    private void checkOrder(Field field) {
+        String problem = KotlinTypes.problemWithOrder(field);
+        if (problem == null) {
+            return;
+        }
+        String event =
+                "'" + field.getName() + "' of " + raw.getSimpleName() + " does not sort correctly in a key: " + problem;
+        if (!raw.isRecord()) {
+            throw new UnfitValueException(event);
+        }
+        // Maps with such a record exist, and may be used only by key.
+        log.warn("The property {}.", event);
+    }
+
     private void checkClass() {
+        String problem = KotlinTypes.problemWithOrder(raw);
+        if (problem != null) {
+            throw new UnfitValueException(problem);
+        }
+        // The library's other classes, such as Uuid, do not sort by their fields.
+        if (KotlinTypes.isObject(raw)
+                || (raw.getName().startsWith("kotlin.") && !KOTLIN_KEYS.contains(raw.getName()))) {
+            throw new UnfitValueException(raw.getName() + " cannot be in a key");
+        }
         if (!ValueClasses.isOrdered(raw)) {
             throw new UnfitMapException(
                     raw.getName()
                             + " is in a key, which sorts by the parameters of the one constructor that takes all of "
                             + components.keySet() + ", but it has no such constructor or several",
-                    KotlinDetector.isKotlinType(raw)
+                    KotlinTypes.isKotlin(raw)
                             ? "Declare every property in the primary constructor, and compile with -java-parameters."
                             : "Give it one constructor with a parameter of the same name and type for each field, and compile with -parameters.");
         }
@@ -102,7 +128,7 @@ final class KeyType {
         if (raw.isRecord()) {
             return EQUALS_FIX;
         }
-        return (KotlinDetector.isKotlinType(raw)
+        return (KotlinTypes.isKotlin(raw)
                         ? "Make it a data class without an equals method of its own."
                         : "Let equals and hashCode compare every field exactly, or make it a record.")
                 + " Normalize the fields in the constructor, and move those that do not identify an entry to the value.";

@@ -1,10 +1,12 @@
 package io.raftify.replication.stored;
 
 import io.raftify.replication.encoding.WrittenField;
+import io.raftify.replication.kotlin.KotlinTypes;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Parameter;
+import java.lang.reflect.RecordComponent;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +14,6 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.springframework.core.KotlinDetector;
 import org.springframework.core.ResolvableType;
 
 /**
@@ -37,15 +38,7 @@ public final class ValueClasses {
             if (!fields.stream().allMatch(Field::trySetAccessible) && !type.isRecord()) {
                 return new Layout(false, List.of(), false);
             }
-            List<List<Field>> orders = type.isRecord()
-                    ? List.of(Stream.of(type.getRecordComponents())
-                            .map(component -> Objects.requireNonNull(named(component.getName(), fields)))
-                            .toList())
-                    : Stream.of(type.getDeclaredConstructors())
-                            .filter(constructor -> constructor.getParameterCount() == fields.size())
-                            .map(constructor -> fieldsOf(constructor, fields))
-                            .filter(taken -> taken.size() == fields.size())
-                            .toList();
+            List<List<Field>> orders = ordersOf(type, fields);
             return orders.size() == 1 ? new Layout(true, orders.get(0), true) : new Layout(true, fields, false);
         }
     };
@@ -91,7 +84,7 @@ public final class ValueClasses {
 
     /** Why the fields of an application's class may change or be lost; null if they cannot. */
     static @Nullable UnfitMapException problemWith(Class<?> type) {
-        boolean kotlin = KotlinDetector.isKotlinType(type);
+        boolean kotlin = KotlinTypes.isKotlin(type);
         String name = type.getSimpleName();
         for (Field field : declaredFields(type)) {
             String member = (kotlin ? "the property '" : "the field '") + field.getName() + "' of "
@@ -100,7 +93,7 @@ public final class ValueClasses {
                 return new UnfitMapException(
                         member + " is mutable",
                         kotlin
-                                ? "Declare it with val. To change a value, put a copy()."
+                                ? Objects.toString(KotlinTypes.adviceForMutable(field), "Make the field final.")
                                 : "Make the field final, or make " + name
                                         + " a record. To change a value, put a new one.");
             }
@@ -125,19 +118,44 @@ public final class ValueClasses {
                 .toList();
     }
 
-    /** The fields that have the name and type of a parameter. */
-    private static List<Field> fieldsOf(Constructor<?> constructor, List<Field> fields) {
-        return Stream.of(constructor.getParameters())
-                .filter(Parameter::isNamePresent)
-                .flatMap(parameter -> Stream.ofNullable(named(parameter.getName(), fields))
-                        .filter(field -> field.getType() == parameter.getType()))
+    /** The fields in the order of each constructor that takes all of them. */
+    private static List<List<Field>> ordersOf(Class<?> type, List<Field> fields) {
+        Stream<List<Field>> orders;
+        if (type.isRecord()) {
+            orders = Stream.of(named(Stream.of(type.getRecordComponents()).map(RecordComponent::getName), fields));
+        } else if (KotlinTypes.isValueClass(type)) {
+            orders = Stream.of(fields);
+        } else {
+            // The class file lacks the names in Kotlin's library, and where a parameter has a value class.
+            List<KotlinTypes.Parameter> primary = KotlinTypes.primaryConstructorOf(type);
+            orders = primary != null && primary.size() == fields.size()
+                    ? Stream.of(named(primary.stream().map(KotlinTypes.Parameter::name), fields))
+                    : Stream.of(type.getDeclaredConstructors())
+                            .filter(constructor -> constructor.getParameterCount() == fields.size())
+                            .map(constructor -> named(parameterNames(constructor), fields));
+        }
+        return orders.filter(order -> order.size() == fields.size() && hasConstructor(type, order))
+                .distinct()
                 .toList();
     }
 
-    private static @Nullable Field named(String name, List<Field> fields) {
-        return fields.stream()
-                .filter(field -> field.getName().equals(name))
-                .findFirst()
-                .orElse(null);
+    private static Stream<String> parameterNames(Constructor<?> constructor) {
+        return Stream.of(constructor.getParameters())
+                .filter(Parameter::isNamePresent)
+                .map(Parameter::getName);
+    }
+
+    private static boolean hasConstructor(Class<?> type, List<Field> fields) {
+        List<Class<?>> types = fields.stream().<Class<?>>map(Field::getType).toList();
+        return Stream.of(type.getDeclaredConstructors())
+                .anyMatch(
+                        constructor -> List.of(constructor.getParameterTypes()).equals(types));
+    }
+
+    private static List<Field> named(Stream<String> names, List<Field> fields) {
+        return names.flatMap(name -> fields.stream()
+                        .filter(field -> field.getName().equals(name))
+                        .limit(1))
+                .toList();
     }
 }

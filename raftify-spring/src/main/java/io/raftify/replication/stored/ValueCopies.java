@@ -2,6 +2,7 @@ package io.raftify.replication.stored;
 
 import io.raftify.replication.encoding.Differences;
 import io.raftify.replication.encoding.FinalFields;
+import io.raftify.replication.kotlin.KotlinTypes;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -14,7 +15,6 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.springframework.core.KotlinDetector;
 import org.springframework.objenesis.Objenesis;
 import org.springframework.objenesis.ObjenesisStd;
 import org.springframework.objenesis.instantiator.ObjectInstantiator;
@@ -39,7 +39,7 @@ final class ValueCopies {
 
     /** Whether the map, and not the constructor, protects the collections of this composite. */
     static boolean freezesCollectionsOf(Class<?> composite) {
-        return !composite.isRecord() || KotlinDetector.isKotlinType(composite);
+        return !composite.isRecord() || KotlinTypes.isKotlin(composite);
     }
 
     static Object of(Object value) {

@@ -5,6 +5,7 @@ import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.encoding.ImmutableTypes;
 import io.raftify.replication.encoding.SealedTypes;
 import io.raftify.replication.encoding.WrittenField;
+import io.raftify.replication.kotlin.KotlinTypes;
 import java.lang.reflect.Field;
 import java.util.HashSet;
 import java.util.List;
@@ -12,7 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.springframework.core.KotlinDetector;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.function.SingletonSupplier;
 
@@ -84,7 +84,7 @@ final class ValueTypes {
         if (problem.isPresent()) {
             throw new UnfitMapException(
                     "its values cannot be deserialized: " + problem.get(),
-                    KotlinDetector.isKotlinType(raw)
+                    KotlinTypes.isKotlin(raw)
                             ? "Declare each parameter of the primary constructor as a val."
                             : "Give the class a constructor with a parameter of the same name for each field.");
         }
@@ -93,8 +93,14 @@ final class ValueTypes {
     private void checkComponent(WrittenField component, Class<?> owner) {
         Field field = component.field();
         String name = field.getDeclaringClass().getSimpleName();
-        String kind = KotlinDetector.isKotlinType(owner) ? "property" : owner.isRecord() ? "component" : "field";
+        String kind = KotlinTypes.isKotlin(owner) ? "property" : owner.isRecord() ? "component" : "field";
         String place = "the " + kind + " '" + field.getName() + "' of " + name;
+        KotlinTypes.Property property = KotlinTypes.propertyOf(field);
+        if (property != null && property.mutableCollection()) {
+            throw new UnfitMapException(
+                    place + " is mutable",
+                    "Declare it with a read-only List, Set or Map at every depth. To change a value, put a changed copy.");
+        }
         if (!COPYABLE.contains(field.getType()) || ValueCopies.freezesCollectionsOf(owner)) {
             check(component.type(), place, owner);
         } else if (DefensiveCopies.protect(field)) {
