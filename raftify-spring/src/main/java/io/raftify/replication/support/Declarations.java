@@ -4,7 +4,10 @@ import java.lang.reflect.Field;
 import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
+import java.lang.reflect.TypeVariable;
+import java.lang.reflect.WildcardType;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
@@ -128,7 +131,35 @@ public final class Declarations {
                 && resolve(array.getGenericComponentType(), beanClass) instanceof Class<?> component) {
             return component.arrayType();
         }
+        if (declared instanceof ParameterizedType generic
+                && generic.getTypeName().contains("? extends ")
+                && ResolvableType.forType(generic).hasUnresolvableGenerics()) {
+            return withoutWildcards(generic, beanClass).getType();
+        }
         return GenericTypeResolver.resolveType(declared, beanClass);
+    }
+
+    /** Spring resolves no variable within a wildcard, and Kotlin compiles {@code List<T>} to {@code List<? extends T>}. */
+    private static ResolvableType withoutWildcards(Type type, Class<?> beanClass) {
+        if (type instanceof WildcardType wildcard && wildcard.getUpperBounds()[0] != Object.class) {
+            return withoutWildcards(wildcard.getUpperBounds()[0], beanClass);
+        }
+        if (type instanceof ParameterizedType generic) {
+            return ResolvableType.forClassWithGenerics(
+                    (Class<?>) generic.getRawType(),
+                    Arrays.stream(generic.getActualTypeArguments())
+                            .map(each -> withoutWildcards(each, beanClass))
+                            .toArray(ResolvableType[]::new));
+        }
+        if (type instanceof TypeVariable<?> variable
+                && variable.getGenericDeclaration() instanceof Class<?> owner
+                && ResolvableType.forClass(beanClass).as(owner).getType() instanceof ParameterizedType bound) {
+            return withoutWildcards(
+                    bound.getActualTypeArguments()[
+                            List.of(owner.getTypeParameters()).indexOf(variable)],
+                    beanClass);
+        }
+        return ResolvableType.forType(type);
     }
 
     /** A method as a person writes it: {@code reserve(String, int)}. */
