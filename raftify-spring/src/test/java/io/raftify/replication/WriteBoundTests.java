@@ -57,6 +57,45 @@ class WriteBoundTests {
         }
     }
 
+    static class Catalog {
+
+        record Page(String text, int a, int b) {}
+
+        record ByText(String text) {}
+
+        record ByA(int a, String text) {}
+
+        record ByB(int b, String text) {}
+
+        @ReplicatedState
+        final StoredMap<Integer, Page> pages = StoredMap.create();
+
+        final StoredIndex<ByText, Integer, Page> byText = pages.index(ByText.class);
+        final StoredIndex<ByA, Integer, Page> byA = pages.index(ByA.class);
+        final StoredIndex<ByB, Integer, Page> byB = pages.index(ByB.class);
+
+        @ReplicatedCommand("catalog.fill")
+        public int fill(int count) {
+            for (int key = 0; key < count; key++) {
+                pages.put(key, new Page("p".repeat(5_000), key, key));
+            }
+            return pages.size();
+        }
+    }
+
+    @Test
+    void severalIndexesLowerTheLimit() {
+        context(Catalog.class).run(context -> {
+            context.getBean(SingleMemberNode.class).setFormatLevel(3);
+            Catalog catalog = context.getBean(Catalog.class);
+
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> catalog.fill(4_000))
+                    .withMessageContaining("32 MiB");
+            assertThat(catalog.fill(100)).isEqualTo(100);
+        });
+    }
+
     static class Library {
 
         @ReplicatedState

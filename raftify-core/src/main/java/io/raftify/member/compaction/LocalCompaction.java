@@ -43,6 +43,10 @@ public final class LocalCompaction {
     private final ExecutorService worker;
 
     private boolean working;
+
+    /** Another compaction would not return this space: on Windows, a file is as large as its whole map. */
+    private volatile long freeAfterShrinking;
+
     private @Nullable Result result;
     private long automaticAt = System.nanoTime();
     private @Nullable String automaticFailure;
@@ -155,7 +159,8 @@ public final class LocalCompaction {
         }
         TableCompactor compactor = tables.compactor();
         BlockFile.Space space = tables.space();
-        boolean mostlyFree = space.freeBytes() >= MIN_FREE_BYTES && space.freeBytes() > space.fileBytes() / 2;
+        boolean mostlyFree =
+                space.freeBytes() - freeAfterShrinking >= MIN_FREE_BYTES && space.freeBytes() > space.fileBytes() / 2;
         if (compactor.needsSnapshot() || (mostlyFree && compactor.isIdle() && !compactor.holdsOldFile())) {
             start(this::shrink);
         }
@@ -166,6 +171,7 @@ public final class LocalCompaction {
         String failure = null;
         try {
             steps.shrink();
+            freeAfterShrinking = tables.space().freeBytes();
             log.info(
                     "Member {} has compacted its table file from {} to {} MiB",
                     self,

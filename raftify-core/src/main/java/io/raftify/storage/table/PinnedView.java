@@ -90,6 +90,11 @@ final class PinnedView implements AutoCloseable {
     /** Thread-safe. */
     Block covering(byte[] key) throws IOException {
         long sequence = version().sequence();
+        IOException ended = failure;
+        if (ended != null) {
+            // The version may have been fixed only after the view had ended.
+            throw changed(ended);
+        }
         Block block = generation.covering(key);
         return block.sequence() > sequence ? preserved(key) : block;
     }
@@ -121,7 +126,11 @@ final class PinnedView implements AutoCloseable {
                 cause = unreadable; // Not damage to the member's state.
             }
         }
-        throw new IOException(
+        throw changed(cause);
+    }
+
+    private static IOException changed(@Nullable IOException cause) {
+        return new IOException(
                 "The tables changed while they were read: "
                         + (cause == null ? "a running member writes to them" : cause.getMessage()),
                 cause);

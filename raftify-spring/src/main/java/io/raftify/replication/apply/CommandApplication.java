@@ -146,7 +146,10 @@ public final class CommandApplication {
         StoredWrites rules = command.envelope().getStoredWrites();
         Consequence consequence = consequenceOfExcess(command);
         WriteBudget budget = new WriteBudget(
-                command.method().command(), new ValueSize(rules.getValueWidth(), rules.getElementWidth()), consequence);
+                command.method().command(),
+                new ValueSize(rules.getValueWidth(), rules.getElementWidth()),
+                rules.getIndexes(),
+                consequence);
         boolean reversible = consequence == Consequence.ROLLBACK;
         maps.begin(reversible || (command.atomic() && !command.migrated()));
         byte[] result;

@@ -1,10 +1,10 @@
 package io.raftify.replication.atomic;
 
 import io.raftify.replication.ReplicatedMethod;
-import io.raftify.replication.StoredMap;
 import io.raftify.replication.bytecode.CallGraph;
 import io.raftify.replication.encoding.ImmutableTypes;
 import io.raftify.replication.model.ReplicatedBean;
+import io.raftify.replication.stored.RangeMap;
 import io.raftify.replication.stored.ValueSize;
 import io.raftify.replication.wire.CommandEnvelope;
 import io.raftify.replication.wire.StoredWrites;
@@ -42,6 +42,7 @@ public final class StoredWriteRules {
     private final Map<String, List<CommandReach.Assumption>> reversible = new HashMap<>();
 
     private ValueSize sizes = ValueSize.NARROW;
+    private int indexes;
     private boolean hasStoredMaps;
 
     public StoredWriteRules(Collection<ReplicatedBean> beans) {
@@ -58,8 +59,9 @@ public final class StoredWriteRules {
 
     private void add(ReplicatedBean bean, Field field) {
         ResolvableType type = ResolvableType.forField(field, bean.type());
-        if (BeanFootprint.valueOf(field, bean.target()) instanceof StoredMap<?, ?>) {
+        if (BeanFootprint.valueOf(field, bean.target()) instanceof RangeMap<?, ?> map) {
             hasStoredMaps = true;
+            indexes = Math.max(indexes, map.indexTypes().size());
             sizes = sizes.covering(type.asMap().getGeneric(1));
         } else if (ImmutableTypes.contains(type) && !Modifier.isFinal(field.getModifiers())) {
             immutableFields.add(new ImmutableField(field, bean.target()));
@@ -92,6 +94,7 @@ public final class StoredWriteRules {
             envelope.setStoredWrites(StoredWrites.newBuilder()
                     .setValueWidth(sizes.valueWidth())
                     .setElementWidth(sizes.elementWidth())
+                    .setIndexes(indexes)
                     .setReversible(
                             assumptions != null && assumptions.stream().allMatch(CommandReach.Assumption::holds)));
         }

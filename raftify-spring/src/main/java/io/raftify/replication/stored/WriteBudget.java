@@ -27,6 +27,9 @@ public final class WriteBudget implements AutoCloseable {
 
     private static final int SHORT_KEY_BYTES = 128;
 
+    /** How much of a value is assumed to be in an index at most, so that the largest value can be written with any indexes. */
+    private static final int INDEXED_BYTES = 64 << 10;
+
     /** What happens to a command that exceeds a limit. */
     public enum Consequence {
         WARNING,
@@ -37,13 +40,19 @@ public final class WriteBudget implements AutoCloseable {
 
     private final String command;
     private final ValueSize sizes;
+
+    /** The limit leaves room for the rows of one index. */
+    private final int furtherIndexes;
+
     private final Consequence consequence;
     private long bytes;
     private boolean replacedOversized;
     private boolean exceeded;
     private @Nullable String rejection;
 
-    public WriteBudget(String command, ValueSize sizes, Consequence consequence) {
+    /** @param indexes the most that one map has in the version that proposed the command */
+    public WriteBudget(String command, ValueSize sizes, int indexes, Consequence consequence) {
+        this.furtherIndexes = Math.max(0, indexes - 1);
         this.command = command;
         this.sizes = sizes;
         this.consequence = consequence;
@@ -101,7 +110,7 @@ public final class WriteBudget implements AutoCloseable {
     }
 
     private void add(String field, long size) {
-        bytes += size;
+        bytes += size + furtherIndexes * Math.min(size, INDEXED_BYTES) / 2;
         if (bytes > MAX_BYTES) {
             exceed(
                     field,
