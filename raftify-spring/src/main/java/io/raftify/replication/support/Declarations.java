@@ -131,12 +131,20 @@ public final class Declarations {
                 && resolve(array.getGenericComponentType(), beanClass) instanceof Class<?> component) {
             return component.arrayType();
         }
-        if (declared instanceof ParameterizedType generic
-                && generic.getTypeName().contains("? extends ")
-                && ResolvableType.forType(generic).hasUnresolvableGenerics()) {
-            return withoutWildcards(generic, beanClass).getType();
+        if (hasVariableInWildcard(declared, false)) {
+            return withoutWildcards(declared, beanClass).getType();
         }
         return GenericTypeResolver.resolveType(declared, beanClass);
+    }
+
+    private static boolean hasVariableInWildcard(Type type, boolean inWildcard) {
+        if (type instanceof WildcardType wildcard) {
+            return hasVariableInWildcard(wildcard.getUpperBounds()[0], true);
+        }
+        return type instanceof ParameterizedType generic
+                ? Arrays.stream(generic.getActualTypeArguments())
+                        .anyMatch(each -> hasVariableInWildcard(each, inWildcard))
+                : inWildcard && type instanceof TypeVariable<?>;
     }
 
     /** Spring resolves no variable within a wildcard, and Kotlin compiles {@code List<T>} to {@code List<? extends T>}. */
