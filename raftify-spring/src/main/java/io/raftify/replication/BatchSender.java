@@ -6,6 +6,7 @@ import io.raftify.node.OverloadedException;
 import io.raftify.node.ProposalTooLargeException;
 import io.raftify.replication.BulkImport.Batch;
 import io.raftify.replication.BulkProgress.State;
+import io.raftify.replication.encoding.ValueChecksum;
 import io.raftify.replication.stored.BulkStep;
 import io.raftify.replication.stored.ValueSize;
 import java.util.ArrayList;
@@ -30,6 +31,9 @@ final class BatchSender<T> {
     /** The number of items before the pending ones. */
     private long offset;
 
+    /** Of the items before the pending ones. */
+    private long checksum;
+
     /** Adapts, because only the member knows the serialized size of a batch and its limit. */
     private int maxItems = 16;
 
@@ -42,13 +46,16 @@ final class BatchSender<T> {
     BulkProgress send() {
         BulkProgress progress = call(new Batch<>(job, 0, List.of(), false));
         skipTo(progress.entries());
-        while (progress.state() != State.DONE || !pending.isEmpty() || source.hasNext()) {
+        // Even a job that is done gets a batch, which proves that it had the same items.
+        for (boolean done = false; !done; ) {
             Batch<T> batch = nextBatch();
             try {
                 progress = call(batch);
             } catch (ProposalTooLargeException tooLarge) {
                 if (batch.items().size() <= 1) {
-                    throw tooLarge;
+                    throw new ProposalTooLargeException("Item " + (offset + 1) + " of the job '" + job
+                            + "' does not fit a log entry. Raise raftify.proposal.max-size or shorten the item, and send the job again. "
+                            + tooLarge.getMessage());
                 }
                 maxItems = batch.items().size() / 2;
                 continue;
@@ -59,6 +66,9 @@ final class BatchSender<T> {
                                 + "' makes no progress. The command must pass each batch to BulkImport.accept and return its result.");
             }
             skipTo(progress.entries());
+            done = progress.state() == State.DONE
+                    && progress.entries() == batch.offset() + batch.items().size()
+                    && batch.last();
             maxItems = Math.min(BulkStep.MAX_ENTRIES, maxItems + maxItems / 4 + 1);
         }
         return progress;
@@ -77,11 +87,15 @@ final class BatchSender<T> {
             }
             count++;
         }
-        return new Batch<>(job, offset, pending.subList(0, count), count == pending.size() && !source.hasNext());
+        List<T> items = pending.subList(0, count);
+        List<Long> checksums = new ArrayList<>(List.of(checksum));
+        items.forEach(item -> checksums.add(ValueChecksum.append(checksums.get(checksums.size() - 1), item)));
+        return new Batch<>(job, offset, items, count == pending.size() && !source.hasNext(), checksums);
     }
 
     private void skipTo(long imported) {
         int sent = (int) Math.min(pending.size(), imported - offset);
+        pending.subList(0, sent).forEach(this::skip);
         pending.subList(0, sent).clear();
         for (offset += sent; offset < imported; offset++) {
             if (!source.hasNext()) {
@@ -89,8 +103,12 @@ final class BatchSender<T> {
                         + " items, but the source has only " + offset
                         + ". Send the same items as before, or use a new name for other items.");
             }
-            source.next();
+            skip(source.next());
         }
+    }
+
+    private void skip(T item) {
+        checksum = ValueChecksum.append(checksum, item);
     }
 
     /** A batch is safe to repeat, because its offset identifies its items. */

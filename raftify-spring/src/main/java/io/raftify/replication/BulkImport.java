@@ -6,6 +6,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Imports a large sequence of items in steps, applying each exactly once. Keep it in a replicated field, pass the argument of a command
@@ -30,18 +31,38 @@ public final class BulkImport {
      *
      * @param offset the number of items before the first of this batch
      * @param last whether the sequence ends with this batch
+     * @param checksums of the sequence before the first item and after each item, which prove that a resumed job has the same items;
+     *     empty to skip that check
      */
-    public record Batch<T>(String job, long offset, List<T> items, boolean last) {
+    public record Batch<T>(String job, long offset, List<T> items, boolean last, List<Long> checksums) {
+
+        /** A batch without checksums. */
+        public Batch(String job, long offset, List<T> items, boolean last) {
+            this(job, offset, items, last, List.of());
+        }
 
         public Batch {
             if (offset < 0) {
                 throw new IllegalArgumentException("The offset of a batch is " + offset + ". Count from 0.");
             }
             items = List.copyOf(items);
+            checksums = List.copyOf(checksums);
+            if (!checksums.isEmpty() && checksums.size() != items.size() + 1) {
+                throw new IllegalArgumentException("A batch of " + items.size() + " items has " + checksums.size()
+                        + " checksums. Pass one more than items, or none.");
+            }
+        }
+
+        private @Nullable Long checksumAfter(long imported) {
+            long at = imported - offset;
+            return at < checksums.size() ? checksums.get((int) at) : null;
         }
     }
 
     private final BulkJob job = new BulkJob();
+
+    /** Of the items that were imported; null if their sender gave none. */
+    private @Nullable Long checksum;
 
     /**
      * Sends the items to the command in batches that fit a log entry, and returns when all are imported. It retries after an unknown
@@ -49,7 +70,7 @@ public final class BulkImport {
      * with the same name and the same items in the same order: it skips those that were imported.
      *
      * @param command a command that returns the result of {@link #accept}
-     * @throws IllegalStateException if another job is running, if this one was stopped meanwhile, or if the number of items contradicts
+     * @throws IllegalStateException if another job is running, if this one was stopped meanwhile, or if the items differ from those of
      *     an earlier attempt
      */
     public static <T> BulkProgress send(
@@ -62,8 +83,8 @@ public final class BulkImport {
      * fails at that item and the exception propagates.
      */
     public <T> BulkProgress accept(Batch<T> batch, Consumer<? super T> action) {
-        if (batch.offset() == 0 && batch.items().isEmpty()) {
-            job.start(batch.job());
+        if (batch.offset() == 0 && batch.items().isEmpty() && job.start(batch.job())) {
+            checksum = null;
         }
         long end = batch.offset() + batch.items().size();
         requireContinuation(batch, end);
@@ -72,6 +93,7 @@ public final class BulkImport {
             for (long next = progress().entries(); next < end && job.isRunning() && step.hasRoom(); next++) {
                 action.accept(batch.items().get((int) (next - batch.offset())));
                 job.countEntry();
+                checksum = batch.checksumAfter(next + 1);
                 step.count(null);
             }
         });
@@ -91,6 +113,12 @@ public final class BulkImport {
         if (batch.offset() > now.entries() || (now.state() == State.DONE && end > now.entries())) {
             throw new IllegalStateException(rejected + "it does not fit the " + now.entries()
                     + " items that were imported. Send the same items as before, or use a new name for other items.");
+        }
+        Long claimed = batch.checksumAfter(now.entries());
+        if (claimed != null && checksum != null && !claimed.equals(checksum)) {
+            throw new IllegalStateException(
+                    rejected + "its source does not begin with the " + now.entries()
+                            + " items that were imported. Send the same items in the same order, or call stop() in a command and use a new name.");
         }
     }
 

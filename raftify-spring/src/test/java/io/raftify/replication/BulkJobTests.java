@@ -21,6 +21,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
@@ -216,6 +218,27 @@ class BulkJobTests {
             assertThat(done).isEqualTo(new BulkProgress("load", State.DONE, 500));
             assertThat(BulkImport.send("load", items(500, 1), texts::load)).isEqualTo(done);
             assertThat(texts.lengths()).hasSize(500).containsOnly(1);
+        });
+    }
+
+    @Test
+    void importRejectsOtherItemsAndAnotherOrder() {
+        run((texts, node) -> {
+            List<Item> items =
+                    IntStream.range(0, 200).mapToObj(id -> new Item(id, 1)).toList();
+            List<Item> reversed =
+                    IntStream.range(0, 200).mapToObj(id -> items.get(199 - id)).toList();
+            Stream<Item> broken =
+                    items.stream().map(item -> items.get(item.equals(items.get(100)) ? -1 : items.indexOf(item)));
+            assertThatThrownBy(() -> BulkImport.send("load", broken.iterator(), texts::load))
+                    .isInstanceOf(IndexOutOfBoundsException.class);
+            ThrowingCallable sendReversed = () -> BulkImport.send("load", reversed.iterator(), texts::load);
+
+            assertThatIllegalStateException().isThrownBy(sendReversed).withMessageContaining("does not begin with");
+            assertThat(BulkImport.send("load", items.iterator(), texts::load).state())
+                    .isEqualTo(State.DONE);
+            assertThat(texts.lengths()).hasSize(200);
+            assertThatIllegalStateException().isThrownBy(sendReversed).withMessageContaining("does not begin with");
         });
     }
 

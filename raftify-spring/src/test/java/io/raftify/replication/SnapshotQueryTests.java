@@ -192,6 +192,9 @@ class SnapshotQueryTests {
     void cannotWriteOrLeakItsSnapshot() {
         withBank(bank -> {
             assertThatIllegalStateException()
+                    .isThrownBy(() -> bank.total(bank::clear))
+                    .withMessageContaining("BulkChange");
+            assertThatIllegalStateException()
                     .isThrownBy(() -> bank.visit(accounts -> accounts.put(1, 1L)))
                     .withMessageContaining("outside a command");
             assertThatIllegalStateException()

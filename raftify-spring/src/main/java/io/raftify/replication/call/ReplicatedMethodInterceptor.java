@@ -140,6 +140,11 @@ public final class ReplicatedMethodInterceptor implements MethodInterceptor {
         if (inside == Inside.NOTHING || inside == Inside.COMMAND) {
             return inside == Inside.COMMAND;
         }
+        if (call.command() != null && gate.isInSnapshotQuery()) {
+            throw new IllegalStateException(
+                    "The " + call.command()
+                            + " was called inside a snapshot query, which would not see its changes. Call it after the query, or change many entries with BulkChange.");
+        }
         if (call.command() != null) {
             throw new IllegalStateException(
                     "The " + call.command() + " was called inside a query. A query holds commands"
