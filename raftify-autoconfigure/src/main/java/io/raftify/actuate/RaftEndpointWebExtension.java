@@ -36,8 +36,7 @@ public final class RaftEndpointWebExtension {
 
     @ReadOperation
     public FullStatus fullStatus() {
-        return new FullStatus(
-                raft(), TablesDescriptor.of(endpoint.node().tableSpace(), mapEntries.get(), mapBytes.get()));
+        return new FullStatus(raft(), TablesDescriptor.of(endpoint.node(), mapEntries.get(), mapBytes.get()));
     }
 
     public Status raft() {

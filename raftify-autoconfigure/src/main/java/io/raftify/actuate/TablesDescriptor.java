@@ -1,5 +1,6 @@
 package io.raftify.actuate;
 
+import io.raftify.node.RaftNode;
 import io.raftify.node.TableSpace;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +21,12 @@ public record TablesDescriptor(long fileBytes, long freeBytes, List<MapDescripto
     public record MapDescriptor(String name, long entries, long bytes) {}
 
     /** Takes the entries and the bytes by the name of their map. */
-    public static TablesDescriptor of(TableSpace space, Map<String, Long> entries, Map<String, Long> bytes) {
+    public static TablesDescriptor of(RaftNode node, Map<String, Long> entries, Map<String, Long> bytes) {
+        TableSpace space = node.tableSpace();
+        if (space.fileBytes() == 0 && node.status().parked() != null) {
+            // A member that parks at its snapshot has only the initial values, which would look like lost data.
+            return new TablesDescriptor(0, 0, List.of());
+        }
         return new TablesDescriptor(
                 space.fileBytes(),
                 space.freeBytes(),

@@ -162,7 +162,7 @@ public final class RaftConsoleEndpoint {
                 samples,
                 commands.upTo(status.appliedIndex()),
                 statistics.stateSizes(),
-                TablesDescriptor.of(node.tableSpace(), statistics.mapEntries(), statistics.mapBytes()),
+                TablesDescriptor.of(node, statistics.mapEntries(), statistics.mapBytes()),
                 links());
     }
 
