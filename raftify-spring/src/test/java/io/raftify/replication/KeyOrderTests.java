@@ -33,6 +33,7 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -70,6 +71,28 @@ class KeyOrderTests {
     record Key<L>(L level, long id) {}
 
     record Swapped(long id, Level level) {}
+
+    /** Sorts as {@link Swapped} does, whatever the order of its fields. */
+    static final class SwappedClass {
+
+        final Level level;
+        final long id;
+
+        SwappedClass(long id, Level level) {
+            this.id = id;
+            this.level = level;
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof SwappedClass that && id == that.id && level == that.level;
+        }
+
+        @Override
+        public int hashCode() {
+            return Long.hashCode(id);
+        }
+    }
 
     record Extended(Level level, String region, int id) {}
 
@@ -114,6 +137,8 @@ class KeyOrderTests {
                 Arguments.of(true, new Stored<Key<Level>>() {}, new Stored<Key<Reordered>>() {}),
                 Arguments.of(true, new Stored<Level>() {}, new Stored<InsertedAndReordered>() {}),
                 Arguments.of(true, new Stored<Key<Level>>() {}, new Stored<Swapped>() {}),
+                Arguments.of(true, new Stored<Key<Level>>() {}, new Stored<SwappedClass>() {}),
+                Arguments.of(false, new Stored<Swapped>() {}, new Stored<SwappedClass>() {}),
                 Arguments.of(true, new Stored<Long>() {}, new Stored<String>() {}),
                 Arguments.of(true, new Stored<Key<Level>>() {}, new Stored<Key<String>>() {}),
                 Arguments.of(true, new Sorted<Level>() {}, new Sorted<Reordered>() {}),

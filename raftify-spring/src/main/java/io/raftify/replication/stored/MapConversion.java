@@ -2,6 +2,7 @@ package io.raftify.replication.stored;
 
 import io.raftify.node.StateTables;
 import io.raftify.replication.encoding.Conversions;
+import io.raftify.replication.encoding.Differences;
 import io.raftify.replication.encoding.Redacted;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.UnknownFields;
@@ -24,6 +25,7 @@ final class MapConversion {
     private final StateTables tables;
     private final Conversions.Target keys;
     private final Conversions.Target values;
+    private final boolean hasClasses;
 
     /** Why a row that a constructor rejects cannot be kept, with the fix; null if it can. */
     private final @Nullable String obstacle;
@@ -40,6 +42,7 @@ final class MapConversion {
         Conversions conversions = new Conversions(format.cbor());
         this.keys = conversions.to(format.keyType());
         this.values = conversions.to(format.valueType());
+        this.hasClasses = format.hasClasses();
         if (!sameTypes) {
             obstacle =
                     "let the constructor accept the stored entries, and tighten it in a deployment that changes no type";
@@ -104,10 +107,23 @@ final class MapConversion {
         Object newKey = readOrKeep(keys, source.keyNames().toCbor(key, format.cbor()));
         Object newValue = newKey == null ? null : readOrKeep(values, value);
         if (newKey != null && newValue != null) {
-            return format.row(Map.entry(newKey, newValue));
+            Map.Entry<byte[], byte[]> row = format.row(Map.entry(newKey, newValue));
+            if (hasClasses && !Arrays.equals(value, row.getValue())) {
+                requireRepeatable(newValue, value);
+            }
+            return row;
         }
         rejected++;
         return Map.entry(newKey == null ? key : Keys.encodeBounded(newKey), value);
+    }
+
+    /** An added field with a time or a random number as its initial value would differ between members. */
+    private void requireRepeatable(Object converted, byte[] stored) {
+        String difference = Differences.between(converted, values.read(stored));
+        if (difference != null) {
+            throw new UnfitValueException("a stored value gets other content each time it is read (" + difference
+                    + "); initialize an added field with a constant, and set it in a command");
+        }
     }
 
     private @Nullable Object readOrKeep(Conversions.Target type, byte[] stored) {

@@ -93,6 +93,11 @@ final class RowFormat {
                 + "," + jackson.getMajorVersion() + "." + jackson.getMinorVersion() + CanonicalForm.variant(valueType));
     }
 
+    /** Whether a field of a value may get its content from an initializer. */
+    boolean hasClasses() {
+        return records(valueType).anyMatch(ValueClasses::isClass);
+    }
+
     ResolvableType keyType() {
         return keyType;
     }

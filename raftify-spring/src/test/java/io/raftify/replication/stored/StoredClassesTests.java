@@ -7,10 +7,13 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.springframework.core.ResolvableType.forClass;
 import static org.springframework.core.ResolvableType.forClassWithGenerics;
 
+import io.raftify.node.StateTables;
 import io.raftify.replication.StoredIndex;
 import io.raftify.replication.StoredMap;
 import io.raftify.replication.encoding.CborFormat;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Date;
@@ -22,6 +25,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -342,6 +346,64 @@ class StoredClassesTests {
                         forClassWithGenerics(Box.class, String.class), "has no equals method")
                 .forEach((type, advice) ->
                         assertThat(refusal(type, forClass(Long.class))).contains(advice));
+    }
+
+    static final class Checked {
+        final String row;
+        final int number;
+
+        Checked(String row, int number) {
+            if (number < 1) {
+                throw new IllegalArgumentException("number");
+            }
+            this.row = row;
+            this.number = number;
+        }
+    }
+
+    static final class Stamped {
+        final String row;
+        final int number;
+        final UUID stamp = UUID.randomUUID();
+
+        Stamped(String row, int number) {
+            this.row = row;
+            this.number = number;
+        }
+    }
+
+    private static MapTable convertSeats(Class<?> type) {
+        RowFormat before = new RowFormat(forClass(Long.class), forClass(Seat.class), CBOR);
+        MapTable table = MapTable.empty(StateTables.inMemory(), "bean.map");
+        table.load(Map.of(1L, new Seat("a", 0), 2L, new Seat("a", 1)).entrySet().iterator(), 2, before);
+        TableReference reference = new TableReference(
+                table.name(),
+                before.fingerprint(),
+                table.totals(),
+                before.keys().names());
+        RowFormat after = new RowFormat(forClass(Long.class), forClass(type), CBOR);
+        return new MapConversion("bean.map", after, reference, table.tables(), true, 3).open();
+    }
+
+    @Test
+    void entryThatAConstructorRejectsStaysStored() {
+        MapTable table = convertSeats(Checked.class);
+
+        assertThat(table.totals().rows()).isEqualTo(2);
+        assertThat(table.rejected()).isEqualTo(1);
+    }
+
+    @Test
+    void addedFieldWithARandomInitializerIsRefused() {
+        assertThatThrownBy(() -> convertSeats(Stamped.class)).hasMessageContainingAll("stamp", "with a constant");
+    }
+
+    @Test
+    void keyIsDumpedWithoutItsClass() {
+        byte[] key = Keys.encode(new Wrapper<>(new Box<>(Instant.EPOCH.atZone(ZoneId.of("Asia/Tokyo")))));
+
+        assertThat(PlainMap.unnamedKey(key)).isEqualTo(List.of("1970-01-01T09:00+09:00[Asia/Tokyo]"));
+        assertThat(PlainMap.unnamedKey(Keys.encode(new Seat("a", 2)))).isEqualTo(List.of("a", 2));
     }
 
     record Wrapper<T>(T content) {}
