@@ -77,7 +77,10 @@ final class SameMeaning {
         if (value instanceof OptionalDouble optional) {
             return optional.isPresent() ? optional.getAsDouble() : null;
         }
-        if (value instanceof SupportedValues.Money || value instanceof SupportedValues.Account) {
+        if (value instanceof SupportedValues.Money
+                || value instanceof SupportedValues.Account
+                || value instanceof SupportedValues.Fare
+                || value instanceof SupportedValues.Attachment) {
             return fieldsInUse(value);
         }
         return value instanceof Year year ? Integer.valueOf(year.getValue()) : value;
