@@ -93,7 +93,6 @@ public final class CborFormat {
                         .rebuild()
                         .addModule(new SimpleModule("raftify-absent").setDeserializerModifier(new AbsentPrimitives()))
                         .addModule(RecordChecks.module())
-                        .addModule(KotlinValues.module(true))
                         .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
                         .enable(EnumFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
                         .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
@@ -108,7 +107,6 @@ public final class CborFormat {
                 .mapper
                 .rebuild()
                 .addModule(new SimpleModule("raftify-state").setDeserializerModifier(new ExactContainers()))
-                .addModule(KotlinValues.module(false))
                 .build());
     }
 
@@ -185,7 +183,7 @@ public final class CborFormat {
                 .addModule(module)
                 .addModule(Locales.storedForms())
                 .addModule(SealedValues.module())
-                .addModule(KotlinValues.module(false))
+                .addModule(KotlinValues.module())
                 .annotationIntrospector(new FieldsOnlyIntrospector())
                 .addHandler(new UnknownFields.Handler())
                 .changeDefaultVisibility(visibility -> visibility

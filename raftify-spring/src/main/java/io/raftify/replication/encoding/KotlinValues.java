@@ -6,14 +6,8 @@ import io.raftify.replication.kotlin.KotlinTypes;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
-import java.util.Collections;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
@@ -46,60 +40,33 @@ final class KotlinValues extends ValueDeserializerModifier {
 
     private static final Objenesis WITHOUT_CONSTRUCTOR = new SpringObjenesis();
 
-    private final boolean unmodifiable;
+    private KotlinValues() {}
 
-    private KotlinValues(boolean unmodifiable) {
-        this.unmodifiable = unmodifiable;
-    }
-
-    /**
-     * Replaces an earlier module of this kind.
-     *
-     * @param unmodifiable whether collections reject changes, which a cast of a read-only one would otherwise allow
-     */
-    static JacksonModule module(boolean unmodifiable) {
-        return new SimpleModule("raftify-kotlin").setDeserializerModifier(new KotlinValues(unmodifiable));
+    static JacksonModule module() {
+        return new SimpleModule("raftify-kotlin").setDeserializerModifier(new KotlinValues());
     }
 
     @Override
     public ValueDeserializer<?> modifyDeserializer(
             DeserializationConfig config, BeanDescription.Supplier description, ValueDeserializer<?> deserializer) {
         return deserializer instanceof BeanDeserializerBase bean && KotlinTypes.isKotlin(description.getBeanClass())
-                ? new Reader(bean, unmodifiable)
+                ? new Reader(bean)
                 : deserializer;
-    }
-
-    private static @Nullable Object unmodifiable(@Nullable Object value) {
-        if (value instanceof Map<?, ?> map) {
-            Map<@Nullable Object, @Nullable Object> copy = new LinkedHashMap<>();
-            map.forEach((key, each) -> copy.put(key, unmodifiable(each)));
-            return Collections.unmodifiableMap(copy);
-        }
-        if (!(value instanceof Collection<?> elements)) {
-            return value;
-        }
-        List<@Nullable Object> copy = new ArrayList<>(elements.size());
-        elements.forEach(each -> copy.add(unmodifiable(each)));
-        return value instanceof Set<?>
-                ? Collections.unmodifiableSet(new LinkedHashSet<>(copy))
-                : Collections.unmodifiableList(copy);
     }
 
     private static final class Reader extends DelegatingDeserializer implements ValueInstantiator.Gettable {
 
         private final BeanDeserializerBase bean;
         private final Class<?> type;
-        private final boolean unmodifiable;
         private final boolean plainData;
         private final List<String> names;
         private final List<Field> fields;
         private final MissingProperties missing;
 
-        Reader(BeanDeserializerBase bean, boolean unmodifiable) {
+        Reader(BeanDeserializerBase bean) {
             super(bean);
             this.bean = bean;
             this.type = bean.handledType();
-            this.unmodifiable = unmodifiable;
             this.plainData = KotlinTypes.isPlainData(type);
             List<WrittenField> written = WrittenField.of(ResolvableType.forClass(type));
             this.names = written.stream().map(WrittenField::name).toList();
@@ -110,7 +77,7 @@ final class KotlinValues extends ValueDeserializerModifier {
 
         @Override
         protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> delegate) {
-            return new Reader((BeanDeserializerBase) delegate, unmodifiable);
+            return new Reader((BeanDeserializerBase) delegate);
         }
 
         @Override
@@ -131,11 +98,6 @@ final class KotlinValues extends ValueDeserializerModifier {
                 missing.complete(values);
             } catch (UnfitValueException unfit) {
                 throw DatabindException.from(context, unfit.getMessage(), unfit);
-            }
-            for (int i = 0; unmodifiable && i < values.length; i++) {
-                if (KotlinTypes.isReadOnlyCollection(fields.get(i))) {
-                    values[i] = unmodifiable(values[i]);
-                }
             }
             Object created = plainData ? WITHOUT_CONSTRUCTOR.newInstance(type) : construct(values, context);
             for (int i = 0; i < values.length; i++) {

@@ -99,6 +99,10 @@ public final class JsonArguments {
         Parameter[] parameters = method.getParameters();
         @Nullable Object[] read = new @Nullable Object[parameters.length];
         String reading = "The arguments";
+        String unsupported = UnboxedValues.problemWith(method);
+        if (unsupported != null) {
+            throw refused(called + " cannot be called remotely: " + unsupported + ".");
+        }
         try (JsonParser parser = json.createParser(arguments)) {
             if (parser.nextToken() != JsonToken.START_ARRAY) {
                 throw refused(reading + " of " + called + " are no JSON array.");
@@ -117,6 +121,10 @@ public final class JsonArguments {
                         .readValue(parser);
                 if (read[i] == null && isNonNullInKotlin(method, parameters[i])) {
                     throw refused(reading + " of " + called + " must not be null.");
+                }
+                String invalid = UnboxedValues.problemWith(method, i, read[i]);
+                if (invalid != null) {
+                    throw refused(reading + " of " + called + " cannot be read: " + invalid + ".");
                 }
             }
             reading = "What follows the arguments";

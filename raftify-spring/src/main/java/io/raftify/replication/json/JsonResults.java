@@ -56,7 +56,7 @@ public final class JsonResults {
     public String write(Method method, Class<?> beanClass, @Nullable Object result) {
         ObjectWriter writer = writers.computeIfAbsent(
                 List.of(method, beanClass), unused -> writer(ResolvableType.forMethodReturnType(method, beanClass)));
-        return RemoteJson.escapeSurrogates(writer.writeValueAsString(result));
+        return RemoteJson.escapeSurrogates(writer.writeValueAsString(UnboxedValues.result(method, result)));
     }
 
     private ObjectWriter writer(ResolvableType result) {

@@ -81,7 +81,7 @@ final class KotlinReflection {
     /** The value class that a function declares for a parameter, or for its result if the index is negative. */
     static @Nullable Class<?> valueClassOf(Method method, int parameter) {
         KFunction<?> function = ReflectJvmMapping.getKotlinFunction(method);
-        if (function == null) {
+        if (function == null || parameter + 1 >= function.getParameters().size()) {
             return null;
         }
         // The first parameter is the receiver.

@@ -2,6 +2,7 @@ package io.raftify.replication.kotlin;
 
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Collection;
 import java.util.List;
@@ -126,6 +127,23 @@ public final class KotlinTypes {
     /** Null for a class that has none, and without kotlin-reflect. */
     public static @Nullable List<Parameter> primaryConstructorOf(Class<?> type) {
         return canReflect(type) ? KotlinReflection.primaryConstructorOf(type) : null;
+    }
+
+    /** The value class that a function declares for a parameter, or for its result if the index is negative; otherwise null. */
+    public static @Nullable Class<?> valueClassOf(Method method, int parameter) {
+        return isMangled(method) && KotlinDetector.isKotlinReflectPresent()
+                ? KotlinReflection.valueClassOf(method, parameter)
+                : null;
+    }
+
+    /** False if the function uses a value class and kotlin-reflect is absent. */
+    public static boolean canSeeValueClasses(Method method) {
+        return !isMangled(method) || KotlinDetector.isKotlinReflectPresent();
+    }
+
+    /** Kotlin appends a hash to the name of a function that uses a value class. */
+    private static boolean isMangled(Method method) {
+        return method.getName().contains("-") && isKotlin(method.getDeclaringClass());
     }
 
     private static boolean canReflect(Class<?> type) {

@@ -14,6 +14,7 @@ import io.raftify.replication.graph.Shapes;
 import io.raftify.replication.stored.RangeMap;
 import io.raftify.replication.stored.StoredField;
 import io.raftify.replication.stored.StoredMaps;
+import io.raftify.replication.support.Declarations;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
@@ -25,7 +26,6 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.CollectionFactory;
-import org.springframework.core.GenericTypeResolver;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
@@ -57,7 +57,7 @@ final class StateField {
         field.setAccessible(true);
         Object found = get();
         ResolvableType declared =
-                ResolvableType.forType(GenericTypeResolver.resolveType(field.getGenericType(), target.getClass()));
+                ResolvableType.forType(Declarations.resolve(field.getGenericType(), target.getClass()));
         boolean isStored = found instanceof RangeMap<?, ?> && Map.class.isAssignableFrom(declared.toClass());
         // Images describe a stored map as a plain one, so that a field can change between the two.
         this.type = isStored

@@ -3,6 +3,7 @@ package io.raftify.samplekotlin.types
 import io.raftify.annotation.ReplicatedCommand
 import io.raftify.annotation.ReplicatedQuery
 import io.raftify.annotation.ReplicatedState
+import io.raftify.replication.StoredMap
 import io.raftify.replication.encoding.CborFormat
 import java.time.Instant
 import java.util.UUID
@@ -12,6 +13,8 @@ import kotlin.time.Duration.Companion.minutes
 import org.assertj.core.api.Assertions.assertThat
 import org.assertj.core.api.Assertions.catchThrowable
 import org.junit.jupiter.api.Test
+import org.junit.jupiter.params.ParameterizedTest
+import org.junit.jupiter.params.provider.ValueSource
 import org.springframework.core.ResolvableType
 
 class AddedPropertyTests {
@@ -86,6 +89,52 @@ class AddedPropertyTests {
 
             assertUpgraded(bean.first())
         }
+    }
+
+    data class Sale(val cents: Long)
+
+    data class LaterSale(val cents: Long, val currency: String = "EUR", val tags: List<String> = listOf("old"))
+
+    data class ByCurrency(val currency: String)
+
+    open class Sales {
+        @ReplicatedState
+        private val sales = StoredMap.create<Int, Sale>()
+
+        @ReplicatedCommand("add")
+        open fun add(id: Int, sale: Sale) = sales.set(id, sale)
+    }
+
+    open class LaterSales {
+        @ReplicatedState
+        private val sales = StoredMap.create<Int, LaterSale>()
+        private val byCurrency = sales.index(ByCurrency::class.java)
+
+        @ReplicatedCommand("add")
+        open fun add(id: Int, sale: LaterSale) = sales.set(id, sale)
+
+        @ReplicatedQuery
+        open fun inCurrency(currency: String): List<LaterSale> = byCurrency.get(ByCurrency(currency)).map { it.value }.toList()
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = [1, 3])
+    fun `stored values and their index get the defaults`(level: Int) {
+        val (snapshot, entries) = running(Sales::class.java) {
+            node.setFormatLevel(level)
+            bean.add(1, Sale(100))
+            node.writeSnapshot() to node.entries()
+        }
+        val restored = running(LaterSales::class.java) {
+            node.restore(snapshot)
+            bean.inCurrency("EUR")
+        }
+        val replayed = running(LaterSales::class.java) {
+            entries.forEach { node.arrives(it).join() }
+            bean.inCurrency("EUR")
+        }
+
+        assertThat(restored).containsExactly(LaterSale(100)).isEqualTo(replayed)
     }
 
     data class Required(val cents: Long, val currency: String)
