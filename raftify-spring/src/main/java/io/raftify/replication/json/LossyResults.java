@@ -70,6 +70,10 @@ final class LossyResults extends ValueSerializerModifier {
     public ValueSerializer<?> modifySerializer(
             SerializationConfig config, BeanDescription.Supplier description, ValueSerializer<?> serializer) {
         Class<?> type = description.getBeanClass();
+        if (type.getName().equals("kotlin.time.Duration")
+                && serializer.getClass().getName().startsWith("tools.jackson.")) {
+            return UnboxedValues.isoDurations(type);
+        }
         if (!ExactScalars.isJacksons(serializer)) {
             return serializer;
         }

@@ -8,6 +8,9 @@ import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ReflectionUtils;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ValueSerializer;
 
 /** A Kotlin function takes and returns the content of a value class, which alone is neither validated nor always the value. */
 @NullMarked
@@ -59,6 +62,19 @@ final class UnboxedValues {
                 ? result
                 : ReflectionUtils.invokeMethod(function(declared, "box-impl"), null, result);
         return new BigInteger(String.valueOf(boxed));
+    }
+
+    /** Serializes Kotlin's duration as {@code PT1H}. Jackson's module would write its internal number, which has no fixed unit. */
+    static ValueSerializer<Object> isoDurations(Class<?> duration) {
+        Method unbox = Objects.requireNonNull(ReflectionUtils.findMethod(duration, "unbox-impl"));
+        Method print = function(duration, "toIsoString-impl");
+        return new ValueSerializer<>() {
+            @Override
+            public void serialize(Object value, JsonGenerator out, SerializationContext context) {
+                out.writeString(
+                        (String) ReflectionUtils.invokeMethod(print, null, ReflectionUtils.invokeMethod(unbox, value)));
+            }
+        };
     }
 
     private static boolean isUnsigned(Class<?> valueClass) {

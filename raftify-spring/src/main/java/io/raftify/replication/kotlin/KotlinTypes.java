@@ -84,7 +84,8 @@ public final class KotlinTypes {
     private static Optional<Field> findInstance(Class<?> type) {
         if (!isKotlin(type)
                 || !Modifier.isFinal(type.getModifiers())
-                || Stream.of(type.getDeclaredConstructors()).anyMatch(each -> each.getParameterCount() > 1)) {
+                || Stream.of(type.getDeclaredConstructors())
+                        .anyMatch(each -> !each.isSynthetic() && !Modifier.isPrivate(each.getModifiers()))) {
             return Optional.empty();
         }
         Optional<Field> own = constant(type, "INSTANCE", type);

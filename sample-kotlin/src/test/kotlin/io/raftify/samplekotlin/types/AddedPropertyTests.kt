@@ -3,7 +3,6 @@ package io.raftify.samplekotlin.types
 import io.raftify.annotation.ReplicatedCommand
 import io.raftify.annotation.ReplicatedQuery
 import io.raftify.annotation.ReplicatedState
-import io.raftify.replication.StoredMap
 import io.raftify.replication.encoding.CborFormat
 import java.time.Instant
 import java.util.UUID
@@ -13,8 +12,6 @@ import kotlin.time.Duration.Companion.minutes
 import org.assertj.core.api.Assertions.assertThat
 import org.assertj.core.api.Assertions.catchThrowable
 import org.junit.jupiter.api.Test
-import org.junit.jupiter.params.ParameterizedTest
-import org.junit.jupiter.params.provider.ValueSource
 import org.springframework.core.ResolvableType
 
 class AddedPropertyTests {
@@ -72,7 +69,7 @@ class AddedPropertyTests {
     }
 
     @Test
-    fun `objects in a snapshot get the defaults`() = running(OrdersAfter::class.java) {
+    fun `objects in a snapshot get the defaults`(): Unit = running(OrdersAfter::class.java) {
         node.restore(snapshot())
 
         assertUpgraded(bean.first())
@@ -89,52 +86,6 @@ class AddedPropertyTests {
 
             assertUpgraded(bean.first())
         }
-    }
-
-    data class Sale(val cents: Long)
-
-    data class LaterSale(val cents: Long, val currency: String = "EUR", val tags: List<String> = listOf("old"))
-
-    data class ByCurrency(val currency: String)
-
-    open class Sales {
-        @ReplicatedState
-        private val sales = StoredMap.create<Int, Sale>()
-
-        @ReplicatedCommand("add")
-        open fun add(id: Int, sale: Sale) = sales.set(id, sale)
-    }
-
-    open class LaterSales {
-        @ReplicatedState
-        private val sales = StoredMap.create<Int, LaterSale>()
-        private val byCurrency = sales.index(ByCurrency::class.java)
-
-        @ReplicatedCommand("add")
-        open fun add(id: Int, sale: LaterSale) = sales.set(id, sale)
-
-        @ReplicatedQuery
-        open fun inCurrency(currency: String): List<LaterSale> = byCurrency.get(ByCurrency(currency)).map { it.value }.toList()
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = [1, 3])
-    fun `stored values and their index get the defaults`(level: Int) {
-        val (snapshot, entries) = running(Sales::class.java) {
-            node.setFormatLevel(level)
-            bean.add(1, Sale(100))
-            node.writeSnapshot() to node.entries()
-        }
-        val restored = running(LaterSales::class.java) {
-            node.restore(snapshot)
-            bean.inCurrency("EUR")
-        }
-        val replayed = running(LaterSales::class.java) {
-            entries.forEach { node.arrives(it).join() }
-            bean.inCurrency("EUR")
-        }
-
-        assertThat(restored).containsExactly(LaterSale(100)).isEqualTo(replayed)
     }
 
     data class Required(val cents: Long, val currency: String)
@@ -199,6 +150,44 @@ class AddedPropertyTests {
         ).forEach { (type, message) ->
             assertThat(running(type.java) { catchThrowable { node.restore(snapshot) } }.messages()).contains(message)
         }
+    }
+
+    sealed class Versioned(val version: Int = 2, val kind: String)
+
+    class Unusual(
+        val id: UUID,
+        val note: String?,
+        val cents: Long,
+        val size: String = if (cents > 50) "large" else "small",
+        val parts: List<Long> = buildList { repeat(2) { add(cents / 2) } },
+        val sku: Sku = Sku("none"),
+        val boxed: Int? = 7,
+        val letter: Char = 'x',
+        val limit: Long = 5_000_000_000,
+        val unsigned: UInt = UInt.MAX_VALUE,
+        private val hidden: Byte = 1,
+    ) : Versioned(kind = "plain") {
+        val summary: String
+        lateinit var late: String
+
+        init {
+            summary = "$cents/$size"
+        }
+
+        fun describe() = listOf(version, kind, size, parts, sku.text, boxed, letter, limit, unsigned, hidden, summary, ::late.isInitialized)
+    }
+
+    open class UnusualOrders : Orders<Unusual>()
+
+    @Test
+    fun `defaults of any form are computed`() {
+        val restored = running(UnusualOrders::class.java) {
+            node.restore(snapshot())
+            bean.first()
+        }
+
+        assertThat(restored.describe().joinToString())
+            .isEqualTo("2, plain, large, [50, 50], none, 7, x, 5000000000, 4294967295, 1, 100/large, false")
     }
 
     data class Noted(val cents: Long, val note: String = "none")

@@ -32,7 +32,8 @@ class ExceptionTests {
     }
 
     @Test
-    fun `the first call and its retry throw the command's exception`() = running(Seats::class.java) {
+    fun `the first call and its retry throw the command's exception`(): Unit = running(Seats::class.java) {
+        node.setFormatLevel(3)
         for (kind in 0..5) {
             repeat(2) {
                 val expected = exception(kind)

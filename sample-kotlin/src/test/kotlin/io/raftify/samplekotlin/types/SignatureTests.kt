@@ -1,16 +1,21 @@
 package io.raftify.samplekotlin.types
 
+import io.raftify.annotation.CommandContext
 import io.raftify.annotation.ReplicatedCommand
 import io.raftify.annotation.ReplicatedQuery
 import io.raftify.annotation.ReplicatedState
 import io.raftify.replication.JsonCalls
 import io.raftify.replication.ReplicatedBeans
 import io.raftify.replication.StoredMap
+import java.util.concurrent.CopyOnWriteArrayList
 import kotlin.time.Duration
 import kotlin.time.Duration.Companion.hours
 import org.assertj.core.api.Assertions.assertThat
 import org.assertj.core.api.Assertions.catchThrowable
+import org.awaitility.Awaitility.await
 import org.junit.jupiter.api.Test
+import org.springframework.context.ApplicationListener
+import org.springframework.context.ConfigurableApplicationContext
 import tools.jackson.module.kotlin.jacksonMapperBuilder
 
 /** Types whose compiled form depends on the declaration that they are in. */
@@ -46,6 +51,18 @@ class SignatureTests {
         @ReplicatedCommand("pay")
         open fun pay(payment: Payment): Pair<Payment, Boolean> = payment to (payment === Payment.Voucher)
 
+        @ReplicatedCommand("measure")
+        open fun measure(measured: Measured): String = measured.toString()
+
+        @ReplicatedCommand("measured")
+        open fun measured(): Measured = Measured(UInt.MAX_VALUE, 1.hours)
+
+        @ReplicatedCommand("price")
+        open fun price(priced: Priced): Priced = priced
+
+        @ReplicatedCommand("announce")
+        open fun announce(payment: Payment, context: CommandContext? = null) = context!!.publish(payment to colors)
+
         @ReplicatedCommand("keep-then-change")
         open fun keepThenChange() {
             val lines = mutableListOf(Line("a"))
@@ -66,7 +83,7 @@ class SignatureTests {
     }
 
     @Test
-    fun `collections and value classes are arguments and state`() = running(Shop::class.java) {
+    fun `collections and value classes are arguments and state`(): Unit = running(Shop::class.java) {
         bean.paint(listOf(Color.RED), mapOf("a" to listOf("b")))
         assertThat(bean.enqueue(Sku("a"))).isEqualTo(Sku("a"))
         assertThat(bean.invert(0u)).isEqualTo(UInt.MAX_VALUE)
@@ -78,7 +95,7 @@ class SignatureTests {
     }
 
     @Test
-    fun `a stored list changes neither through its source nor through a cast`() = running(Shop::class.java) {
+    fun `a stored list changes neither through its source nor through a cast`(): Unit = running(Shop::class.java) {
         bean.keepThenChange()
 
         assertThat(catchThrowable { bean.cast() }).isInstanceOf(UnsupportedOperationException::class.java)
@@ -86,7 +103,7 @@ class SignatureTests {
     }
 
     @Test
-    fun `remote calls keep the meaning of value classes and objects`() = running(Shop::class.java) {
+    fun `remote calls keep the meaning of value classes and objects`(): Unit = running(Shop::class.java) {
         val json = JsonCalls(
             context.getBean(ReplicatedBeans::class.java),
             context.autowireCapableBeanFactory,
@@ -97,11 +114,24 @@ class SignatureTests {
         assertThat(call("enqueue", """["a"]""")).isEqualTo("\"a\"")
         assertThat(call("invert", "[0]")).isEqualTo("4294967295")
         assertThat(call("pay", """[{"@type":"Voucher"}]""")).isEqualTo("""{"first":{"@type":"Voucher"},"second":true}""")
+        assertThat(call("measured", "[]")).isEqualTo("""{"count":4294967295,"grace":"PT1H"}""")
+        assertThat(call("price", """[{"sku":"a"}]""")).isEqualTo("""{"sku":"a","other":null}""")
+        assertThat(catchThrowable { call("measure", """[{"count":1,"grace":5}]""") }).hasMessageContaining("kotlin.time.Duration")
         call("paint", """[["RED"], {"a":["b"]}]""")
         assertThat(catchThrowable { call("enqueue", """[" "]""") }).hasMessageContaining("A SKU is not blank")
         assertThat(catchThrowable { call("invert", "[-1]") }).hasMessageContaining("negative")
         assertThat(catchThrowable { call("double", "[5]") }).hasMessageContaining("use java.time.Duration")
         assertThat(bean.all()).containsExactly(listOf(Color.RED), mapOf("a" to listOf("b")), listOf(Sku("a")))
+    }
+
+    @Test
+    fun `an object in an event keeps its identity`(): Unit = running(Shop::class.java) {
+        val events = CopyOnWriteArrayList<Any>()
+        (context as ConfigurableApplicationContext).addApplicationListener(ApplicationListener.forPayload<Any> { events += it })
+        bean.paint(listOf(Color.RED), emptyMap())
+        bean.announce(Payment.Voucher)
+
+        await().until { (Payment.Voucher to listOf(Color.RED)) in events }
     }
 
     open class Attempting {
