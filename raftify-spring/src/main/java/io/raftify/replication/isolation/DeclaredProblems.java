@@ -14,6 +14,7 @@ import org.springframework.core.ResolvableType;
 final class DeclaredProblems {
 
     private static final int MAX_TYPES = 500;
+    private static final Set<String> KOTLIN_LAZY = Set.of("kotlin.sequences.Sequence", "kotlinx.coroutines.flow.Flow");
 
     private DeclaredProblems() {}
 
@@ -25,7 +26,10 @@ final class DeclaredProblems {
             Class<?> raw = type.toClass();
             String problem = isFunction(raw)
                     ? "its " + raw.getSimpleName() + " reads the state after the lock is released; return its result"
-                    : nodes.problemWithLazy(raw);
+                    : KOTLIN_LAZY.contains(raw.getName())
+                            ? "its " + raw.getSimpleName()
+                                    + " may read the state after the lock is released; return a List, for example with toList()"
+                            : nodes.problemWithLazy(raw);
             if (problem != null) {
                 return problem;
             }

@@ -80,10 +80,6 @@ public record ResultForm(
             return Optional.of(type + " is read after the method has returned, beside commands that change what it"
                     + " reads; return a collection");
         }
-        if (inherits(raw, "kotlin.sequences.Sequence") || inherits(raw, "kotlinx.coroutines.flow.Flow")) {
-            return Optional.of(type + " is evaluated after the function has returned, while commands change the state;"
-                    + " return a List, for example with toList()");
-        }
         if (inherits(raw, "kotlinx.coroutines.Job") || inherits(raw, "kotlinx.coroutines.channels.ReceiveChannel")) {
             return Optional.of(type + " delivers its result after the function has returned; declare the function"
                     + " 'suspend', and return the value itself");

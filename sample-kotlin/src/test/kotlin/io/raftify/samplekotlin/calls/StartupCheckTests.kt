@@ -3,6 +3,7 @@ package io.raftify.samplekotlin.calls
 import io.raftify.annotation.ReplicatedCommand
 import io.raftify.annotation.ReplicatedQuery
 import io.raftify.annotation.ReplicatedState
+import io.raftify.node.RaftNode
 import io.raftify.replication.StoredMap
 import java.util.concurrent.CompletableFuture
 import kotlin.reflect.KClass
@@ -386,8 +387,6 @@ class StartupCheckTests {
         assertRejected(StateInCompanion::class, "'total' is in a companion object")
         assertRejected(Delegated::class, "'list' is delegated")
         assertRejected(Overloaded::class, "@JvmOverloads")
-        assertRejected(ReturnsFlow::class, "toList()")
-        assertRejected(ReturnsSequence::class, "toList()")
         assertRejected(ReturnsFuture::class, "return the value itself")
     }
 
@@ -409,6 +408,15 @@ class StartupCheckTests {
             }
         }
         assertThat(output.all).doesNotContain("copies the heap state", "is not checked")
+    }
+
+    @Test
+    fun `a lazy result of a query gets a warning`() {
+        for (bean in listOf(ReturnsFlow::class, ReturnsSequence::class)) {
+            memberWith(bean).run { context ->
+                assertThat(context.getBean<RaftNode>().warnings()["uncopiedState"]).contains("numbers")
+            }
+        }
     }
 
     private fun assertRejected(bean: KClass<*>, vararg message: String) {
