@@ -3,6 +3,7 @@ package io.raftify.replication.stored;
 import io.raftify.replication.bytecode.GeneratedEquals;
 import io.raftify.replication.bytecode.PlainConstructor;
 import io.raftify.replication.encoding.UnfitValueException;
+import io.raftify.replication.kotlin.KotlinTypes;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
@@ -155,6 +156,12 @@ final class IndexComponents {
                         has + " of the type " + declared + ", but the " + (source.inKey ? "key" : "value") + " has "
                                 + source.type,
                         "Declare it with the same type in " + index.getSimpleName() + ".");
+            }
+            String order = source.field != null ? KotlinTypes.problemWithOrder(source.field) : null;
+            if (order != null) {
+                throw new UnfitMapException(
+                        has + ", and " + order,
+                        "Change the property's type in the " + (source.inKey ? "key" : "value") + " too.");
             }
             sources.add(source);
         }
