@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Each diff in docs/state.md leads from {@link Theatre} to {@link Venue}, and keeps the data. */
+/** Each diff in docs/state.md leads from {@link Theatre} to {@link Venue} and {@link Seating}, and keeps the data. */
 class SchemaChangeExamplesTests {
 
     private static final Path SOURCES = Path.of("src/test/java/io/raftify/schema");
@@ -23,7 +23,8 @@ class SchemaChangeExamplesTests {
     @Test
     void diffsShowTheTwoBeans() throws IOException {
         String before = Files.readString(SOURCES.resolve("Theatre.java"));
-        String after = Files.readString(SOURCES.resolve("Venue.java"));
+        String after =
+                Files.readString(SOURCES.resolve("Venue.java")) + Files.readString(SOURCES.resolve("Seating.java"));
         List<String> diffs = DIFF.matcher(Files.readString(Path.of("../docs/state.md")))
                 .results()
                 .map(diff -> diff.group(1))
@@ -37,9 +38,13 @@ class SchemaChangeExamplesTests {
 
     @Test
     void changedBeanKeepsTheData(@TempDir Path directory) {
-        assertThatBean(Theatre.class).recordTo(directory, theatre -> theatre.sell(7, "Ada"));
+        assertThatBean(Theatre.class).recordTo(directory, theatre -> {
+            theatre.sell(7, "Ada");
+            theatre.hold(8, "Ada");
+        });
 
         assertThatBean(Venue.class)
+                .with(Seating.class)
                 .withProperties("raftify.state.discard=Show.sponsor")
                 .replays(
                         directory,
@@ -51,7 +56,8 @@ class SchemaChangeExamplesTests {
                                         Map.of(7, new Venue.Show("Hamlet")),
                                         Map.of("Ada", 1L),
                                         Map.of()));
-        assertThatThrownBy(() -> assertThatBean(Venue.class).replays(directory)).hasMessageContaining("Show.sponsor");
+        assertThatThrownBy(() -> assertThatBean(Venue.class).with(Seating.class).replays(directory))
+                .hasMessageContaining("Show.sponsor");
     }
 
     private static String side(String diff, String sign) {

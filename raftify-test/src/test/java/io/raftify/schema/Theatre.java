@@ -2,6 +2,7 @@ package io.raftify.schema;
 
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedState;
+import io.raftify.replication.StoredMap;
 import java.util.Map;
 import java.util.TreeMap;
 import org.springframework.stereotype.Component;
@@ -30,6 +31,14 @@ class Theatre {
 
     @ReplicatedState
     private final Map<String, Integer> visits = new TreeMap<>();
+
+    @ReplicatedState
+    private final StoredMap<Integer, String> holds = StoredMap.create();
+
+    @ReplicatedCommand("theatre.hold")
+    public void hold(int seat, String buyer) {
+        holds.put(seat, buyer);
+    }
 
     @ReplicatedCommand("theatre.sell")
     public void sell(int seat, String buyer) {

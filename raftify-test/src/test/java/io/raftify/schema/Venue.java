@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
 /** {@link Theatre} after all the changes. */
-@Component("theatre")
+@Component
+@Formerly("theatre")
 class Venue {
 
     record Buyer(String name, @Nullable String email) {}

@@ -194,7 +194,7 @@ public final class ClusterCompaction {
                 result.completeExceptionally(new CompactionFailedException(
                         "Compaction is incomplete, so removed data may remain on " + failed.keySet() + ". "
                                 + list(failed) + (done.isEmpty() ? "" : " It has finished on " + done + ".")
-                                + " Fix the cause or remove the member, then compact again.",
+                                + " Fix the cause, then compact again.",
                         failed));
             } else {
                 result.complete(new CompactionReport(
