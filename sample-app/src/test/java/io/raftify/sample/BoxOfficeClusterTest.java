@@ -84,8 +84,8 @@ class BoxOfficeClusterTest {
         shows.sell(4, 1, new ShowController.Order("b", "Grace"));
 
         SalesHistory history = cluster.follower().bean(SalesHistory.class);
-        assertThat(history.page(first - 1, 1)).containsExactly(new SalesHistory.Ticket(first, 4, 1, "Ada"));
-        assertThat(history.page(first, 10)).containsExactly(new SalesHistory.Ticket(first + 1, 4, 1, "Grace"));
+        assertThat(history.page(null, first - 1, 1)).containsExactly(new SalesHistory.Ticket(first, 4, 1, "Ada"));
+        assertThat(history.page(null, first, 10)).containsExactly(new SalesHistory.Ticket(first + 1, 4, 1, "Grace"));
     }
 
     @Test
