@@ -119,6 +119,13 @@ public final class CborFormat {
                 .build());
     }
 
+    /** Sets a final field only through a constructor, as preview 3 does. */
+    public CborFormat withoutFinalFields() {
+        return new CborFormat(mapper.rebuild()
+                .disable(MapperFeature.ALLOW_FINAL_FIELDS_AS_MUTATORS)
+                .build());
+    }
+
     /** The form that is only hashed: what is equal is written alike. For sets and maps that is so in any order, in all of them. */
     public CborFormat forEquality() {
         return new CborFormat(mapper.rebuild()

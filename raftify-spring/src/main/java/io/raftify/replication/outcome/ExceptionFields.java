@@ -33,6 +33,7 @@ public final class ExceptionFields {
     private static final int NEWER_TYPES_LEVEL = 3;
 
     private static final CborFormat FORMAT = new CborFormat();
+    private static final CborFormat WITHOUT_FINAL_FIELDS = FORMAT.withoutFinalFields();
     private static final Conversions CONVERSIONS = new Conversions(FORMAT);
 
     /** Asking what can be written costs more than writing it. */
@@ -71,7 +72,10 @@ public final class ExceptionFields {
             }
         }
         boolean newer = complete
-                && fields.values().stream().anyMatch(field -> isNewer(ResolvableType.forField(field), new HashSet<>()));
+                && fields.values().stream()
+                        .map(ResolvableType::forField)
+                        .anyMatch(each -> isNewer(each, new HashSet<>())
+                                || WITHOUT_FINAL_FIELDS.problemWith(each).isPresent());
         return new Own(complete ? fields : Map.of(), complete, newer);
     }
 
@@ -83,16 +87,20 @@ public final class ExceptionFields {
         if (raw.isArray()) {
             return isNewer(type.getComponentType(), seen);
         }
-        boolean hasFields = !raw.isEnum() && !raw.getName().startsWith("java.") && seen.add(type.toString());
-        return Stream.of(type.getGenerics()).anyMatch(each -> isNewer(each, seen))
-                || (hasFields
+        // The type argument of any other class matters only if a field has it.
+        boolean ofJdk = raw.getName().startsWith("java.");
+        return Stream.of(type.getGenerics())
+                        .anyMatch(each -> ofJdk ? isNewer(each, seen) : each.getType() instanceof WildcardType)
+                || (!ofJdk
+                        && !raw.isEnum()
+                        && seen.add(type.toString())
                         && WrittenField.all(type).stream()
                                 .anyMatch(each ->
                                         !Modifier.isTransient(each.field().getModifiers())
                                                 && isNewer(each.type(), seen)));
     }
 
-    /** Preview 3 writes no fields of an exception that holds a sealed type, a wildcard or a Kotlin pair, and all members must keep the same outcome. */
+    /** Preview 3 writes no fields of an exception that holds a type it cannot serialize, such as a sealed one, and all members must keep the same outcome. */
     static boolean areWrittenAt(Class<?> type, int formatLevel) {
         return formatLevel >= NEWER_TYPES_LEVEL || !OF.get(type).newer();
     }

@@ -53,6 +53,23 @@ class ExceptionTests {
         assertThat(BusinessExceptions.write(exception(2), 2).fieldsMap).containsOnlyKeys("names", "message")
     }
 
+    data class Id<T>(val number: Long)
+
+    class Unpaid(val payment: Id<Payment>) : Exception()
+
+    class Basket {
+        val seats = mutableListOf(1)
+    }
+
+    class Expired(val basket: Basket) : Exception()
+
+    @Test
+    fun `below format level 3, fields are written exactly if preview 3 writes them`() {
+        assertThat(BusinessExceptions.write(Unpaid(Id(1)), 2).fieldsMap).containsOnlyKeys("payment")
+        assertThat(BusinessExceptions.write(Expired(Basket()), 2).fieldsMap).isEmpty()
+        assertThat(BusinessExceptions.write(Expired(Basket()), 3).fieldsMap).containsOnlyKeys("basket")
+    }
+
     private fun propertiesOf(thrown: Throwable): Any? = when (thrown) {
         is TooMany -> thrown.asked to thrown.left
         is Between -> thrown.seats to thrown.colors
