@@ -5,6 +5,7 @@ import io.raftify.replication.kotlin.KotlinTypes.Parameter;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -69,6 +70,17 @@ public final class KotlinInitializer {
         return all.dependencies;
     }
 
+    /** Whether all that the constructor without parameters runs is known to be the same on every member. */
+    public static boolean hasDeterministicConstructor(Class<?> type) {
+        InitializerCode all = new InitializerCode(type);
+        all.add(List.of(new MethodInsnNode(Opcodes.INVOKESPECIAL, Type.getInternalName(type), CONSTRUCTOR, "()V")));
+        try {
+            return all.nondeterminism() == null;
+        } catch (UnknownReachException unknown) {
+            return false;
+        }
+    }
+
     /** Whether the class file marks the field as never null, as Kotlin does for a property that is not private. */
     public static boolean isMarkedNotNull(Field field) {
         Class<?> owner = field.getDeclaringClass();
@@ -120,6 +132,9 @@ public final class KotlinInitializer {
                 assignments++;
                 expression = statement.subList(1, statement.size() - 1);
             }
+            if (callsSetter(owner, body, field.getName(), new HashSet<>())) {
+                dependencies.add(THIS);
+            }
         }
         assigned = assignments > 0;
         boolean plain = assignments == 1;
@@ -134,6 +149,22 @@ public final class KotlinInitializer {
         }
         dependencies.remove(field.getName());
         constant = plain && expression.size() == 1 ? literal(expression.get(0)) : null;
+    }
+
+    /** Whether the code calls a function of the class that sets the property, directly or through others. */
+    private boolean callsSetter(Class<?> owner, List<AbstractInsnNode> body, String field, Set<MethodNode> seen) {
+        String name = Type.getInternalName(owner);
+        return code.classOf(name).methods.stream()
+                .filter(method -> !method.name.equals(CONSTRUCTOR)
+                        && body.stream()
+                                .anyMatch(each -> each instanceof MethodInsnNode call
+                                        && call.owner.equals(name)
+                                        && (call.name + call.desc).equals(method.name + method.desc))
+                        && seen.add(method))
+                .map(InitializerCode::instructions)
+                .anyMatch(called ->
+                        !InitializerCode.assignments(called, name, field).isEmpty()
+                                || callsSetter(owner, called, field, seen));
     }
 
     /** A subclass may pass a value of its own, or a parameter with a default of its own. */

@@ -49,6 +49,7 @@ public final class MissingProperties {
     private final boolean inHeap;
     private final Map<Field, Boolean> rejectsNull = new ConcurrentHashMap<>();
     private final Map<Field, KotlinInitializer> initializers = new ConcurrentHashMap<>();
+    private final Map<Field, Boolean> leftToConstructor = new ConcurrentHashMap<>();
     private final SingletonSupplier<Optional<List<Parameter>>> primary;
     private final SingletonSupplier<Optional<String>> usedMutable;
 
@@ -63,13 +64,22 @@ public final class MissingProperties {
         this.inHeap = inHeap;
         this.primary = SingletonSupplier.of(() -> Optional.ofNullable(KotlinTypes.primaryConstructorOf(type))
                 .filter(all -> all.stream().allMatch(each -> each.hasDefault() || names.contains(each.name()))));
-        this.usedMutable = SingletonSupplier.of(() -> KotlinInitializer.usedByConstructor(type).stream()
+        this.usedMutable = SingletonSupplier.of(this::findUsedMutable);
+    }
+
+    /** Stored objects reach the constructor only as arguments, and each function that it calls on itself can reach all of them. */
+    private Optional<String> findUsedMutable() {
+        Set<String> used = KotlinInitializer.usedByConstructor(type);
+        return primary.obtain().orElse(List.of()).stream()
+                .map(Parameter::name)
+                .filter(name -> used.contains(name) || used.contains(KotlinInitializer.THIS))
                 .filter(name -> inHeap && names.contains(name) && holdsMutable(fields.get(names.indexOf(name))))
-                .findFirst());
+                .findFirst();
     }
 
     /**
-     * Replaces the missing values of Kotlin properties. Those of a Java superclass stay {@link #MISSING}.
+     * Replaces the missing values of Kotlin properties. Those of a Java superclass stay {@link #MISSING}, as do those
+     * that the class's constructor without parameters sets.
      *
      * @throws UnfitValueException if a property has no default, or one that may differ between members
      */
@@ -79,6 +89,10 @@ public final class MissingProperties {
             Field field = fields.get(i);
             if ((values[i] == MISSING && KotlinTypes.isKotlin(field.getDeclaringClass()))
                     || (values[i] == null && rejectsNull.computeIfAbsent(field, MissingProperties::isNonNull))) {
+                if (leftToConstructor.computeIfAbsent(field, this::isLeftToConstructor)) {
+                    values[i] = MISSING;
+                    continue;
+                }
                 values[i] = withoutConstructor(field);
                 if (values[i] == MISSING) {
                     computed = computed != null ? computed : new BitSet();
@@ -98,6 +112,14 @@ public final class MissingProperties {
         }
         Property property = KotlinTypes.propertyOf(field);
         return property != null && !property.acceptsNull();
+    }
+
+    /** Such a constructor gives each object the same first value, unless that may refer to a mutable object that is then replaced. */
+    private boolean isLeftToConstructor(Field field) {
+        return primary.obtain().filter(List::isEmpty).isPresent()
+                && KotlinInitializer.hasDeterministicConstructor(type)
+                && KotlinInitializer.of(type, field).dependencies().stream()
+                        .noneMatch(name -> names.contains(name) && holdsMutable(fields.get(names.indexOf(name))));
     }
 
     /** The default, or {@link #MISSING} if the constructor has to compute it. */
@@ -137,9 +159,11 @@ public final class MissingProperties {
             throw unfit(field, "its default cannot be checked, because " + unknown.getMessage() + "; " + USE_CONSTANT);
         }
         Property property = KotlinTypes.propertyOf(field);
-        if (initializer.isRequired()
-                && field.getType() != Optional.class
-                && (property == null || !property.nullable())) {
+        // A primitive is zero, as in Java and in preview 3.
+        boolean hasEmptyValue = field.getType() == Optional.class
+                || (property != null
+                        && (property.nullable() || (field.getType().isPrimitive() && property.valueClass() == null)));
+        if (initializer.isRequired() && !hasEmptyValue) {
             throw unfit(
                     field,
                     "has no default; give it one, make it nullable, or, if it was renamed, mark it @Formerly with its"

@@ -90,7 +90,33 @@ class AddedPropertyTests {
 
     data class Required(val cents: Long, val currency: String)
 
-    data class RequiredNumber(val cents: Long, val retries: Int)
+    data class RequiredUnsigned(val cents: Long, val retries: UInt)
+
+    class SetInFunction(val cents: Long) {
+        var lot = 0
+
+        init {
+            reset()
+        }
+
+        private fun reset() = draw()
+
+        private fun draw() {
+            lot = 5
+        }
+    }
+
+    class RandomInFunction {
+        var lot = 0
+
+        init {
+            draw()
+        }
+
+        private fun draw() {
+            lot = Random.nextInt()
+        }
+    }
 
     data class RandomId(val cents: Long = 0, val key: UUID = UUID.randomUUID())
 
@@ -122,7 +148,9 @@ class AddedPropertyTests {
     fun `a property without a usable default is rejected by name`() {
         mapOf(
             Required::class to "Required.currency has no stored value, and has no default",
-            RequiredNumber::class to "RequiredNumber.retries has no stored value, and has no default",
+            RequiredUnsigned::class to "RequiredUnsigned.retries has no stored value, and has no default",
+            SetInFunction::class to "SetInFunction.lot has no stored value, and its default depends on 'this'",
+            RandomInFunction::class to "RandomInFunction.lot has no stored value, and its default depends on 'this'",
             RandomId::class to "RandomId.key has no stored value, and its default is not deterministic",
             RandomNumber::class to "RandomNumber.lot has no stored value, and its default is not deterministic",
             Stamped::class to "because it uses Instant.now()",
@@ -188,6 +216,99 @@ class AddedPropertyTests {
 
         assertThat(restored.describe().joinToString())
             .isEqualTo("2, plain, large, [50, 50], none, 7, x, 5000000000, 4294967295, 1, 100/large, false")
+    }
+
+    data class Retried(val cents: Long, val id: UUID, val note: String?, val retries: Int, val open: Boolean)
+
+    open class RetriedOrders : Orders<Retried>()
+
+    @Test
+    fun `a primitive without a default is zero, as in preview 3`() {
+        val expected = Retried(100, order.id, null, 0, false)
+
+        assertThat(convert(order, Retried::class.java)).isEqualTo(expected)
+        assertThat(restored(RetriedOrders::class.java)).isEqualTo(expected)
+    }
+
+    class Account {
+        var cents = 10L
+        var id = UUID(0, 0)
+        var note: String? = null
+        var limit = cents * 2
+        val history = mutableListOf<String>()
+        val tags = mutableSetOf("new")
+        var lot = 0
+        lateinit var owner: String
+
+        init {
+            history += "created"
+            reset()
+        }
+
+        private fun reset() {
+            lot = 5
+            owner = "nobody"
+        }
+    }
+
+    open class Accounts : Orders<Account>()
+
+    @Test
+    fun `a constructor without parameters sets the added properties, as in preview 3`() {
+        for (account in listOf(convert(order, Account::class.java), restored(Accounts::class.java))) {
+            assertThat(account.run { listOf(cents, id, limit, history, tags, lot, owner) })
+                .containsExactly(100L, order.id, 20L, listOf("created"), setOf("new"), 5, "nobody")
+        }
+    }
+
+    class Logged {
+        var cents = 0L
+        var note: String? = null
+        val id: UUID = UUID.randomUUID()
+        val history = mutableListOf<String>()
+
+        init {
+            history += "created"
+        }
+    }
+
+    open class LoggedOrders : Orders<Logged>()
+
+    @Test
+    fun `a constructor may change a collection that it has created itself`() {
+        assertThat(restored(LoggedOrders::class.java).run { listOf(id, history) }).containsExactly(order.id, listOf("created"))
+    }
+
+    class Journal(val lines: MutableList<String>)
+
+    class LaterJournal(val lines: MutableList<String>, val tags: Set<String> = setOf("old")) {
+        init {
+            begin()
+        }
+
+        private fun begin() {
+            lines += "begun"
+        }
+    }
+
+    open class Journals : Orders<Journal>()
+
+    open class LaterJournals : Orders<LaterJournal>()
+
+    @Test
+    fun `a constructor whose functions can change a stored collection is not run again`() {
+        val snapshot = running(Journals::class.java) {
+            bean.add(Journal(mutableListOf("begun")))
+            node.writeSnapshot()
+        }
+
+        assertThat(running(LaterJournals::class.java) { listOfNotNull(catchThrowable { node.restore(snapshot) }?.messages()) })
+            .anyMatch { "may change 'lines'" in it }
+    }
+
+    private fun <T : Any> restored(type: Class<out Orders<T>>): T = running(type) {
+        node.restore(snapshot())
+        bean.first()
     }
 
     data class Noted(val cents: Long, val note: String = "none")
