@@ -8,6 +8,6 @@ sealed interface Purchase {
 
     record Sold(Sale sale) implements Purchase {}
 
-    /** @param held how many seats are only held, and may become free again */
+    /** No seat is free, but those that are only {@code held} may become free again. */
     record SoldOut(int held) implements Purchase {}
 }
