@@ -121,7 +121,7 @@ enum Cause {
     LAZY("caches replicated state in a lazy property (%s): each member keeps the value of its own first use. Replace "
             + "'by lazy' with a getter."),
     DEFAULT_ARGUMENT(
-            "reads a property in a default argument (%s): callers evaluate it on the proxy, where the property is "
+            "reads a private property (%s): callers evaluate a default argument on the proxy, where the property is "
                     + "null or zero. Use null as the default, and read the property in the function."),
     LEAK("hands out 'this' (%s): commands called on it go past the proxy and stay local. Hand out the proxy "
             + "instead: inject ObjectProvider of the bean's type and call getObject().");

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
 import org.objectweb.asm.tree.FieldInsnNode;
+import org.objectweb.asm.tree.FieldNode;
 import org.objectweb.asm.tree.analysis.SourceValue;
 
 /** The mistakes that only Kotlin code can make. */
@@ -37,7 +38,9 @@ final class KotlinRule {
             return;
         }
         if (site instanceof Call call) {
-            if (call.is(WAIT)) {
+            if (call.code().isOwn() && call.code().name().equals(call.name() + KotlinCode.DEFAULTS)) {
+                checkDefaults(call);
+            } else if (call.is(WAIT)) {
                 refuseWait(call);
             } else if (call.is(LAZY)) {
                 checkLazy(call);
@@ -46,8 +49,6 @@ final class KotlinRule {
                     && generators(call).anyMatch(this::outlivesTheCommand)) {
                 report.find(Set.of(Kind.COMMAND), Cause.KOTLIN_RANDOM, call, call.describe());
             }
-        } else if (site.opcode() == Opcodes.GETFIELD) {
-            checkDefault(site);
         }
     }
 
@@ -114,19 +115,44 @@ final class KotlinRule {
     }
 
     /** A caller evaluates default arguments on the proxy, whose own fields are empty. */
-    private void checkDefault(Site site) {
-        Code code = site.code();
-        FieldInsnNode instruction = (FieldInsnNode) site.instruction();
-        if (code.isOwn()
-                && code.name().endsWith(KotlinCode.DEFAULTS)
-                && program.classes().isOwn(instruction.owner)) {
-            boolean replicated = code.calls()
-                    .filter(call -> code.name().equals(call.name() + KotlinCode.DEFAULTS))
-                    .map(call -> program.run(call.name() + call.descriptor()))
-                    .anyMatch(function -> function != null && program.classes().mark(function) != null);
-            if (replicated) {
-                report.add(Cause.DEFAULT_ARGUMENT, site, instruction.name);
+    private void checkDefaults(Call withDefaults) {
+        Code function = program.run(withDefaults.name() + withDefaults.descriptor());
+        if (function == null || program.classes().mark(function) == null) {
+            return;
+        }
+        Deque<Code> open = new ArrayDeque<>(Set.of(withDefaults.code()));
+        Set<Code> visited = new HashSet<>();
+        for (Code code = open.poll(); code != null; code = open.poll()) {
+            if (visited.add(code)) {
+                code.sites().forEach(site -> checkReadOnProxy(function, site));
+                // The proxy passes all other calls on to the bean.
+                code.calls()
+                        .filter(call -> program.classes().isOwn(call.owner()))
+                        .flatMap(call -> Stream.ofNullable(program.find(call.owner(), call.name() + call.descriptor())))
+                        .filter(target -> target.isOwn()
+                                && target.is(Opcodes.ACC_PRIVATE | Opcodes.ACC_FINAL | Opcodes.ACC_STATIC))
+                        .forEach(open::add);
             }
+        }
+    }
+
+    private void checkReadOnProxy(Code function, Site site) {
+        if (site.opcode() != Opcodes.GETFIELD
+                || !(site.instruction() instanceof FieldInsnNode read)
+                || !program.classes().isOwn(read.owner)) {
+            return;
+        }
+        FieldNode field = program.classes().field(read);
+        if (field != null && BeanClasses.isState(field)) {
+            report.refuse(
+                    function,
+                    site,
+                    "a default argument of " + function.name() + " reads the replicated property '" + read.name + "' ("
+                            + site.place() + "), but callers evaluate it on the bean's proxy, where the property is"
+                            + " always null or zero.",
+                    "Make the parameter nullable with the default null, and read the property in the function's body.");
+        } else {
+            report.add(Cause.DEFAULT_ARGUMENT, site, read.name);
         }
     }
 }

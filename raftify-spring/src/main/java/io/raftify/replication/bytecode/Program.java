@@ -134,7 +134,7 @@ final class Program {
         return find(Type.getInternalName(classes.bean()), signature);
     }
 
-    private @Nullable Code find(@Nullable String owner, String signature) {
+    @Nullable Code find(@Nullable String owner, String signature) {
         ClassNode type = classes.find(owner);
         return type == null
                 ? null

@@ -46,6 +46,10 @@ final class Report {
         Code code = entry.code();
         String problem =
                 code.describe() + what + entry.through(site.code()) + " (" + site.place() + "), " + consequence;
+        refuse(code, site, problem, remedy);
+    }
+
+    void refuse(Code code, Site site, String problem, String remedy) {
         refusals.add(new Refusal(program.classes().method(code), site.place(), problem, remedy));
     }
 

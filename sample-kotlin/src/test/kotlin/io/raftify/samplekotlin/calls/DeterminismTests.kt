@@ -145,7 +145,7 @@ class DeterminismTests {
         }
 
         @ReplicatedCommand("default")
-        fun withDefault(amount: Int = numbers.size) = amount // found: default
+        fun withDefault(amount: Int = cache.size) = amount // found: default
 
         @ReplicatedQuery
         fun extend() = seats.forEach { it.taken = true } // found: outside a command

@@ -63,6 +63,17 @@ class StartupCheckTests {
         @ReplicatedCommand("addLater")
         suspend fun addLater(number: Int) = list.add(number)
 
+        @ReplicatedCommand("put")
+        suspend fun put(key: Int = list.size) = list.add(key) // refused: reads the replicated property 'list'
+
+        @ReplicatedQuery
+        fun find(key: String = lastKey()) = map[key]
+
+        private fun lastKey() = map.keys.last() // refused: reads the replicated property 'map'
+
+        @ReplicatedQuery
+        fun at(index: Int = size - 1) = list[index]
+
         fun direct() = add(1) // refused: on 'this'
 
         fun inInlineLambda() = listOf(1).forEach { add(it) } // refused: on 'this'
