@@ -4,6 +4,7 @@ import io.raftify.replication.CommandCodec;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.encoding.ArgumentBounds;
 import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.Defaults;
 import io.raftify.replication.encoding.Redacted;
 import io.raftify.replication.encoding.SameValue;
 import io.raftify.replication.encoding.UnfitValueException;
@@ -35,6 +36,8 @@ public final class CborCommandCodec implements CommandCodec {
 
     /** Built once per type: finding writer and reader costs more than using them. */
     private final Map<Type, Values> values = new ConcurrentHashMap<>();
+
+    private final Map<Type, Defaults> defaults = new ConcurrentHashMap<>();
 
     public CborCommandCodec(CborFormat format) {
         this.format = format;
@@ -172,7 +175,9 @@ public final class CborCommandCodec implements CommandCodec {
             Object value = strict.reader(ResolvableType.forType(type)).readValue(payload);
             if (SameValue.holds(
                     format.readTree(payload),
-                    format.readTree(values(type).writer().writeValueAsBytes(value)))) {
+                    format.readTree(values(type).writer().writeValueAsBytes(value)),
+                    defaults.computeIfAbsent(type, each -> new Defaults(ResolvableType.forType(each)))
+                            ::hasKotlinDefault)) {
                 return value;
             }
         } catch (RuntimeException failure) {

@@ -1,7 +1,9 @@
 package io.raftify.replication.encoding;
 
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import tools.jackson.databind.JsonNode;
 
 /** Whether a value that one type wrote has come whole into another type, by what that one writes of it. */
@@ -17,12 +19,17 @@ public final class SameValue {
      * @param read what the reader's type writes of what it read
      */
     public static boolean holds(JsonNode came, JsonNode read) {
+        return holds(came, read, (siblings, name) -> false);
+    }
+
+    /** @param hasDefault whether a field that was not found may have another value than null, given its object's fields */
+    public static boolean holds(JsonNode came, JsonNode read, BiPredicate<Collection<String>, String> hasDefault) {
         if (came.isObject() && read.isObject()) {
-            return holdsFields(came, read);
+            return holdsFields(came, read, hasDefault);
         }
         if (came.isArray() && read.isArray()) {
             for (int i = 0; i < came.size() && came.size() == read.size(); i++) {
-                if (!holds(came.get(i), read.get(i))) {
+                if (!holds(came.get(i), read.get(i), hasDefault)) {
                     return false;
                 }
             }
@@ -31,16 +38,17 @@ public final class SameValue {
         return came.isNumber() && read.isNumber() ? SameScalar.sameNumber(came, read) : came.equals(read);
     }
 
-    private static boolean holdsFields(JsonNode came, JsonNode read) {
+    private static boolean holdsFields(
+            JsonNode came, JsonNode read, BiPredicate<Collection<String>, String> hasDefault) {
         boolean missing = false;
         for (String name : read.propertyNames()) {
             JsonNode there = came.get(name);
             if (there == null) {
                 missing = true;
-                if (!read.get(name).isNull()) {
+                if (!read.get(name).isNull() && !hasDefault.test(read.propertyNames(), name)) {
                     return false;
                 }
-            } else if (!holds(there, read.get(name))) {
+            } else if (!holds(there, read.get(name), hasDefault)) {
                 return false;
             }
         }

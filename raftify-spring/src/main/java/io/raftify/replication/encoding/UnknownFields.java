@@ -19,11 +19,17 @@ import tools.jackson.databind.deser.DeserializationProblemHandler;
  */
 public final class UnknownFields implements AutoCloseable {
 
+    /** Follows the name of a field that held null. */
+    static final String NULL = "=null";
+
+    /** Follows the name of a field that held an empty container. */
+    static final String EMPTY = "=empty";
+
     private static final ThreadLocal<@Nullable UnknownFields> CURRENT = new ThreadLocal<>();
 
     private final @Nullable UnknownFields outer = CURRENT.get();
 
-    /** Whether each skipped field, as {@code Class.field}, held more than zero or false. */
+    /** Whether each skipped field, as {@code Class.field}, held more than zero, false, {@link #NULL} or {@link #EMPTY}. */
     private final Map<String, Boolean> skipped = new HashMap<>();
 
     private UnknownFields() {}
@@ -43,11 +49,21 @@ public final class UnknownFields implements AutoCloseable {
         }
     }
 
+    /** Reports a skipped field that held null or an empty container. */
+    public static void skippedEmpty(Class<?> owner, String field, boolean isNull) {
+        UnknownFields current = CURRENT.get();
+        if (current != null) {
+            current.skipped.put(owner.getSimpleName() + "." + field + (isNull ? NULL : EMPTY), false);
+        }
+    }
+
     /** Skips and reports the value at the parser's current token. */
     public static void skip(Class<?> owner, String field, JsonParser value) {
         UnknownFields current = CURRENT.get();
         JsonToken token = value.currentToken();
-        if (current != null && token != JsonToken.VALUE_NULL) {
+        if (token == JsonToken.VALUE_NULL) {
+            skippedEmpty(owner, field, true);
+        } else if (current != null) {
             boolean zero = token == JsonToken.VALUE_FALSE || (token.isNumeric() && value.getDoubleValue() == 0);
             current.skipped.merge(owner.getSimpleName() + "." + field, !zero, Boolean::logicalOr);
         }
@@ -68,7 +84,11 @@ public final class UnknownFields implements AutoCloseable {
     }
 
     public boolean isEmpty() {
-        return skipped.isEmpty();
+        return skipped.keySet().stream().allMatch(UnknownFields::isEmptyValue);
+    }
+
+    private static boolean isEmptyValue(String name) {
+        return name.endsWith(NULL) || name.endsWith(EMPTY);
     }
 
     /**
@@ -78,10 +98,23 @@ public final class UnknownFields implements AutoCloseable {
      */
     public SortedSet<String> lost(Predicate<String> zeroIsData) {
         return skipped.entrySet().stream()
+                .filter(each -> !isEmptyValue(each.getKey()))
                 .filter(each -> each.getValue()
                         || zeroIsData.test(each.getKey().substring(each.getKey().indexOf('.') + 1)))
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /**
+     * Also the fields whose empty value would come back as a default.
+     *
+     * @param replaced whether the writer has listed this value among its {@link Defaults#replacedValues}
+     */
+    public SortedSet<String> lost(Predicate<String> zeroIsData, Predicate<String> replaced) {
+        return skipped.keySet().stream()
+                .filter(replaced)
+                .map(name -> name.replace(NULL, "").replace(EMPTY, ""))
+                .collect(Collectors.toCollection(() -> lost(zeroIsData)));
     }
 
     @Override

@@ -3,6 +3,8 @@ package io.raftify.replication.outcome;
 import com.google.protobuf.ByteString;
 import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.encoding.Conversions;
+import io.raftify.replication.encoding.Defaults;
+import io.raftify.replication.encoding.MissingProperties;
 import io.raftify.replication.encoding.SealedTypes;
 import io.raftify.replication.encoding.ValueChecks;
 import io.raftify.replication.encoding.WrittenField;
@@ -13,12 +15,14 @@ import java.lang.reflect.Modifier;
 import java.lang.reflect.WildcardType;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
+import org.springframework.util.ReflectionUtils;
 import sun.reflect.ReflectionFactory;
 
 /**
@@ -152,12 +156,50 @@ public final class ExceptionFields {
         }
         for (Field field : own.fields().values()) {
             ByteString value = written.get(field.getName());
-            if (value == null || !put(created, field, value)) {
+            if (value != null && !put(created, field, value)) {
                 return null;
             }
         }
+        if (!written.keySet().containsAll(own.fields().keySet()) && !putDefaults(created, own, written.keySet())) {
+            return null;
+        }
         boolean equal = Objects.equals(Breakdown.message(created), message) && Breakdown.cause(created) == cause;
         return equal ? created : null;
+    }
+
+    /** Sets the Kotlin properties that were added since the exception was written; false if that would be a guess. */
+    private static boolean putDefaults(Exception into, Own own, Set<String> written) {
+        // Without any field, they may have been unwritable; an unknown one may have been renamed.
+        if (written.isEmpty() || !own.fields().keySet().containsAll(written)) {
+            return false;
+        }
+        Class<?> type = into.getClass();
+        List<Field> fields = List.copyOf(own.fields().values());
+        @Nullable Object[] values = new Object[fields.size()];
+        try {
+            for (int i = 0; i < values.length; i++) {
+                Field field = fields.get(i);
+                values[i] = written.contains(field.getName()) ? field.get(into) : MissingProperties.MISSING;
+                if (values[i] == MissingProperties.MISSING
+                        && (!KotlinTypes.isKotlin(field.getDeclaringClass())
+                                || (field.getType().isPrimitive() && !Defaults.hasKotlinDefault(type, field)))) {
+                    return false;
+                }
+            }
+            new MissingProperties(type, fields, false).complete(values);
+            for (int i = 0; i < values.length; i++) {
+                Field field = fields.get(i);
+                field.set(
+                        into,
+                        values[i] != MissingProperties.MISSING
+                                ? values[i]
+                                : field.get(ReflectionUtils.accessibleConstructor(type)
+                                        .newInstance()));
+            }
+            return true;
+        } catch (ReflectiveOperationException | RuntimeException noUsableDefault) {
+            return false;
+        }
     }
 
     private static @Nullable Exception singleton(Class<? extends Exception> type) {
