@@ -450,6 +450,8 @@ public final class GraphReader {
             UnknownFields.skipped(owner.now().raw(), owner.names[field]);
         } else if (token != JsonToken.VALUE_NULL && !empties.containsKey(in.getIntValue())) {
             UnknownFields.skipped(owner.now().raw(), owner.names[field]);
+        } else {
+            UnknownFields.skippedEmpty(owner.now().raw(), owner.names[field], token == JsonToken.VALUE_NULL);
         }
         if (owner.hasNewFields) {
             // Possibly a rename: the new field's initial value would replace even an empty value.

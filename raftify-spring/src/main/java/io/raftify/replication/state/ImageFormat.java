@@ -87,6 +87,9 @@ final class ImageFormat {
         /** Among the former names, marks a field that had its initial value. No field has this name, so older readers ignore it. */
         static final String INITIAL = "<initial>";
 
+        /** Likewise, followed by an empty value within the field that would come back as a default if it were dropped. */
+        static final String REPLACED = "<replaced>";
+
         /** Likewise, followed by the field's {@link KeyOrders} in hexadecimal. */
         static final String KEY_ORDERS = "<key-orders>";
     }

@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -234,6 +235,18 @@ final class ImagePlan {
     /** Whether a field of this name, within some value, was written as a type that can be null. */
     boolean wasNullable(String field) {
         return entries.stream().anyMatch(entry -> entry.schema().contains(field + ": java."));
+    }
+
+    /** Whether the writer would replace this empty value with a default. A class that it did not have may have been renamed. */
+    boolean isReplaced(String value) {
+        int dot = value.indexOf('.');
+        Pattern name = Pattern.compile("(^|[ <.$])" + Pattern.quote(value.substring(0, dot)) + "[<{]");
+        boolean known =
+                entries.stream().anyMatch(entry -> name.matcher(entry.schema()).find());
+        return entries.stream()
+                .flatMap(entry -> entry.formerly().stream())
+                .filter(marker -> marker.startsWith(Entry.REPLACED))
+                .anyMatch(marker -> marker.endsWith(known ? Entry.REPLACED + value : value.substring(dot)));
     }
 
     int size() {

@@ -78,7 +78,7 @@ final class ImageReader implements GraphReader.Roots {
                 others.add(0, () -> state.reordered(true));
             }
             unclaimed.addAll(plan.unclaimed());
-            unknown.lost(plan::wasNullable)
+            unknown.lost(plan::wasNullable, plan::isReplaced)
                     .forEach(name -> unclaimed.add(new UnclaimedData(UnclaimedData.Kind.VALUE_FIELD, name)));
         }
     }

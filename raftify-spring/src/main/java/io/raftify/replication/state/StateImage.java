@@ -3,6 +3,7 @@ package io.raftify.replication.state;
 import io.raftify.node.StateSnapshot;
 import io.raftify.node.StateTables;
 import io.raftify.node.StoredSnapshot;
+import io.raftify.replication.encoding.Defaults;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.ValueChecks;
 import io.raftify.replication.graph.Capture;
@@ -88,6 +89,9 @@ public final class StateImage {
         for (BeanState bean : state.beans()) {
             for (StateField field : bean.fields()) {
                 List<String> formerly = new ArrayList<>(field.formerly());
+                if (!own.isEmpty()) {
+                    Defaults.replacedValues(field.type()).forEach(value -> formerly.add(Entry.REPLACED + value));
+                }
                 // Only snapshots have library parts; a copy for a rollback never meets another version.
                 if (!own.isEmpty() && field.hasInitialValue(graph.sizeOf(root))) {
                     formerly.add(Entry.INITIAL);
