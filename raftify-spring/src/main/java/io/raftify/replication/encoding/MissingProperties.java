@@ -1,5 +1,6 @@
 package io.raftify.replication.encoding;
 
+import io.raftify.replication.bytecode.InitialValue;
 import io.raftify.replication.bytecode.KotlinInitializer;
 import io.raftify.replication.bytecode.UnknownReachException;
 import io.raftify.replication.kotlin.KotlinTypes;
@@ -50,6 +51,7 @@ public final class MissingProperties {
     private final Map<Field, Boolean> rejectsNull = new ConcurrentHashMap<>();
     private final Map<Field, KotlinInitializer> initializers = new ConcurrentHashMap<>();
     private final Map<Field, Boolean> leftToConstructor = new ConcurrentHashMap<>();
+    private final Map<Field, Boolean> startsEmpty = new ConcurrentHashMap<>();
     private final SingletonSupplier<Optional<List<Parameter>>> primary;
     private final SingletonSupplier<Optional<String>> usedMutable;
 
@@ -116,7 +118,10 @@ public final class MissingProperties {
 
     /** Such a constructor gives each object the same first value, unless that may refer to a mutable object that is then replaced. */
     private boolean isLeftToConstructor(Field field) {
-        return primary.obtain().filter(List::isEmpty).isPresent()
+        boolean hasNoParameters = KotlinDetector.isKotlinReflectPresent()
+                ? primary.obtain().filter(List::isEmpty).isPresent()
+                : Stream.of(type.getDeclaredConstructors()).allMatch(each -> each.getParameterCount() == 0);
+        return hasNoParameters
                 && KotlinInitializer.hasDeterministicConstructor(type)
                 && KotlinInitializer.of(type, field).dependencies().stream()
                         .noneMatch(name -> names.contains(name) && holdsMutable(fields.get(names.indexOf(name))));
@@ -124,6 +129,13 @@ public final class MissingProperties {
 
     /** The default, or {@link #MISSING} if the constructor has to compute it. */
     private @Nullable Object withoutConstructor(Field field) {
+        if (!KotlinDetector.isKotlinReflectPresent()) {
+            if (startsEmpty.computeIfAbsent(
+                    field, each -> InitialValue.of(type, each) == InitialValue.NOTHING && !isNonNull(each))) {
+                return nothing(field);
+            }
+            throw unfit(field, "its default cannot be found; " + KotlinTypes.ADD_REFLECT);
+        }
         KotlinInitializer initializer = initializers.computeIfAbsent(field, this::checkedInitializer);
         if (initializer.isRequired() || !initializer.isAssigned()) {
             return nothing(field);
@@ -147,9 +159,6 @@ public final class MissingProperties {
     }
 
     private KotlinInitializer checkedInitializer(Field field) {
-        if (!KotlinDetector.isKotlinReflectPresent()) {
-            throw unfit(field, "its default cannot be found; " + KotlinTypes.ADD_REFLECT);
-        }
         KotlinInitializer initializer;
         String nondeterminism;
         try {
