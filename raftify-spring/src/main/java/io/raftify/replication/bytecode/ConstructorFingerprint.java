@@ -47,11 +47,16 @@ public final class ConstructorFingerprint {
 
     /** The fingerprint, which ignores line numbers and methods that no constructor reaches. */
     public static long of(Class<?> type) {
-        return new ConstructorFingerprint(type).compute();
+        return new ConstructorFingerprint(type).compute(CONSTRUCTOR);
     }
 
-    private long compute() {
-        reach(Type.getInternalName(type), method -> method.name.equals(CONSTRUCTOR));
+    /** The same for the {@code init} blocks of a Kotlin value class. */
+    public static long ofValueClass(Class<?> type) {
+        return new ConstructorFingerprint(type).compute("constructor-impl");
+    }
+
+    private long compute(String constructor) {
+        reach(Type.getInternalName(type), method -> method.name.equals(constructor));
         for (MethodNode method = pending.poll(); method != null; method = pending.poll()) {
             ClassWriter alone = new ClassWriter(0);
             alone.visit(Opcodes.V17, 0, "Method", null, null, null);

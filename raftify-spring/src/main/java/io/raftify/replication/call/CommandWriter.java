@@ -107,6 +107,9 @@ public final class CommandWriter {
         admission.rejectedEntries().describe(method, command);
         CallerTrace.attach(command);
         command.setArgumentsForm(build.upcasters().form(method));
+        if (command.getCodec().equals(CborCommandCodec.ID)) {
+            command.setKotlinSchema(build.upcasters().kotlinSchema(method).text());
+        }
         command.setKeyOrders(build.keyOrders().recordedBy(method));
         scopes.describe(method, command, node);
         storedWrites.describe(method, command);

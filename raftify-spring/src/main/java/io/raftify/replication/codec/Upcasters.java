@@ -8,13 +8,17 @@ import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.encoding.Conversions;
 import io.raftify.replication.encoding.JavaNames;
+import io.raftify.replication.encoding.KotlinChanges;
+import io.raftify.replication.encoding.KotlinSchema;
 import io.raftify.replication.encoding.Redacted;
 import io.raftify.replication.encoding.SameValue;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.UnknownFields;
 import io.raftify.replication.encoding.WrittenForms;
+import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.wire.CommandEnvelope;
 import java.lang.reflect.Type;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +44,7 @@ public final class Upcasters {
     private final CborFormat format;
     private final Conversions conversions;
     private final Map<List<Type>, Long> forms = new ConcurrentHashMap<>();
+    private final Map<String, KotlinSchema> kotlinSchemas = new ConcurrentHashMap<>();
     private final Map<Type, Conversions.Target> targets = new ConcurrentHashMap<>();
 
     /** By command and the version from which they lead to the next. */
@@ -141,7 +146,7 @@ public final class Upcasters {
                 checkConversions(upcast, method, Conversions.Origin.in(() -> format.readTree(payload)));
                 return arguments;
             }
-            @Nullable Object[] arguments = codec.decodeCall(method, payload);
+            @Nullable Object[] arguments = decode(envelope, payload, method, codec);
             if (codec.id().equals(CborCommandCodec.ID)
                     && !envelope.getMigrated()
                     && envelope.getArgumentsForm() != form(method)) {
@@ -157,6 +162,44 @@ public final class Upcasters {
                             + (JavaNames.areUnknownIn(unreadable) ? "" : waysOut(method, version)),
                     unreadable);
         }
+    }
+
+    /** Rejects arguments that a changed Kotlin type would reinterpret. */
+    private @Nullable Object[] decode(
+            CommandEnvelope envelope, byte[] payload, ReplicatedMethod method, CommandCodec codec) {
+        String recorded = envelope.getKotlinSchema();
+        List<KotlinChanges.Change> changes =
+                recorded.isEmpty() ? List.of() : kotlinSchema(method).changesSince(recorded);
+        if (changes.isEmpty()) {
+            return codec.decodeCall(method, payload);
+        }
+        try (KotlinChanges unused = KotlinChanges.open(changes)) {
+            @Nullable Object[] arguments = codec.decodeCall(method, payload);
+            for (int i = 0; i < arguments.length; i++) {
+                KotlinChanges.check(label(method, i), arguments[i]);
+            }
+            return arguments;
+        }
+    }
+
+    /** What Kotlin declares of a command's arguments beyond their {@link #form}. Only for the CBOR codec. */
+    public KotlinSchema kotlinSchema(ReplicatedMethod method) {
+        return kotlinSchemas.computeIfAbsent(method.command(), unused -> {
+            List<KotlinSchema.Root> roots = new ArrayList<>();
+            for (Type type : method.argumentTypes()) {
+                int at = roots.size();
+                int parameter = method.contextParameter() >= 0 && at >= method.contextParameter() ? at + 1 : at;
+                roots.add(new KotlinSchema.Root(
+                        label(method, at),
+                        ResolvableType.forType(type),
+                        KotlinTypes.parameterOf(method.method(), parameter)));
+            }
+            return new KotlinSchema(roots, false);
+        });
+    }
+
+    private static String label(ReplicatedMethod method, int argument) {
+        return "Argument " + (argument + 1) + " of " + method;
     }
 
     /** Stands for the types of a command's arguments in its entries. */

@@ -20,6 +20,7 @@ import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.SerializationConfig;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.cfg.ContextAttributes;
 import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.cfg.EnumFeature;
 import tools.jackson.databind.cfg.JsonNodeFeature;
@@ -93,6 +94,8 @@ public final class CborFormat {
                         .rebuild()
                         .addModule(new SimpleModule("raftify-absent").setDeserializerModifier(new AbsentPrimitives()))
                         .addModule(RecordChecks.module())
+                        .defaultAttributes(
+                                ContextAttributes.getEmpty().withSharedAttribute(ValueClassInits.class, true))
                         .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
                         .enable(EnumFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
                         .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
@@ -191,6 +194,7 @@ public final class CborFormat {
                 .addModule(Locales.storedForms())
                 .addModule(SealedValues.module())
                 .addModule(KotlinValues.module())
+                .addModule(ValueClassKeys.module())
                 .annotationIntrospector(new FieldsOnlyIntrospector())
                 .addHandler(new UnknownFields.Handler())
                 .changeDefaultVisibility(visibility -> visibility

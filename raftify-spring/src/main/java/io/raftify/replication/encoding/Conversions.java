@@ -1,5 +1,6 @@
 package io.raftify.replication.encoding;
 
+import io.raftify.replication.kotlin.KotlinTypes;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -164,6 +165,9 @@ public final class Conversions {
                 checkMap(stored, place, origin);
             } else if (stored.isArray() && (raw.isArray() || Collection.class.isAssignableFrom(raw))) {
                 checkElements(stored, place, origin);
+            } else if (KotlinValues.wrapsScalar(raw) && (!stored.isObject() || stored.size() == 1)) {
+                to(ResolvableType.forField(KotlinTypes.contentOf(raw)))
+                        .check(stored.isObject() ? stored.iterator().next() : stored, place, origin);
             } else if (stored.isObject() && hasFields()) {
                 checkFields(stored, place, origin);
             } else if (!keeps(stored) && origin.isStored(place, stored)) {
@@ -248,7 +252,8 @@ public final class Conversions {
                             : single));
             Object key = map.keySet().iterator().next();
             String again = serialize(map).propertyNames().stream().findFirst().orElse(null);
-            return key != null && SameScalar.holdsKey(stored, key, again);
+            Object content = key != null ? KotlinTypes.unbox(key) : null;
+            return content != null && SameScalar.holdsKey(stored, content, again);
         }
 
         private @Nullable Object convert(JsonNode stored) {

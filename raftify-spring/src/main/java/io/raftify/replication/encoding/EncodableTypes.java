@@ -220,6 +220,10 @@ final class EncodableTypes {
 
     private static @Nullable String keyProblem(ResolvableType key) {
         Class<?> raw = key.resolve();
+        if (raw != null && KotlinValues.wrapsScalar(raw)) {
+            return keyProblem(ResolvableType.forClass(ClassUtils.resolvePrimitiveIfNecessary(
+                    KotlinTypes.contentOf(raw).getType())));
+        }
         if (raw != null && isEnum(raw)) {
             return SerializedNames.conflictIn(raw);
         }

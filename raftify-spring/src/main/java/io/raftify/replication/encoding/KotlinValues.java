@@ -38,12 +38,29 @@ final class KotlinValues extends ValueDeserializerModifier {
 
     private static final long serialVersionUID = 1L;
 
-    private static final Objenesis WITHOUT_CONSTRUCTOR = new SpringObjenesis();
+    static final Objenesis WITHOUT_CONSTRUCTOR = new SpringObjenesis();
 
     private KotlinValues() {}
 
     static JacksonModule module() {
         return new SimpleModule("raftify-kotlin").setDeserializerModifier(new KotlinValues());
+    }
+
+    /** Whether the type is a value class whose content is one plain value, so that either can be read as the other. */
+    static boolean wrapsScalar(Class<?> type) {
+        return KotlinTypes.isValueClass(type)
+                && EncodableTypes.isScalar(KotlinTypes.contentOf(type).getType())
+                && !KotlinTypes.isEncodedNumber(type);
+    }
+
+    /** Runs the {@code init} blocks of value classes if the mapper reads stored maps. */
+    static Object initialized(Object created, DeserializationContext context) {
+        Throwable rejection =
+                context.getAttribute(ValueClassInits.class) != null ? ValueClassInits.rejection(created) : null;
+        if (rejection != null) {
+            throw context.instantiationException(created.getClass(), rejection);
+        }
+        return created;
     }
 
     @Override
@@ -59,6 +76,7 @@ final class KotlinValues extends ValueDeserializerModifier {
         private final BeanDeserializerBase bean;
         private final Class<?> type;
         private final boolean plainData;
+        private final boolean wrapsScalar;
         private final List<String> names;
         private final List<Field> fields;
         private final MissingProperties missing;
@@ -68,6 +86,7 @@ final class KotlinValues extends ValueDeserializerModifier {
             this.bean = bean;
             this.type = bean.handledType();
             this.plainData = KotlinTypes.isPlainData(type);
+            this.wrapsScalar = wrapsScalar(type);
             List<WrittenField> written = WrittenField.of(ResolvableType.forClass(type));
             this.names = written.stream().map(WrittenField::name).toList();
             this.fields = written.stream().map(WrittenField::field).toList();
@@ -87,10 +106,19 @@ final class KotlinValues extends ValueDeserializerModifier {
 
         @Override
         public Object deserialize(JsonParser in, DeserializationContext context) {
-            if (!in.isExpectedStartObjectToken()) {
+            boolean isObject = in.isExpectedStartObjectToken();
+            if (!isObject && !wrapsScalar) {
+                if (KotlinTypes.isValueClass(type)) {
+                    UnfitValueException unfit = new UnfitValueException(
+                            "the value class " + type.getSimpleName()
+                                    + " is stored differently when it is nullable, an element or a key; keep the property's type, and add a property of the new type");
+                    throw DatabindException.from(context, unfit.getMessage(), unfit);
+                }
                 return super.deserialize(in, context);
             }
-            @Nullable Object[] values = readProperties(in, context);
+            @Nullable Object[] values = isObject
+                    ? readProperties(in, context)
+                    : new Object[] {context.readValue(in, fields.get(0).getType())};
             if (KotlinTypes.isObject(type)) {
                 return KotlinTypes.instanceOf(type);
             }
@@ -105,7 +133,7 @@ final class KotlinValues extends ValueDeserializerModifier {
                     FinalFields.set(fields.get(i), created, values[i]);
                 }
             }
-            return created;
+            return initialized(created, context);
         }
 
         private @Nullable Object[] readProperties(JsonParser in, DeserializationContext context) {
@@ -113,11 +141,17 @@ final class KotlinValues extends ValueDeserializerModifier {
             Arrays.fill(values, MISSING);
             for (String name = in.nextName(); name != null; name = in.nextName()) {
                 in.nextToken();
-                int place = names.indexOf(name);
-                SettableBeanProperty property = place < 0 ? null : bean.findProperty(PropertyName.construct(name));
+                // The only property of a value class may have been renamed.
+                int place = wrapsScalar && values[0] == MISSING ? 0 : names.indexOf(name);
+                SettableBeanProperty property =
+                        place < 0 ? null : bean.findProperty(PropertyName.construct(names.get(place)));
                 if (property == null) {
                     context.handleUnknownProperty(in, this, type, name);
                     continue;
+                }
+                if (wrapsScalar && !names.contains(name)) {
+                    values[0] = readRenamed(property, in, context);
+                    break;
                 }
                 try {
                     values[place] = property.deserialize(in, context);
@@ -126,6 +160,15 @@ final class KotlinValues extends ValueDeserializerModifier {
                 }
             }
             return values;
+        }
+
+        private @Nullable Object readRenamed(
+                SettableBeanProperty content, JsonParser in, DeserializationContext context) {
+            Object value = content.deserialize(in, context);
+            if (in.nextName() != null) {
+                context.reportInputMismatch(type, "A value class has only one property");
+            }
+            return value;
         }
 
         /** Marks the values that the constructor takes as {@link MissingProperties#MISSING}. */

@@ -89,6 +89,7 @@ public final class MissingProperties {
         BitSet computed = null;
         for (int i = 0; i < values.length; i++) {
             Field field = fields.get(i);
+            KotlinChanges.check(field, values[i]);
             if ((values[i] == MISSING && KotlinTypes.isKotlin(field.getDeclaringClass()))
                     || (values[i] == null && rejectsNull.computeIfAbsent(field, MissingProperties::isNonNull))) {
                 if (leftToConstructor.computeIfAbsent(field, this::isLeftToConstructor)) {

@@ -1,5 +1,6 @@
 package io.raftify.replication.encoding;
 
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +56,8 @@ public final class ValueChecks {
             return;
         }
         Object copy;
-        try {
+        // These bytes have the current types, also while older ones are being restored.
+        try (KotlinChanges unused = KotlinChanges.open(List.of())) {
             copy = reader.readValue(encoded);
         } catch (RuntimeException | AssertionError unreadable) {
             Throwable cause = NestedExceptionUtils.getMostSpecificCause(unreadable);

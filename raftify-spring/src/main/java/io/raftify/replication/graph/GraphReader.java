@@ -6,6 +6,7 @@ import io.raftify.replication.encoding.Redacted;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.UnknownFields;
 import io.raftify.replication.graph.Shape.Kind;
+import io.raftify.replication.kotlin.KotlinTypes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Array;
@@ -48,6 +49,9 @@ public final class GraphReader {
 
         /** Takes a value. It is complete when {@link GraphReader#read} has returned, and its containers that roots began with when they are filled. */
         void read(int root, @Nullable Object value);
+
+        /** Receives the elements, or the alternating keys and values, for the container that a root began with. */
+        default void readStart(int root, @Nullable Object[] elements) {}
 
         /** Whether the root may have been written with other types, so that each of its values has to be checked. */
         default boolean isConverted(int root) {
@@ -259,8 +263,12 @@ public final class GraphReader {
                 && (now.kind() == Kind.OBJECT || now.raw().isRecord())) {
             Blueprint blueprint = new Blueprint(now.raw(), now.isValue() ? shapes.fieldsOf(now.type()) : now.parts());
             written.blueprint = blueprint;
-            written.places =
-                    Arrays.stream(written.names).mapToInt(blueprint::find).toArray();
+            // The only property of a value class may have been renamed.
+            written.places = written.names.length == 1
+                            && KotlinTypes.isValueClass(now.raw())
+                            && !KotlinTypes.isEncodedNumber(now.raw())
+                    ? new int[] {0}
+                    : Arrays.stream(written.names).mapToInt(blueprint::find).toArray();
             written.hasNewFields =
                     Arrays.stream(written.places).filter(place -> place >= 0).count() < blueprint.size();
             for (int i = 0; i < written.parts.length; i++) {
@@ -493,6 +501,7 @@ public final class GraphReader {
                 throw new UnfitValueException(
                         "a " + inside.getClass().getName() + " does not take null, which was written");
             }
+            roots.readStart(head.start(), elements);
             starts.add(filling);
             if (converting && now.parts().get(0).shape().isValue()) {
                 Contents.requireDistinct(inside, elements);

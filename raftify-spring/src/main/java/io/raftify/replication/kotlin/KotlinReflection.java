@@ -6,10 +6,12 @@ import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import kotlin.jvm.JvmClassMappingKt;
 import kotlin.reflect.KClass;
@@ -36,7 +38,7 @@ final class KotlinReflection {
             for (KProperty<?> property : KClasses.getDeclaredMemberProperties(JvmClassMappingKt.getKotlinClass(type))) {
                 Field field = ReflectJvmMapping.getJavaField(property);
                 if (field != null) {
-                    properties.put(field, describe(property));
+                    properties.put(field, describe(property.getReturnType(), property.isLateinit()));
                 }
             }
             return properties;
@@ -49,14 +51,44 @@ final class KotlinReflection {
         return PROPERTIES.get(field.getDeclaringClass()).get(field);
     }
 
-    private static Property describe(KProperty<?> property) {
-        KType type = property.getReturnType();
+    static @Nullable Property parameterOf(Method method, int parameter) {
+        KFunction<?> function = ReflectJvmMapping.getKotlinFunction(method);
+        return function == null || parameter + 1 >= function.getParameters().size()
+                ? null
+                : describe(function.getParameters().get(parameter + 1).getType(), false);
+    }
+
+    private static Property describe(KType type, boolean lateinit) {
+        Map<String, Boolean> nullability = new TreeMap<>();
+        addNullability(type, "", nullability);
+        if (lateinit) {
+            nullability.remove("");
+        }
         String text = type.toString();
         return new Property(
                 type.isMarkedNullable(),
-                property.isLateinit() || acceptsNull(type),
+                lateinit || acceptsNull(type),
                 MUTABLE.matcher(text).find(),
-                valueClassOf(type));
+                valueClassOf(type),
+                nullability);
+    }
+
+    private static void addNullability(@Nullable KType type, String path, Map<String, Boolean> found) {
+        if (type == null || !(type.getClassifier() instanceof KClass<?> declared)) {
+            return;
+        }
+        if (type.isMarkedNullable() || !acceptsNull(type)) {
+            found.put(path, type.isMarkedNullable());
+        }
+        Class<?> raw = JvmClassMappingKt.getJavaClass(declared);
+        String steps = Map.class.isAssignableFrom(raw)
+                ? "ke"
+                : raw.isArray() || Collection.class.isAssignableFrom(raw) ? "e" : "";
+        for (int i = 0;
+                i < steps.length() && steps.length() == type.getArguments().size();
+                i++) {
+            addNullability(type.getArguments().get(i).getType(), path + steps.charAt(i), found);
+        }
     }
 
     private static boolean acceptsNull(KType type) {

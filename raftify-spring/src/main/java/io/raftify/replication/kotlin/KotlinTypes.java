@@ -49,17 +49,31 @@ public final class KotlinTypes {
         }
     };
 
+    private static final ClassValue<Optional<Field>> CONTENTS = new ClassValue<>() {
+        @Override
+        protected Optional<Field> computeValue(Class<?> type) {
+            boolean inline = Stream.of(type.getDeclaredAnnotations())
+                    .map(Annotation::annotationType)
+                    .anyMatch(annotation -> annotation.getName().equals("kotlin.jvm.JvmInline"));
+            return (inline ? Stream.of(type.getDeclaredFields()) : Stream.<Field>empty())
+                    .filter(field -> !Modifier.isStatic(field.getModifiers()) && field.trySetAccessible())
+                    .findFirst();
+        }
+    };
+
     /**
      * A property with a backing field.
      *
      * @param valueClass the declared class if it is a value class, whose content the field may hold in its place
      * @param acceptsNull whether the field can hold null, as that of a nullable, generic or {@code lateinit} property can
+     * @param nullability whether the type is nullable, by its path through keys ({@code k}) and elements ({@code e}); absent if unknown
      */
     public record Property(
             boolean nullable,
             boolean acceptsNull,
             boolean mutableCollection,
-            @Nullable Class<?> valueClass) {}
+            @Nullable Class<?> valueClass,
+            Map<String, Boolean> nullability) {}
 
     /** A parameter of a primary constructor. */
     public record Parameter(String name, Class<?> type, boolean hasDefault) {}
@@ -110,9 +124,33 @@ public final class KotlinTypes {
     }
 
     public static boolean isValueClass(Class<?> type) {
-        return Stream.of(type.getDeclaredAnnotations())
-                .map(Annotation::annotationType)
-                .anyMatch(annotation -> annotation.getName().equals("kotlin.jvm.JvmInline"));
+        return CONTENTS.get(type).isPresent();
+    }
+
+    /** The only field of a value class. */
+    public static Field contentOf(Class<?> valueClass) {
+        return CONTENTS.get(valueClass).orElseThrow();
+    }
+
+    /** The content of a value class; any other object itself. */
+    public static @Nullable Object unbox(Object value) {
+        return isValueClass(value.getClass()) ? ReflectionUtils.getField(contentOf(value.getClass()), value) : value;
+    }
+
+    /** Whether the class is {@code Duration} or an unsigned number. */
+    public static boolean isLibraryNumber(Class<?> type) {
+        return ENCODED_NUMBERS.contains(type.getName());
+    }
+
+    /** The value class whose content a field holds in its place; null if there is none. */
+    public static @Nullable Class<?> unboxedIn(Field field) {
+        Property property = propertyOf(field);
+        return property != null && property.valueClass() != field.getType() ? property.valueClass() : null;
+    }
+
+    /** Describes a parameter as if it were a property; null unless Kotlin declares it, and without kotlin-reflect. */
+    public static @Nullable Property parameterOf(Method method, int parameter) {
+        return canReflect(method.getDeclaringClass()) ? KotlinReflection.parameterOf(method, parameter) : null;
     }
 
     /** Whether an object is rebuilt by setting its fields, because no constructor can be called by parameter names. */
@@ -176,7 +214,7 @@ public final class KotlinTypes {
 
     /** Whether the number in a value class is an encoding of the value, which neither sorts nor prints as the value does. */
     public static boolean isEncodedNumber(Class<?> type) {
-        if (ENCODED_NUMBERS.contains(type.getName())) {
+        if (isLibraryNumber(type)) {
             return true;
         }
         return isValueClass(type)

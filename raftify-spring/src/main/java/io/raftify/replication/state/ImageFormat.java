@@ -92,6 +92,9 @@ final class ImageFormat {
 
         /** Likewise, followed by the field's {@link KeyOrders} in hexadecimal. */
         static final String KEY_ORDERS = "<key-orders>";
+
+        /** Likewise, followed by the field's {@code KotlinSchema}. */
+        static final String KOTLIN = "<kotlin>";
     }
 
     @FunctionalInterface

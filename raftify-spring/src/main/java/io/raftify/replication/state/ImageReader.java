@@ -2,6 +2,7 @@ package io.raftify.replication.state;
 
 import io.raftify.node.StateTables;
 import io.raftify.node.StoredSnapshot;
+import io.raftify.replication.encoding.KotlinChanges;
 import io.raftify.replication.encoding.Redacted;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.UnknownFields;
@@ -20,6 +21,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads one image into new objects, and puts them where they belong when all could be read. */
@@ -66,12 +68,15 @@ final class ImageReader implements GraphReader.Roots {
                     roots.add(i);
                 }
             }
-            for (int i = 0; i < plan.size(); i++) {
-                ContentStream content = new ContentStream(in);
-                read(state, i, content);
-                long bytes = content.finish();
-                BeanState bean = plan.stream(i);
-                noteSize(bean != null ? bean.streamed() : null, bytes);
+            try (KotlinChanges unused = KotlinChanges.open(
+                    roots.stream().flatMap(this::kotlinChanges).toList())) {
+                for (int i = 0; i < plan.size(); i++) {
+                    ContentStream content = new ContentStream(in);
+                    read(state, i, content);
+                    long bytes = content.finish();
+                    BeanState bean = plan.stream(i);
+                    noteSize(bean != null ? bean.streamed() : null, bytes);
+                }
             }
             if (roots.stream().anyMatch(this::isReordered)) {
                 // First, because callers may go ahead as soon as the applied commands are in place.
@@ -81,6 +86,16 @@ final class ImageReader implements GraphReader.Roots {
             unknown.lost(plan::wasNullable, plan::isReplaced)
                     .forEach(name -> unclaimed.add(new UnclaimedData(UnclaimedData.Kind.VALUE_FIELD, name)));
         }
+    }
+
+    private Stream<KotlinChanges.Change> kotlinChanges(int section) {
+        StateField field = plan.field(section);
+        return field == null
+                ? Stream.empty()
+                : plan.entry(section).formerly().stream()
+                        .filter(name -> name.startsWith(Entry.KOTLIN))
+                        .flatMap(name ->
+                                field.kotlinSchema().changesSince(name.substring(Entry.KOTLIN.length())).stream());
     }
 
     private boolean isReordered(int section) {
@@ -190,7 +205,19 @@ final class ImageReader implements GraphReader.Roots {
         StateField field = plan.field(roots.get(root));
         if (field != null) {
             field.check(value);
+            if (value == null || value != field.first()) {
+                KotlinChanges.check(field.qualifiedName(), value);
+            }
             values.put(field, value);
+        }
+    }
+
+    @Override
+    public void readStart(int root, @Nullable Object[] elements) {
+        StateField field = plan.field(roots.get(root));
+        for (int i = 0; field != null && !KotlinChanges.current().isEmpty() && i < elements.length; i++) {
+            String path = field.holder() != null ? "" : field.isMap() && i % 2 == 0 ? "k" : "e";
+            KotlinChanges.check(field.qualifiedName(), path, elements[i]);
         }
     }
 

@@ -2,6 +2,7 @@ package io.raftify.replication.state;
 
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.replication.encoding.ContainerKind;
+import io.raftify.replication.encoding.KotlinSchema;
 import io.raftify.replication.encoding.StateSchema;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.WrittenForms;
@@ -11,6 +12,7 @@ import io.raftify.replication.graph.Contents;
 import io.raftify.replication.graph.GraphDigest;
 import io.raftify.replication.graph.Shape;
 import io.raftify.replication.graph.Shapes;
+import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.stored.RangeMap;
 import io.raftify.replication.stored.StoredField;
 import io.raftify.replication.stored.StoredMaps;
@@ -42,6 +44,7 @@ final class StateField {
     private final @Nullable Object first;
     private final String schema;
     private final SingletonSupplier<Map<String, List<String>>> sortedKeys;
+    private final SingletonSupplier<KotlinSchema> kotlinSchema;
     private final Shapes shapes;
     private @Nullable Shape shape;
     private @Nullable StoredField stored;
@@ -69,6 +72,8 @@ final class StateField {
                 || !isStored && (isMap() || isCollection()) && found != null && ContainerKind.isChangeable(found);
         this.first = kept ? found : null;
         this.schema = (isStored ? "stored " : "") + StateSchema.of(type);
+        this.kotlinSchema = SingletonSupplier.of(() -> new KotlinSchema(
+                List.of(new KotlinSchema.Root(qualifiedName(), type, KotlinTypes.propertyOf(field))), true));
         Class<?> initial = found != null && (isMap() || isCollection()) ? found.getClass() : type.toClass();
         this.sortedKeys =
                 SingletonSupplier.of(() -> SortedKeys.of(type, initial, isStored ? (RangeMap<?, ?>) found : null));
@@ -257,6 +262,11 @@ final class StateField {
     /** The type in words, as it stands in snapshots. */
     String schema() {
         return schema;
+    }
+
+    /** To be asked for once the type is known to be supported. */
+    KotlinSchema kotlinSchema() {
+        return kotlinSchema.obtain();
     }
 
     /** Whether a value that was written with this schema certainly had the current types. */

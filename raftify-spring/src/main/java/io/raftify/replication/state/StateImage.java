@@ -100,6 +100,9 @@ public final class StateImage {
                     byte[] orders = KeyOrders.of(field).toBytes();
                     formerly.add(Entry.KEY_ORDERS + HexFormat.of().formatHex(orders));
                 }
+                if (!own.isEmpty() && !field.kotlinSchema().text().isEmpty()) {
+                    formerly.add(Entry.KOTLIN + field.kotlinSchema().text());
+                }
                 root++;
                 Entry entry = new Entry(SectionType.FIELD, bean.storedName(), field.name(), field.schema(), formerly);
                 sections.add(new Section(entry, inTables.getOrDefault(field, NOTHING)));

@@ -2,6 +2,7 @@ package io.raftify.replication.state;
 
 import io.raftify.node.StateTables;
 import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.KotlinChanges;
 import io.raftify.replication.encoding.StateSchema;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.graph.Contents;
@@ -52,6 +53,7 @@ final class TableReader {
                 throw keysCollide();
             }
         });
+        KotlinChanges.check(field.qualifiedName(), entries);
         Object first = field.first();
         Map<?, ?> target = (Map<?, ?>) (first != null ? first : field.newContainer());
         return () -> {

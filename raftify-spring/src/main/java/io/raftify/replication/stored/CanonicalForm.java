@@ -3,6 +3,7 @@ package io.raftify.replication.stored;
 import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.encoding.SealedTypes;
 import io.raftify.replication.encoding.WrittenField;
+import io.raftify.replication.kotlin.KotlinTypes;
 import java.io.ByteArrayOutputStream;
 import java.util.AbstractMap.SimpleEntry;
 import java.util.Arrays;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
+import org.springframework.util.ClassUtils;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.databind.BeanDescription;
@@ -72,6 +74,10 @@ final class CanonicalForm extends ValueSerializerModifier {
             return WrittenField.all(type).stream().anyMatch(field -> hasFloatingPointKeys(field.type()));
         }
         Class<?> key = type.asMap().getGeneric(0).toClass();
+        if (KotlinTypes.isValueClass(key)) {
+            key = ClassUtils.resolvePrimitiveIfNecessary(
+                    KotlinTypes.contentOf(key).getType());
+        }
         return key == Double.class
                 || key == Float.class
                 || Arrays.stream(type.getGenerics()).anyMatch(CanonicalForm::hasFloatingPointKeys);

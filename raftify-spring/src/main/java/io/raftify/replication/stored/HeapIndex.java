@@ -67,6 +67,9 @@ final class HeapIndex implements SortedRows {
             Object owner = source.inKey() ? row.key() : row.value();
             Field field = source.field();
             Object component = field == null ? owner : ReflectionUtils.getField(field, owner);
+            if (source.boxed()) {
+                out.write(Keys.RECORD);
+            }
             out.write(Keys.encodeComponent(
                     component instanceof Optional<?> optional ? optional.orElse(null) : component));
         }

@@ -33,8 +33,9 @@ final class IndexComponents {
      *
      * @param field null for the whole value
      * @param type without an {@code Optional} around it
+     * @param boxed whether the index has a value class whose content the field holds in its place
      */
-    record Source(boolean inKey, @Nullable Field field, ResolvableType type) {}
+    record Source(boolean inKey, @Nullable Field field, ResolvableType type, boolean boxed) {}
 
     private IndexComponents() {}
 
@@ -140,7 +141,7 @@ final class IndexComponents {
             String name = component.getName();
             Source source = ValueClasses.isComposite(value.toClass()) || !name.equals(WHOLE_VALUE)
                     ? Optional.ofNullable(find(name, value, false)).orElseGet(() -> find(name, key, true))
-                    : new Source(false, null, withoutOptional(value));
+                    : new Source(false, null, withoutOptional(value), false);
             String has = "its index " + index.getSimpleName() + " has the component '" + name + "'";
             if (source == null) {
                 throw new UnfitMapException(
@@ -151,7 +152,14 @@ final class IndexComponents {
                                 + " Entries with equal index keys sort by their map key without a component for it.");
             }
             ResolvableType declared = ResolvableType.forField(component);
-            if (!fits(declared, source.type)) {
+            if (source.field != null && KotlinTypes.unboxedIn(source.field) == declared.toClass()) {
+                source = new Source(source.inKey, source.field, source.type, true);
+            } else if (KotlinTypes.unboxedIn(component) == source.type.toClass()) {
+                throw new UnfitMapException(
+                        has + ", which is not nullable, but that of the " + (source.inKey ? "key" : "value") + " is",
+                        "Declare it as " + source.type.toClass().getSimpleName() + "? in " + index.getSimpleName()
+                                + ".");
+            } else if (!fits(declared, source.type)) {
                 throw new UnfitMapException(
                         has + " of the type " + declared + ", but the " + (source.inKey ? "key" : "value") + " has "
                                 + source.type,
@@ -171,7 +179,7 @@ final class IndexComponents {
     private static @Nullable Source find(String name, ResolvableType owner, boolean inKey) {
         return components(owner)
                 .filter(field -> field.getName().equals(name))
-                .map(field -> new Source(inKey, field, withoutOptional(ResolvableType.forField(field, owner))))
+                .map(field -> new Source(inKey, field, withoutOptional(ResolvableType.forField(field, owner)), false))
                 .findFirst()
                 .orElse(null);
     }

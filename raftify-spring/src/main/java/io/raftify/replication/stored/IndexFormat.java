@@ -7,6 +7,7 @@ import io.raftify.replication.stored.IndexComponents.Source;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.Iterator;
@@ -34,6 +35,9 @@ final class IndexFormat {
     /** For each component, its place in the key record, or {@link #IN_VALUE}. */
     private final int[] places;
 
+    /** The components that are {@link Source#boxed}. */
+    private final BitSet boxed = new BitSet();
+
     private final List<Map.Entry<String, ComponentReader>> inValue = new ArrayList<>();
     private final ComponentReader.OfRecord record;
     private final boolean wholeValue;
@@ -51,6 +55,7 @@ final class IndexFormat {
         for (int i = 0; i < places.length; i++) {
             Source source = sources.get(i);
             Field field = source.field();
+            boxed.set(i, source.boxed());
             places[i] = source.inKey() ? Keys.components(keyType.toClass()).indexOf(field) : IN_VALUE;
             if (!source.inKey()) {
                 inValue.add(Map.entry(
@@ -60,7 +65,9 @@ final class IndexFormat {
         record = new ComponentReader.OfRecord(inValue);
         wholeValue = !ValueClasses.isComposite(valueType.toClass());
         // A map whose rows change gets a new table, and with it new indexes.
-        kind = HexFormat.of().toHexDigits(WrittenForms.hash(VERSION + Arrays.toString(places) + record.layout()));
+        kind = HexFormat.of()
+                .toHexDigits(WrittenForms.hash(
+                        VERSION + Arrays.toString(places) + record.layout() + (boxed.isEmpty() ? "" : boxed)));
     }
 
     /** The name of the index's record. */
@@ -77,7 +84,11 @@ final class IndexFormat {
         Iterator<byte[]> fromValue = readValue(value).iterator();
         KeyOutput out = new KeyOutput();
         out.write(Keys.RECORD);
-        for (int place : places) {
+        for (int i = 0; i < places.length; i++) {
+            int place = places[i];
+            if (boxed.get(i)) {
+                out.write(Keys.RECORD);
+            }
             out.write(place == IN_VALUE ? fromValue.next() : component(key, place));
         }
         out.write(key);

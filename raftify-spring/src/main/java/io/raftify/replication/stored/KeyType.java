@@ -6,6 +6,7 @@ import io.raftify.replication.encoding.RecordChecks;
 import io.raftify.replication.encoding.SerializedNames;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.ValueChecks;
+import io.raftify.replication.encoding.ValueClassInits;
 import io.raftify.replication.kotlin.KotlinTypes;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
@@ -238,6 +239,11 @@ final class KeyType {
         Object key = Keys.create(Objects.requireNonNull(constructor), values);
         if (raw.isRecord()) {
             RecordChecks.afterReading(key, values.toArray());
+        }
+        Throwable rejection = ValueClassInits.rejection(key);
+        if (rejection != null) {
+            throw new IllegalStateException(
+                    "The init block of a value class in " + raw.getName() + " rejects a stored key.", rejection);
         }
         return key;
     }

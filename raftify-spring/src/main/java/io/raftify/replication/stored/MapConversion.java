@@ -3,9 +3,11 @@ package io.raftify.replication.stored;
 import io.raftify.node.StateTables;
 import io.raftify.replication.encoding.Conversions;
 import io.raftify.replication.encoding.Differences;
+import io.raftify.replication.encoding.KotlinChanges;
 import io.raftify.replication.encoding.Redacted;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.UnknownFields;
+import io.raftify.replication.encoding.WrittenForms;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.Map;
@@ -58,10 +60,13 @@ final class MapConversion {
     /** The snapshot's table if no row has to change, and otherwise a new one. */
     MapTable open() {
         MapTable original = source.open(tables);
-        if (source.fingerprint() == format.fingerprint()) {
+        if (source.fingerprint() == format.fingerprint() && !format.isAffectedBy(field, KotlinChanges.current())) {
             return original;
         }
-        String name = "converted " + original.name() + " to " + format.fingerprint() + " " + (obstacle == null);
+        String name = "converted " + original.name() + " to " + format.fingerprint() + " " + (obstacle == null)
+                + (KotlinChanges.current().isEmpty()
+                        ? ""
+                        : " " + WrittenForms.hash(KotlinChanges.current().toString()));
         LoadNote note = LoadNote.recall(tables, name);
         MapTable result = note == null ? null : note.open(tables, original.name());
         if (note == null || result == null) {
@@ -107,6 +112,8 @@ final class MapConversion {
         Object newKey = readOrKeep(keys, source.keyNames().toCbor(key, format.cbor()));
         Object newValue = newKey == null ? null : readOrKeep(values, value);
         if (newKey != null && newValue != null) {
+            KotlinChanges.check(field, "k", newKey);
+            KotlinChanges.check(field, "e", newValue);
             Map.Entry<byte[], byte[]> row = format.row(Map.entry(newKey, newValue));
             if (hasClasses && !Arrays.equals(value, row.getValue())) {
                 requireRepeatable(newValue, value);

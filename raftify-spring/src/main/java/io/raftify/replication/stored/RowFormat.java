@@ -3,15 +3,20 @@ package io.raftify.replication.stored;
 import io.raftify.node.StateTable;
 import io.raftify.replication.bytecode.ConstructorFingerprint;
 import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.KotlinChanges;
 import io.raftify.replication.encoding.Redacted;
 import io.raftify.replication.encoding.SealedTypes;
 import io.raftify.replication.encoding.StateSchema;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.ValueChecks;
+import io.raftify.replication.encoding.ValueClassInits;
 import io.raftify.replication.encoding.WrittenField;
 import io.raftify.replication.encoding.WrittenForms;
+import java.lang.reflect.Field;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.springframework.core.ResolvableType;
 import tools.jackson.core.JacksonException;
@@ -64,7 +69,21 @@ final class RowFormat {
 
     private static String describe(ResolvableType type) {
         return StateSchema.of(type)
-                + records(type).map(ConstructorFingerprint::of).toList();
+                + records(type).map(ConstructorFingerprint::of).toList()
+                + records(type)
+                        .flatMap(ValueClassInits::within)
+                        .map(ConstructorFingerprint::ofValueClass)
+                        .map(String::valueOf)
+                        .collect(Collectors.joining(" "));
+    }
+
+    /** Whether one of the changes is in the map of this name, or in a class of its entries. */
+    boolean isAffectedBy(String map, List<KotlinChanges.Change> changes) {
+        return changes.stream()
+                .anyMatch(change -> change.owner() instanceof Field field
+                        ? Stream.concat(records(keyType), records(valueType))
+                                .anyMatch(field.getDeclaringClass()::isAssignableFrom)
+                        : change.owner().equals(map));
     }
 
     private static Stream<Class<?>> records(ResolvableType type) {
