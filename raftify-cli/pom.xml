@@ -44,7 +44,7 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
-      <!-- for the envelope in which the log holds a command -->
+      <!-- for the formats of commands and of the state -->
       <groupId>io.raftify</groupId>
       <artifactId>raftify-spring</artifactId>
       <exclusions>
@@ -53,6 +53,11 @@
           <artifactId>*</artifactId>
         </exclusion>
       </exclusions>
+    </dependency>
+    <dependency>
+      <!-- the only part of Spring that the readers of those formats use -->
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-core</artifactId>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>

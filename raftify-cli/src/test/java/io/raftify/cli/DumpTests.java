@@ -370,12 +370,12 @@ class DumpTests {
         return line.matches("\\{\"type\":\"(field|element|object|stream)\".*");
     }
 
-    /** The executable jar has no Spring. */
+    /** Of Spring, the executable jar has only the core. */
     @Test
     @Tag("extended")
     void aProcessWithoutSpringWritesUtf8AndStopsAtAClosedPipe() throws Exception {
         String classPath = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
-                .filter(entry -> !entry.contains("springframework"))
+                .filter(entry -> !entry.contains("springframework") || entry.contains("spring-core"))
                 .collect(Collectors.joining(File.pathSeparator));
         Path err = Files.createTempFile("dump", ".err");
         ProcessBuilder command = new ProcessBuilder(

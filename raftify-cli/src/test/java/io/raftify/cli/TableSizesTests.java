@@ -153,10 +153,10 @@ class TableSizesTests {
         return DurableFiles.list(directory.resolve("tables")).get(0);
     }
 
-    /** The packaged command line does not include Spring. */
+    /** Of Spring, the packaged command line includes only the core. */
     private static String statusWithoutSpring(Path directory) throws IOException {
         String classPath = Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator, -1))
-                .filter(entry -> !entry.contains("springframework"))
+                .filter(entry -> !entry.contains("springframework") || entry.contains("spring-core"))
                 .collect(Collectors.joining(File.pathSeparator));
         ProcessBuilder java = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
