@@ -31,8 +31,8 @@ final class BatchSender<T> {
     /** The number of items before the pending ones. */
     private long offset;
 
-    /** Of the items before the pending ones. */
-    private long checksum;
+    /** Of the sequence before the pending items, and after each of them. */
+    private final List<Long> checksums = new ArrayList<>(List.of(0L));
 
     /** Adapts, because only the member knows the serialized size of a batch and its limit. */
     private int maxItems = 16;
@@ -79,7 +79,7 @@ final class BatchSender<T> {
         long bytes = 0;
         while (count < maxItems && (count < pending.size() || source.hasNext())) {
             if (count == pending.size()) {
-                pending.add(source.next());
+                read();
             }
             bytes += ValueSize.NARROW.of(pending.get(count));
             if (count > 0 && bytes > TARGET_BYTES) {
@@ -87,28 +87,33 @@ final class BatchSender<T> {
             }
             count++;
         }
-        List<T> items = pending.subList(0, count);
-        List<Long> checksums = new ArrayList<>(List.of(checksum));
-        items.forEach(item -> checksums.add(ValueChecksum.append(checksums.get(checksums.size() - 1), item)));
-        return new Batch<>(job, offset, items, count == pending.size() && !source.hasNext(), checksums);
+        boolean last = count == pending.size() && !source.hasNext();
+        return new Batch<>(job, offset, pending.subList(0, count), last, checksums.subList(0, count + 1));
+    }
+
+    private void read() {
+        T item = source.next();
+        checksums.add(ValueChecksum.append(checksums.get(pending.size()), item));
+        pending.add(item);
     }
 
     private void skipTo(long imported) {
-        int sent = (int) Math.min(pending.size(), imported - offset);
-        pending.subList(0, sent).forEach(this::skip);
-        pending.subList(0, sent).clear();
-        for (offset += sent; offset < imported; offset++) {
+        drop((int) Math.min(pending.size(), imported - offset));
+        while (offset < imported) {
             if (!source.hasNext()) {
                 throw new IllegalStateException("The job '" + job + "' cannot be resumed: it has imported " + imported
                         + " items, but the source has only " + offset
                         + ". Send the same items as before, or use a new name for other items.");
             }
-            skip(source.next());
+            read();
+            drop(1);
         }
     }
 
-    private void skip(T item) {
-        checksum = ValueChecksum.append(checksum, item);
+    private void drop(int items) {
+        pending.subList(0, items).clear();
+        checksums.subList(0, items).clear();
+        offset += items;
     }
 
     /** A batch is safe to repeat, because its offset identifies its items. */

@@ -300,7 +300,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
                 committed.index());
         AppliedContext context =
                 new AppliedContext(committed, envelope.getSeed().toByteArray(), effects);
-        CommandOutcome outcome = CallerTrace.within(envelope, () -> application.run(command, context, formatLevel));
+        CommandOutcome outcome = CallerTrace.within(envelope, () -> application.run(command, context));
         String disputed = rejectedEntries.after(committed.index(), envelope, formatLevel);
         if (disputed != null) {
             gate.condemn(disputed);

@@ -134,7 +134,7 @@ class PoisonCommandTests {
 
             assertThatExceptionOfType(MemberBreakdownError.class)
                     .isThrownBy(() ->
-                            application.run(exhaust, new AppliedContext(committed(1, new byte[0]), new byte[16]), 1));
+                            application.run(exhaust, new AppliedContext(committed(1, new byte[0]), new byte[16])));
 
             assertThat(beans.parts().gate.broken()).contains("entry 1").contains("java.lang.OutOfMemoryError");
             assertThatExceptionOfType(ReadUnavailableException.class)

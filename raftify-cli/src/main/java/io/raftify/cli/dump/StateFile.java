@@ -27,7 +27,7 @@ final class StateFile {
 
     private static final int HEADER_BYTES = Long.BYTES + Integer.BYTES;
     private static final int TRAILER_BYTES = 2 * Long.BYTES;
-    private static final byte[] IMAGE_MAGIC = {'R', 'F', 'T', 'S'};
+    private static final byte[] IMAGE_MAGIC = PlainImage.magic();
 
     private final FileBytes file;
     private OptionalLong checksum = OptionalLong.empty();

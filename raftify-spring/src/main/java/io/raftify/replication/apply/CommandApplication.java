@@ -80,7 +80,7 @@ public final class CommandApplication {
     }
 
     /** Runs it, alone. */
-    public CommandOutcome run(Prepared command, AppliedContext context, int formatLevel) {
+    public CommandOutcome run(Prepared command, AppliedContext context) {
         ReplicatedMethod method = command.method();
         CommandOutcome.Builder outcome = CommandOutcome.newBuilder()
                 .setIndex(context.index())
@@ -98,7 +98,7 @@ public final class CommandApplication {
                     .setResultProblem(context.effects().resultProblem())
                     .build();
         } catch (ThrownException thrown) {
-            return outcome.setException(BusinessExceptions.write(thrown.getCause(), formatLevel))
+            return outcome.setException(BusinessExceptions.write(thrown.getCause(), formatLevel.getAsInt()))
                     .build();
         } finally {
             context.end();

@@ -1,7 +1,6 @@
 package io.raftify.replication.bytecode;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -19,7 +18,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ConstantDynamic;
 import org.objectweb.asm.Handle;
 import org.objectweb.asm.Opcodes;
@@ -61,10 +59,8 @@ public final class CallGraph {
         }
 
         private static ClassNode parse(Class<?> type) {
-            try (InputStream in = type.getResourceAsStream("/" + Type.getInternalName(type) + ".class")) {
-                ClassNode node = new ClassNode();
-                new ClassReader(in).accept(node, ClassReader.SKIP_FRAMES | ClassReader.SKIP_DEBUG);
-                return node;
+            try {
+                return ClassFile.of(type);
             } catch (IOException unreadable) {
                 throw new UnknownReachException(type.getName() + " has no readable class file");
             }

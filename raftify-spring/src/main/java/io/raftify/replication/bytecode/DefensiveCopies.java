@@ -1,14 +1,11 @@
 package io.raftify.replication.bytecode;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.lang.reflect.Field;
 import java.util.HashMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
-import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.Opcodes;
-import org.objectweb.asm.Type;
 import org.objectweb.asm.tree.AbstractInsnNode;
 import org.objectweb.asm.tree.ClassNode;
 import org.objectweb.asm.tree.FieldInsnNode;
@@ -31,9 +28,9 @@ public final class DefensiveCopies {
     /** Whether the field is only assigned null or an unmodifiable copy. Assumed, with a warning, without a readable class file. */
     public static boolean protect(Field component) {
         Class<?> type = component.getDeclaringClass();
-        ClassNode node = new ClassNode();
-        try (InputStream in = type.getResourceAsStream("/" + Type.getInternalName(type) + ".class")) {
-            new ClassReader(in).accept(node, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
+        ClassNode node;
+        try {
+            node = ClassFile.of(type);
         } catch (IOException | IllegalArgumentException unreadable) {
             log.warn(
                     "{} is not checked for immutability, because its class file cannot be read: {}. Make sure that its constructor copies '{}' with copyOf.",

@@ -1,11 +1,8 @@
 package io.raftify.replication.bytecode;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
-import org.objectweb.asm.ClassReader;
-import org.objectweb.asm.Type;
 import org.objectweb.asm.tree.ClassNode;
 import org.objectweb.asm.tree.InvokeDynamicInsnNode;
 
@@ -21,9 +18,9 @@ public final class GeneratedEquals {
 
     /** False also if the class file cannot be read. */
     public static boolean isIn(Class<?> record) {
-        ClassNode node = new ClassNode();
-        try (InputStream in = record.getResourceAsStream("/" + Type.getInternalName(record) + ".class")) {
-            new ClassReader(in).accept(node, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
+        ClassNode node;
+        try {
+            node = ClassFile.of(record);
         } catch (IOException | IllegalArgumentException unreadable) {
             return false;
         }

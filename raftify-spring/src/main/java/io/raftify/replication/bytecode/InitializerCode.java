@@ -1,7 +1,6 @@
 package io.raftify.replication.bytecode;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -14,7 +13,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.Handle;
 import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.tree.AbstractInsnNode;
@@ -76,10 +74,8 @@ final class InitializerCode {
     }
 
     private ClassNode read(String name) {
-        try (InputStream in = type.getResourceAsStream("/" + name + ".class")) {
-            ClassNode node = new ClassNode();
-            new ClassReader(in).accept(node, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
-            return node;
+        try {
+            return ClassFile.named(name, type);
         } catch (IOException | IllegalArgumentException unreadable) {
             throw new UnknownReachException(name.replace('/', '.') + " has no readable class file");
         }

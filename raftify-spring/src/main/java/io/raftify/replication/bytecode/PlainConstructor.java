@@ -1,16 +1,12 @@
 package io.raftify.replication.bytecode;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.lang.reflect.Field;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
 import org.objectweb.asm.tree.AbstractInsnNode;
@@ -19,7 +15,6 @@ import org.objectweb.asm.tree.FieldInsnNode;
 import org.objectweb.asm.tree.IincInsnNode;
 import org.objectweb.asm.tree.MethodNode;
 import org.objectweb.asm.tree.VarInsnNode;
-import org.springframework.util.ReflectionUtils;
 
 /**
  * Finds out whether the canonical constructor of a record keeps its arguments as they are. It may check them.
@@ -32,20 +27,11 @@ public final class PlainConstructor {
     private PlainConstructor() {}
 
     /**
-     * The first component that may get another value than its argument; null if there is none.
+     * The first field that may get another value than its argument; null if there is none.
      *
+     * @param fields of the class itself, in the order of the constructor's parameters
      * @throws IOException if the class file cannot be read
      */
-    public static @Nullable String changedComponent(Class<?> record) throws IOException {
-        return changedField(
-                record,
-                Stream.of(record.getRecordComponents())
-                        .map(component ->
-                                Objects.requireNonNull(ReflectionUtils.findField(record, component.getName())))
-                        .toList());
-    }
-
-    /** As {@link #changedComponent}, for the constructor of any class that takes these fields of its own, in this order. */
     public static @Nullable String changedField(Class<?> record, List<Field> fields) throws IOException {
         Map<Integer, String> bySlot = new HashMap<>();
         int slot = 1;
@@ -80,9 +66,9 @@ public final class PlainConstructor {
     }
 
     private static MethodNode canonical(Class<?> record, List<Field> fields) throws IOException {
-        ClassNode node = new ClassNode();
-        try (InputStream in = record.getResourceAsStream("/" + Type.getInternalName(record) + ".class")) {
-            new ClassReader(in).accept(node, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
+        ClassNode node;
+        try {
+            node = ClassFile.of(record);
         } catch (IllegalArgumentException unreadable) {
             throw new IOException(unreadable);
         }

@@ -135,7 +135,7 @@ public final class SealedTypes {
         }
     }
 
-    /** The class by which a value is matched to a subtype. An enum constant with a body has a class of its own. */
+    /** The class of a value. For an enum constant with a body, which has a class of its own, it is the enum. */
     public static Class<?> classOf(Object value) {
         return value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
     }

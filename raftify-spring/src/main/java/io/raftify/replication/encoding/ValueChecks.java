@@ -74,9 +74,14 @@ public final class ValueChecks {
 
     /** Lack of memory or of a class says nothing about the value, and must not become a command's outcome. */
     static void rethrowIfOfThisMember(Throwable failure) {
-        if (failure instanceof VirtualMachineError || failure instanceof LinkageError) {
+        if (isOfThisMember(failure)) {
             throw (Error) failure;
         }
+    }
+
+    /** Lack of memory or of a class says nothing about a value. */
+    public static boolean isOfThisMember(Throwable failure) {
+        return failure instanceof VirtualMachineError || failure instanceof LinkageError;
     }
 
     /** The most common values, which need no round trip. */

@@ -41,7 +41,7 @@ import java.util.List;
  */
 final class ImageFormat {
 
-    private static final int MAGIC = 0x52465453;
+    static final int MAGIC = 0x52465453;
     private static final int DIGEST_BYTES = 32;
     private static final int BLOCK_BYTES = 1 << 16;
 

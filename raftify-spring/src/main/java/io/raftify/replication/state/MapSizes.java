@@ -7,7 +7,6 @@ import io.raftify.replication.stored.TableReference;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
@@ -15,7 +14,7 @@ import java.util.TreeMap;
 /** The sizes of the stored maps, by {@code bean.field}. No entry of a map is read. */
 public final class MapSizes {
 
-    private static final byte[] IMAGE_MAGIC = "RFTS".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] IMAGE_MAGIC = PlainImage.magic();
 
     private MapSizes() {}
 

@@ -9,6 +9,7 @@ import io.raftify.replication.state.ImageFormat.SectionType;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,11 @@ public final class PlainImage {
     public PlainImage(InputStream image) throws IOException {
         this.in = new DataInputStream(image);
         this.entries = ImageFormat.readEntries(in);
+    }
+
+    /** The bytes with which every image begins. */
+    public static byte[] magic() {
+        return ByteBuffer.allocate(Integer.BYTES).putInt(ImageFormat.MAGIC).array();
     }
 
     /** Throws if the image does not match its digest. */

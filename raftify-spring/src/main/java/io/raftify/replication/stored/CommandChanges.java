@@ -80,7 +80,7 @@ final class CommandChanges {
         }
     }
 
-    /** Called once before each put or removal of an entry, whether or not it changes the row.  */
+    /** Called once before each put or removal of an entry, whether or not it changes the row. */
     void countWrite(String field, byte[] position, @Nullable Object previous) {
         WriteBudget budget = WriteBudget.current();
         if (budget != null) {

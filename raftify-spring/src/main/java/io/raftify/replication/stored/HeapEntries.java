@@ -1,5 +1,6 @@
 package io.raftify.replication.stored;
 
+import io.raftify.replication.encoding.SealedTypes;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -40,12 +41,8 @@ final class HeapEntries implements Entries {
 
     @Override
     public @Nullable Object put(byte[] position, Object key, Object value) {
-        keyClass = classOf(key);
+        keyClass = SealedTypes.classOf(key);
         return change(position, new HeapRow(position, Keys.asDecoded(key), ValueCopies.of(value)));
-    }
-
-    static Class<?> classOf(Object object) {
-        return object instanceof Enum<?> constant ? constant.getDeclaringClass() : object.getClass();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.raftify.replication.stored;
 
+import io.raftify.replication.encoding.SealedTypes;
 import io.raftify.replication.stored.Entries.Row;
 import io.raftify.replication.stored.IndexComponents.Source;
 import java.lang.reflect.Field;
@@ -80,7 +81,7 @@ final class HeapIndex implements SortedRows {
     private List<Source> sourcesOf(Row row) {
         try {
             return sources.computeIfAbsent(
-                    List.of(HeapEntries.classOf(row.key()), HeapEntries.classOf(row.value())),
+                    List.of(SealedTypes.classOf(row.key()), SealedTypes.classOf(row.value())),
                     classes -> IndexComponents.match(
                             type, ResolvableType.forClass(classes.get(0)), ResolvableType.forClass(classes.get(1))));
         } catch (UnfitMapException unfit) {

@@ -1,5 +1,6 @@
 package io.raftify.replication.stored;
 
+import io.raftify.replication.encoding.ValueChecks;
 import java.util.HexFormat;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -131,10 +132,8 @@ public final class RejectedRows {
         }
     }
 
-    /** Lack of memory or of a class says nothing about the row. */
     static boolean isOfThisMember(Throwable failure) {
-        Throwable cause = NestedExceptionUtils.getMostSpecificCause(failure);
-        return cause instanceof VirtualMachineError || cause instanceof LinkageError;
+        return ValueChecks.isOfThisMember(NestedExceptionUtils.getMostSpecificCause(failure));
     }
 
     private void meet() {

@@ -69,7 +69,8 @@ public final class WriteBudget implements AutoCloseable {
 
     @Override
     public void close() {
-        OPEN.remove();
+        // Not remove(), which would make the next command create the entry again.
+        OPEN.set(null);
     }
 
     /** Why the command is rejected, even if it caught the exception; null if it is not. */

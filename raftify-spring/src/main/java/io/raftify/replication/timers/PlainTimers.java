@@ -7,8 +7,6 @@ import io.raftify.replication.wire.TaskRow;
 import io.raftify.replication.wire.TaskState;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.List;
 import java.util.Map;
@@ -83,10 +81,8 @@ public final class PlainTimers {
         }
     }
 
-    /** The hash of {@link TimerTable}, whose sum is part of the persistent format. */
     private void add(String task, String key, MessageLite state) {
-        sha256.update((task + '\0' + key + '\0').getBytes(StandardCharsets.UTF_8));
-        hashSum += ByteBuffer.wrap(sha256.digest(state.toByteArray())).getLong();
+        hashSum += TimerTable.hash(sha256, task, key, state);
     }
 
     /** Whether the counted rows are exactly those of all tasks at the snapshot. */

@@ -253,9 +253,11 @@ public final class TimerTable implements StreamedPart {
     }
 
     private long hashOf(String task, String key, @Nullable MessageLite state) {
-        if (state == null) {
-            return 0;
-        }
+        return state == null ? 0 : hash(sha256, task, key, state);
+    }
+
+    /** The sum of these hashes is part of the persistent format. */
+    static long hash(MessageDigest sha256, String task, String key, MessageLite state) {
         sha256.update((task + '\0' + key + '\0').getBytes(StandardCharsets.UTF_8));
         return ByteBuffer.wrap(sha256.digest(state.toByteArray())).getLong();
     }
