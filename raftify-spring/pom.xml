@@ -16,6 +16,10 @@
       <artifactId>raftify-core</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.raftify</groupId>
+      <artifactId>raftify-client</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-context</artifactId>
     </dependency>

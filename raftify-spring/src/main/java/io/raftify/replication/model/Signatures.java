@@ -51,6 +51,11 @@ public final class Signatures {
                 command, version, timeout, atomic, beanName, beanClass, method, arguments, result, context, key);
     }
 
+    /** Describes a query for the codec, which serializes its arguments and its result for clients. */
+    public static ReplicatedMethod ofQuery(String beanName, Class<?> beanClass, Method method) {
+        return of(beanName + "." + method.getName(), 1, null, false, beanName, beanClass, method);
+    }
+
     /** Which parameters are marked as the key, in the method itself or in one that it overrides. */
     public static List<Integer> keyParameters(Method method, Class<?> beanClass) {
         Set<Integer> keys = new TreeSet<>();
