@@ -6,10 +6,10 @@ import io.raftify.replication.model.StateGate;
 import java.util.List;
 
 /** The extension point after apply. It is called outside the state lock, never blocks, and runs no listener. */
-public record AfterApply(EventQueue events, StateWaiters waiters) {
+public record AfterApply(EventQueue events, StateWaiters waiters, Notices notices) {
 
     public AfterApply(StateGate gate, StateExits exits) {
-        this(new EventQueue(exits::event), new StateWaiters(gate, exits));
+        this(new EventQueue(exits::event), new StateWaiters(gate, exits), new Notices());
     }
 
     public void applied(long index, List<Object> published) {
