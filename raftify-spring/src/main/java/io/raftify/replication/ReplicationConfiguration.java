@@ -6,6 +6,7 @@ import io.raftify.replication.codec.CborCommandCodec;
 import io.raftify.replication.codec.Codecs;
 import io.raftify.replication.divergence.DivergenceWatch;
 import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.events.Notices;
 import io.raftify.replication.events.WaitersLifecycle;
 import io.raftify.replication.model.CommandAwareClock;
 import io.raftify.replication.model.RollbackPolicy;
@@ -115,6 +116,11 @@ public final class ReplicationConfiguration {
     @Bean
     static EventDelivery raftEventDelivery(ApplicationContext context, ReplicatedBeans beans) {
         return new EventDelivery(context, beans.parts().afterApply);
+    }
+
+    @Bean
+    static Notices raftNotices(ReplicatedBeans beans) {
+        return beans.parts().afterApply.notices();
     }
 
     @Bean
