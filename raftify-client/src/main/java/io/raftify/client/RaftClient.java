@@ -1,23 +1,36 @@
 package io.raftify.client;
 
+import com.google.common.util.concurrent.FutureCallback;
 import com.google.common.util.concurrent.Futures;
+import com.google.common.util.concurrent.ListenableFuture;
 import io.grpc.ChannelCredentials;
-import io.grpc.Grpc;
+import io.grpc.Context;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
+import io.raftify.client.wire.Answer;
 import io.raftify.client.wire.CallRequest;
+import io.raftify.client.wire.CallResponse;
+import io.raftify.client.wire.Invocation;
 import io.raftify.client.wire.RaftServiceGrpc;
 import io.raftify.client.wire.RaftServiceGrpc.RaftServiceBlockingStub;
+import io.raftify.client.wire.RaftServiceGrpc.RaftServiceFutureStub;
 import java.time.Duration;
 import java.util.List;
-import java.util.UUID;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Calls the commands and queries of an application's replicated beans. It asks one member after the other until one tells how the call
@@ -30,18 +43,15 @@ import java.util.regex.Pattern;
  */
 public final class RaftClient implements AutoCloseable {
 
-    /** Members may drop a key with this prefix after five minutes. */
-    private static final String SHORT_LIVED_PREFIX = "raftify-retry:";
-
-    private static final Duration SHORT_LIVED_TIMEOUT = Duration.ofMinutes(2);
-
     private static final Pattern UNPAIRED_SURROGATE = Pattern.compile("\\p{Cs}");
 
-    private final List<Connection> members;
+    private static final Consumer<ManagedChannelBuilder<?>> NO_OPTIONS = channel -> {};
+
+    private final Members members;
     private final Duration timeout;
 
-    /** The member that is asked first: the last one that answered. */
-    private final AtomicInteger first = new AtomicInteger();
+    /** Call credentials, interceptors and a service config apply to each gRPC call, so calls then cannot share a stream. */
+    private final boolean streaming;
 
     /**
      * Connects with the first call.
@@ -52,11 +62,12 @@ public final class RaftClient implements AutoCloseable {
      * @param timeout by which a call ends, whatever became of it
      */
     public RaftClient(List<String> members, ChannelCredentials credentials, Duration timeout) {
-        this(members, credentials, timeout, channel -> {});
+        this(members, credentials, timeout, NO_OPTIONS);
     }
 
     /**
-     * Like {@link #RaftClient(List, ChannelCredentials, Duration)}, with channel options.
+     * Like {@link #RaftClient(List, ChannelCredentials, Duration)}, with channel options. Each call is then a gRPC call of its own,
+     * which interceptors see, and which is slower than a shared stream.
      *
      * @param customizer configures each member's channel, for example with {@code maxInboundMessageSize} or {@code keepAliveTime}
      */
@@ -65,16 +76,8 @@ public final class RaftClient implements AutoCloseable {
             ChannelCredentials credentials,
             Duration timeout,
             Consumer<ManagedChannelBuilder<?>> customizer) {
-        if (members.isEmpty()) {
-            throw new IllegalArgumentException("Name at least one member, as host:port");
-        }
-        this.members = members.stream()
-                .map(each -> {
-                    ManagedChannelBuilder<?> channel = Grpc.newChannelBuilder(each, credentials);
-                    customizer.accept(channel);
-                    return new Connection(channel.build());
-                })
-                .toList();
+        this.members = new Members(members, credentials, customizer);
+        this.streaming = customizer.equals(NO_OPTIONS) && credentials.equals(credentials.withoutBearerTokens());
         this.timeout = timeout;
     }
 
@@ -86,11 +89,7 @@ public final class RaftClient implements AutoCloseable {
      * @throws CallFailedException if there is none
      */
     public String call(String command, String arguments) {
-        return call(command, arguments, newKey());
-    }
-
-    private String newKey() {
-        return (timeout.compareTo(SHORT_LIVED_TIMEOUT) <= 0 ? SHORT_LIVED_PREFIX : "") + UUID.randomUUID();
+        return call(command, arguments, "");
     }
 
     /**
@@ -101,15 +100,7 @@ public final class RaftClient implements AutoCloseable {
      * @throws CallFailedException if there is none
      */
     public String call(String command, String arguments, String key) {
-        CallRequest request = CallRequest.newBuilder()
-                .setName(command)
-                .setArguments(escapeSurrogates(arguments))
-                .setKey(key.isEmpty() ? newKey() : key) // Each retry without a key would apply.
-                .build();
-        return send((member, nanosLeft) -> RaftServiceGrpc.newFutureStub(member)
-                        .withDeadlineAfter(nanosLeft, TimeUnit.NANOSECONDS)
-                        .call(request))
-                .getResult();
+        return await(request(command(command, arguments, key))).getJson();
     }
 
     /**
@@ -121,14 +112,89 @@ public final class RaftClient implements AutoCloseable {
      * @throws CallFailedException if there is none
      */
     public String query(String query, String arguments) {
-        CallRequest request = CallRequest.newBuilder()
-                .setName(query)
-                .setArguments(escapeSurrogates(arguments))
+        return await(request(invocation(query, arguments).setQuery(true).build()))
+                .getJson();
+    }
+
+    /**
+     * Like {@link #call(String, String)}, without blocking. The future completes in the common fork-join pool, with the result or a
+     * {@link CallFailedException}. Cancelling it stops further attempts, but the command may still be applied. Calls in flight at the
+     * same time are applied in any order.
+     *
+     * @since 0.1.0
+     */
+    public CompletableFuture<String> callAsync(String command, String arguments) {
+        return callAsync(command, arguments, "");
+    }
+
+    /**
+     * Like {@link #callAsync(String, String)}, with a key as for {@link #call(String, String, String)}.
+     *
+     * @since 0.1.0
+     */
+    public CompletableFuture<String> callAsync(String command, String arguments, String key) {
+        return submit(command(command, arguments, key));
+    }
+
+    /**
+     * Like {@link #query(String, String)}, with a future as for {@link #callAsync(String, String)}.
+     *
+     * @since 0.1.0
+     */
+    public CompletableFuture<String> queryAsync(String query, String arguments) {
+        return submit(invocation(query, arguments).setQuery(true).build());
+    }
+
+    private Invocation command(String name, String arguments, String key) {
+        return invocation(name, arguments)
+                .setKey(key.isEmpty() ? RetryKeys.next(timeout) : key)
                 .build();
-        return send((member, nanosLeft) -> RaftServiceGrpc.newFutureStub(member)
-                        .withDeadlineAfter(nanosLeft, TimeUnit.NANOSECONDS)
-                        .query(request))
-                .getResult();
+    }
+
+    private static Invocation.Builder invocation(String name, String arguments) {
+        return Invocation.newBuilder().setName(name).setJson(escapeSurrogates(arguments));
+    }
+
+    private Failover.Request<Answer> request(Invocation call) {
+        // The deadline and the cancellation of a gRPC context also apply to a whole gRPC call.
+        boolean stream = streaming && Context.current().equals(Context.ROOT);
+        return attempt -> stream
+                        && CallStream.canShare(call, attempt)
+                        && !attempt.member().refusesStreams()
+                ? attempt.member().send(call, Map.of(), attempt)
+                : sendUnary(call, attempt);
+    }
+
+    private static Runnable sendUnary(Invocation call, Failover<Answer>.Attempt attempt) {
+        if (!attempt.markSent()) {
+            return () -> {};
+        }
+        CallRequest request = CallRequest.newBuilder()
+                .setName(call.getName())
+                .setArguments(call.getJson())
+                .setKey(call.getKey())
+                .build();
+        RaftServiceFutureStub member = RaftServiceGrpc.newFutureStub(
+                        attempt.member().channel())
+                .withDeadlineAfter(attempt.nanosLeft(), TimeUnit.NANOSECONDS);
+        ListenableFuture<CallResponse> response = call.getQuery() ? member.query(request) : member.call(request);
+        Futures.addCallback(
+                response,
+                new FutureCallback<>() {
+                    @Override
+                    public void onSuccess(@Nullable CallResponse result) {
+                        attempt.succeeded(Answer.newBuilder()
+                                .setJson(Objects.requireNonNull(result).getResult())
+                                .build());
+                    }
+
+                    @Override
+                    public void onFailure(Throwable failed) {
+                        attempt.failed(failed, "");
+                    }
+                },
+                Runnable::run);
+        return () -> response.cancel(true);
     }
 
     /** Protobuf would replace an unpaired surrogate by a question mark. */
@@ -147,27 +213,80 @@ public final class RaftClient implements AutoCloseable {
     public <T> T ask(Function<RaftServiceBlockingStub, T> request) {
         // Blocking attempts cannot overlap, so each one that times out doubles the time of the next.
         AtomicLong limit = new AtomicLong(timeout.toNanos() / members.size());
-        return send((member, nanosLeft) -> {
-            long nanos = Math.min(nanosLeft, limit.get());
+        return await(attempt -> {
+            long nanos = Math.min(attempt.nanosLeft(), limit.get());
             try {
-                return Futures.immediateFuture(request.apply(
-                        RaftServiceGrpc.newBlockingStub(member).withDeadlineAfter(nanos, TimeUnit.NANOSECONDS)));
+                if (attempt.markSent()) {
+                    attempt.succeeded(request.apply(
+                            RaftServiceGrpc.newBlockingStub(attempt.member().channel())
+                                    .withDeadlineAfter(nanos, TimeUnit.NANOSECONDS)));
+                }
             } catch (StatusRuntimeException failed) {
                 if (failed.getStatus().getCode() == Code.DEADLINE_EXCEEDED) {
                     limit.set(2 * nanos);
                 }
-                return Futures.immediateFailedFuture(failed);
+                attempt.failed(failed, "");
             }
+            return () -> {};
         });
     }
 
-    private <T> T send(Failover.Request<T> request) {
-        return new Failover<>(members, first, timeout, request).run();
+    /** Sends every attempt on the calling thread, whose state interceptors and call credentials may read. */
+    @SuppressWarnings("FutureReturnValueIgnored")
+    private <T> T await(Failover.Request<T> request) {
+        BlockingQueue<Runnable> steps = new LinkedBlockingQueue<>();
+        Failover<T> failover = new Failover<>(members, timeout, steps::add, request, RaftClient::raise);
+        CompletableFuture<T> result = failover.result();
+        result.whenComplete((value, thrown) -> steps.add(() -> {}));
+        steps.add(() -> failover.start(0));
+        try {
+            while (!result.isDone()) {
+                steps.take().run();
+            }
+        } catch (InterruptedException interrupted) {
+            failover.fail("The call was interrupted", interrupted, "");
+            Thread.currentThread().interrupt();
+        } catch (Error error) {
+            result.cancel(false);
+            throw error;
+        }
+        try {
+            return result.join();
+        } catch (CompletionException failed) {
+            if (failed.getCause() instanceof CallFailedException call) {
+                call.fillInStackTrace();
+            }
+            throw failed.getCause() instanceof RuntimeException thrown ? thrown : failed;
+        }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored")
+    private CompletableFuture<String> submit(Invocation call) {
+        Executor pool = ForkJoinPool.commonPool();
+        Failover<Answer> failover = new Failover<>(
+                members, timeout, Context.current().fixedContextExecutor(pool), request(call), RaftClient::raise);
+        CompletableFuture<String> result = new CompletableFuture<>();
+        failover.result()
+                .whenComplete((answer, thrown) -> pool.execute(() -> {
+                    if (thrown == null) {
+                        result.complete(answer.getJson());
+                    } else {
+                        result.completeExceptionally(thrown);
+                    }
+                }));
+        result.whenComplete((value, thrown) -> failover.result().cancel(false));
+        failover.start(call.getSerializedSize());
+        return result;
+    }
+
+    @SuppressWarnings("TypeParameterUnusedInFormals")
+    private static <T> T raise(Failover.Failed failed) {
+        throw new CallFailedException(failed.fate(), failed.message(), failed.cause());
     }
 
     /** Ends the connections, and calls that are under way. */
     @Override
     public void close() {
-        members.forEach(member -> member.channel().shutdownNow());
+        members.close();
     }
 }

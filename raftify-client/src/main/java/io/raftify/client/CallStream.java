@@ -1,0 +1,292 @@
+package io.raftify.client;
+
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ConnectivityState;
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.Status.Code;
+import io.raftify.client.wire.Answer;
+import io.raftify.client.wire.Answers;
+import io.raftify.client.wire.Failure;
+import io.raftify.client.wire.Invocation;
+import io.raftify.client.wire.Invocations;
+import io.raftify.client.wire.RaftServiceGrpc;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One {@code Invoke} stream. Calls wait until the previous frame has left, and then share the next one. A caller or the transport
+ * thread writes it, so there is no writer thread. A retired stream takes no more calls, and ends when it has none left. Thread-safe; it
+ * never calls gRPC while it holds its lock.
+ */
+final class CallStream extends ClientCall.Listener<Answers> {
+
+    /** Larger calls are sent alone, so that a member's message limit fails no other call. */
+    private static final int FRAME_BYTES = 64 << 10;
+
+    private static final long MAX_AGE_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long MAX_IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** With this threshold, the stream is ready only when all earlier frames have been written to the socket. */
+    private static final CallOptions OPTIONS =
+            CallOptions.DEFAULT.withExecutor(Runnable::run).withOnReadyThreshold(1);
+
+    private record Waiting(Invocation call, Failover<Answer>.Attempt attempt) {}
+
+    private final Connection member;
+    private final Map<String, String> headers;
+    private final Metadata metadata = new Metadata();
+    private final boolean shared;
+    private final ScheduledExecutorService timer;
+    private final long opened = System.nanoTime();
+
+    private final Map<Long, Waiting> unsent = new LinkedHashMap<>();
+    private final Map<Long, Failover<Answer>.Attempt> unanswered = new HashMap<>();
+    private long lastId;
+    private boolean probing;
+
+    /** Requests to write. The thread that raises it from 0 is the only one that uses the call until it is 0 again. */
+    private final AtomicInteger writeRequests = new AtomicInteger();
+
+    private @Nullable ClientCall<Invocations, Answers> call;
+    private @Nullable Future<?> checks;
+    private boolean halfClosed;
+
+    private volatile long lastAnswer = opened;
+    private volatile boolean answered;
+    private volatile boolean retired;
+    private volatile boolean overdue;
+    private volatile boolean closed;
+
+    CallStream(Connection member, Map<String, String> headers, boolean shared, ScheduledExecutorService timer) {
+        this.member = member;
+        this.headers = headers;
+        this.shared = shared;
+        this.timer = timer;
+        headers.forEach((name, value) -> metadata.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value));
+    }
+
+    static boolean canShare(Invocation call, Failover<Answer>.Attempt attempt) {
+        return !attempt.alone() && call.getSerializedSize() <= FRAME_BYTES;
+    }
+
+    /** Returns what cancels the call, or null if the stream is retired. */
+    @Nullable Runnable send(Invocation invocation, Failover<Answer>.Attempt attempt) {
+        Long id;
+        synchronized (this) {
+            if (retired) {
+                return null;
+            }
+            id = ++lastId;
+            unsent.put(id, new Waiting(invocation, attempt));
+            retired = !shared;
+        }
+        write();
+        return () -> cancel(id);
+    }
+
+    private void cancel(Long id) {
+        synchronized (this) {
+            unsent.remove(id);
+            unanswered.remove(id);
+        }
+        write();
+    }
+
+    /** Asks whether the member is the leader. */
+    void probe() {
+        synchronized (this) {
+            probing = true;
+        }
+        write();
+    }
+
+    boolean isRetired() {
+        return retired;
+    }
+
+    void retire() {
+        synchronized (this) {
+            retired = true;
+        }
+        write();
+    }
+
+    private synchronized boolean isDrained() {
+        return retired && unsent.isEmpty() && unanswered.isEmpty();
+    }
+
+    /** A channel leaves READY when the member shuts down gracefully, which waits for open streams. */
+    private void check() {
+        long now = System.nanoTime();
+        overdue = isDrained();
+        if (overdue
+                || now - opened > MAX_AGE_NANOS
+                || now - lastAnswer > MAX_IDLE_NANOS
+                || (answered && member.channel().getState(false) != ConnectivityState.READY)) {
+            retire();
+        }
+    }
+
+    private void write() {
+        if (writeRequests.getAndIncrement() != 0) {
+            return;
+        }
+        for (int seen = 1; seen != 0; seen = writeRequests.addAndGet(-seen)) {
+            try {
+                if (!closed) {
+                    writeFrames(call == null ? open() : call);
+                }
+            } catch (RuntimeException failed) {
+                onClose(Status.INTERNAL.withDescription(failed.toString()).withCause(failed), new Metadata());
+                if (call != null) {
+                    call.cancel("A frame could not be written", failed);
+                }
+            }
+            if (closed && checks != null) {
+                checks.cancel(false);
+            }
+        }
+    }
+
+    private ClientCall<Invocations, Answers> open() {
+        // The stream outlives the deadline and the cancellation of the caller that opens it.
+        Context caller = Context.ROOT.attach();
+        try {
+            checks = timer.scheduleWithFixedDelay(this::check, 250, 250, TimeUnit.MILLISECONDS);
+            ClientCall<Invocations, Answers> opening =
+                    member.channel().newCall(RaftServiceGrpc.getInvokeMethod(), OPTIONS);
+            call = opening;
+            opening.start(this, metadata);
+            opening.request(Integer.MAX_VALUE);
+            return opening;
+        } finally {
+            Context.ROOT.detach(caller);
+        }
+    }
+
+    private void writeFrames(ClientCall<Invocations, Answers> out) {
+        while (!halfClosed && out.isReady()) {
+            Invocations frame = nextFrame();
+            if (frame == null) {
+                break;
+            }
+            out.sendMessage(frame);
+        }
+        if (overdue) {
+            out.cancel("The member did not end a stream without calls", null);
+        } else if (retired && !halfClosed && isDrained()) {
+            halfClosed = true;
+            out.halfClose();
+        }
+    }
+
+    private synchronized @Nullable Invocations nextFrame() {
+        if (unsent.isEmpty()) {
+            boolean probe = probing;
+            probing = false;
+            return probe ? Invocations.getDefaultInstance() : null;
+        }
+        Invocations.Builder frame = Invocations.newBuilder();
+        int bytes = 0;
+        for (Iterator<Map.Entry<Long, Waiting>> calls = unsent.entrySet().iterator(); calls.hasNext(); ) {
+            Map.Entry<Long, Waiting> next = calls.next();
+            Waiting waiting = next.getValue();
+            bytes += waiting.call().getSerializedSize();
+            if (bytes > FRAME_BYTES && frame.getCallsCount() > 0) {
+                break;
+            }
+            if (waiting.attempt().markSent()) {
+                long millis = TimeUnit.NANOSECONDS.toMillis(waiting.attempt().nanosLeft());
+                unanswered.put(next.getKey(), waiting.attempt());
+                frame.addCalls(waiting.call().toBuilder().setId(next.getKey()).setTimeoutMillis((int)
+                        Math.max(1, Math.min(millis, Integer.MAX_VALUE))));
+            }
+            calls.remove();
+        }
+        return frame.getCallsCount() == 0 ? null : frame.build();
+    }
+
+    @Override
+    public void onReady() {
+        write();
+    }
+
+    @Override
+    public void onMessage(Answers frame) {
+        answered = true;
+        lastAnswer = System.nanoTime();
+        member.received(headers, frame.getLeader(), frame.getAnswersCount() == 0);
+        for (Answer answer : frame.getAnswersList()) {
+            Failover<Answer>.Attempt attempt;
+            synchronized (this) {
+                attempt = unanswered.remove(answer.getId());
+            }
+            if (attempt != null && answer.hasFailure()) {
+                Failure failure = answer.getFailure();
+                Status status = Status.fromCodeValue(failure.getCode()).withDescription(failure.getMessage());
+                attempt.failed(status.asRuntimeException(), failure.getType());
+            } else if (attempt != null) {
+                attempt.succeeded(answer);
+            }
+        }
+        if (retired) {
+            write();
+        }
+    }
+
+    @Override
+    public void onClose(Status status, Metadata trailers) {
+        List<Failover<Answer>.Attempt> lost;
+        synchronized (this) {
+            retired = true;
+            closed = true;
+            lost = new ArrayList<>(unanswered.values());
+            unsent.values().forEach(waiting -> lost.add(waiting.attempt()));
+            unanswered.clear();
+            unsent.clear();
+        }
+        member.forget(headers, this);
+        write();
+        Code code = status.getCode();
+        boolean refused = !answered
+                && (code == Code.UNIMPLEMENTED || code == Code.UNAUTHENTICATED || code == Code.PERMISSION_DENIED);
+        if (refused && headers.isEmpty()) {
+            member.refusedStream();
+        }
+        for (Failover<Answer>.Attempt attempt : lost) {
+            if (shared && code != Code.UNAVAILABLE && code != Code.OK) {
+                // The cause may be the stream itself, or another call in it.
+                attempt.sendAlone(refused);
+            } else {
+                attempt.failed(ofCall(status, refused).asRuntimeException(trailers), "");
+            }
+        }
+    }
+
+    /** What the end of a stream means for a call in it. Only a refusal of the whole stream shows that the call was not applied. */
+    private static Status ofCall(Status stream, boolean refused) {
+        if (refused && stream.getCode() == Code.UNIMPLEMENTED) {
+            return Status.ABORTED.withDescription("the member does not serve clients (" + stream.getDescription()
+                    + "). Upgrade it, and check that raftify's gRPC service is enabled");
+        }
+        if (refused || stream.getCode() == Code.UNAVAILABLE || stream.getCode() == Code.RESOURCE_EXHAUSTED) {
+            return stream;
+        }
+        return Status.UNAVAILABLE
+                .withDescription("the stream ended with " + stream.getCode())
+                .augmentDescription(stream.getDescription())
+                .withCause(stream.getCause());
+    }
+}
