@@ -37,6 +37,7 @@ final class CallStream extends ClientCall.Listener<Answers> {
 
     private static final long MAX_AGE_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final long MAX_IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** With this threshold, the stream is ready only when all earlier frames have been written to the socket. */
     private static final CallOptions OPTIONS =
@@ -63,8 +64,11 @@ final class CallStream extends ClientCall.Listener<Answers> {
     private @Nullable Future<?> checks;
     private boolean halfClosed;
 
+    /** Used only by the timer. */
+    private boolean wasDrained;
+
     private volatile long lastAnswer = opened;
-    private volatile boolean answered;
+    private volatile boolean accepted;
     private volatile boolean retired;
     private volatile boolean overdue;
     private volatile boolean closed;
@@ -74,7 +78,13 @@ final class CallStream extends ClientCall.Listener<Answers> {
         this.headers = headers;
         this.shared = shared;
         this.timer = timer;
-        headers.forEach((name, value) -> metadata.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value));
+        headers.forEach((name, value) -> {
+            // gRPC would replace or drop other characters.
+            if (!value.chars().allMatch(unit -> unit >= ' ' && unit <= '~')) {
+                throw new IllegalArgumentException("The header " + name + " has a value that is not printable ASCII");
+            }
+            metadata.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value);
+        });
     }
 
     static boolean canShare(Invocation call, Failover<Answer>.Attempt attempt) {
@@ -124,18 +134,26 @@ final class CallStream extends ClientCall.Listener<Answers> {
     }
 
     private synchronized boolean isDrained() {
-        return retired && unsent.isEmpty() && unanswered.isEmpty();
+        return retired && !hasCalls();
+    }
+
+    private synchronized boolean hasCalls() {
+        return !unsent.isEmpty() || !unanswered.isEmpty();
     }
 
     /** A channel leaves READY when the member shuts down gracefully, which waits for open streams. */
     private void check() {
         long now = System.nanoTime();
-        overdue = isDrained();
+        overdue = wasDrained;
+        wasDrained = isDrained();
         if (overdue
                 || now - opened > MAX_AGE_NANOS
                 || now - lastAnswer > MAX_IDLE_NANOS
-                || (answered && member.channel().getState(false) != ConnectivityState.READY)) {
+                || (accepted && member.channel().getState(false) != ConnectivityState.READY)) {
             retire();
+        }
+        if (now - lastAnswer > SILENCE_NANOS && hasCalls()) {
+            member.findLeaderElsewhere(headers);
         }
     }
 
@@ -177,7 +195,7 @@ final class CallStream extends ClientCall.Listener<Answers> {
     }
 
     private void writeFrames(ClientCall<Invocations, Answers> out) {
-        while (!halfClosed && out.isReady()) {
+        while (accepted && !halfClosed && out.isReady()) {
             Invocations frame = nextFrame();
             if (frame == null) {
                 break;
@@ -218,6 +236,16 @@ final class CallStream extends ClientCall.Listener<Answers> {
         return frame.getCallsCount() == 0 ? null : frame.build();
     }
 
+    /**
+     * Calls are written only after the member has accepted the stream. The member can then reject a call that lay in a socket buffer
+     * for longer than its idempotency key is kept.
+     */
+    @Override
+    public void onHeaders(Metadata responseHeaders) {
+        accepted = true;
+        write();
+    }
+
     @Override
     public void onReady() {
         write();
@@ -225,7 +253,6 @@ final class CallStream extends ClientCall.Listener<Answers> {
 
     @Override
     public void onMessage(Answers frame) {
-        answered = true;
         lastAnswer = System.nanoTime();
         member.received(headers, frame.getLeader(), frame.getAnswersCount() == 0);
         for (Answer answer : frame.getAnswersList()) {
@@ -260,7 +287,7 @@ final class CallStream extends ClientCall.Listener<Answers> {
         member.forget(headers, this);
         write();
         Code code = status.getCode();
-        boolean refused = !answered
+        boolean refused = !accepted
                 && (code == Code.UNIMPLEMENTED || code == Code.UNAUTHENTICATED || code == Code.PERMISSION_DENIED);
         if (refused && headers.isEmpty()) {
             member.refusedStream();

@@ -22,6 +22,9 @@ import java.util.function.Consumer;
  */
 public final class ClusterConnection implements AutoCloseable {
 
+    /** The default message limit of a gRPC server, less room for the frame. */
+    private static final int MAX_CALL_BYTES = (4 << 20) - 64;
+
     private final Members members;
 
     /**
@@ -50,13 +53,25 @@ public final class ClusterConnection implements AutoCloseable {
                 : call.toBuilder().setKey(RetryKeys.next(timeout)).build();
         Map<String, String> fixed = Map.copyOf(headers);
         Failover<Answer> failover = new Failover<>(
-                members,
-                timeout,
-                Runnable::run,
-                attempt -> attempt.member().send(keyed, fixed, attempt),
-                ClusterConnection::answer);
+                members, timeout, Runnable::run, attempt -> send(keyed, fixed, attempt), ClusterConnection::answer);
         failover.start(keyed.getSerializedSize());
         return failover.result();
+    }
+
+    private static Runnable send(Invocation call, Map<String, String> headers, Failover<Answer>.Attempt attempt) {
+        String problem;
+        if (call.getSerializedSize() > MAX_CALL_BYTES) {
+            problem = "The call of " + call.getName() + " has " + call.getSerializedSize()
+                    + " bytes, and a client can send at most 4 MiB. Split it into smaller calls";
+        } else {
+            try {
+                return attempt.member().send(call, headers, attempt);
+            } catch (IllegalArgumentException invalidHeader) {
+                problem = invalidHeader.getMessage();
+            }
+        }
+        attempt.failed(Status.INVALID_ARGUMENT.withDescription(problem).asRuntimeException(), "");
+        return () -> {};
     }
 
     private static Answer answer(Failover.Failed failed) {

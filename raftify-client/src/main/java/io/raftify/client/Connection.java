@@ -87,8 +87,12 @@ final class Connection {
         if (leader && probe) {
             members.foundLeader(this);
         } else if (!leader && !probe) {
-            members.findLeader(this, headers);
+            findLeaderElsewhere(headers);
         }
+    }
+
+    void findLeaderElsewhere(Map<String, String> headers) {
+        members.findLeader(this, headers);
     }
 
     void refusedStream() {

@@ -81,10 +81,10 @@ final class Members {
         preferred.compareAndSet(failed, index);
     }
 
-    /** A member that is not the leader answered calls with these headers. The others are asked with a frame that has no calls. */
-    void findLeader(Connection follower, Map<String, String> headers) {
+    /** Asks the other members, with a frame that has no calls, because this one is a follower or is silent. */
+    void findLeader(Connection current, Map<String, String> headers) {
         if (leaderSearch.isDue(System.nanoTime())) {
-            connections.stream().filter(member -> member != follower).forEach(member -> member.probe(headers));
+            connections.stream().filter(member -> member != current).forEach(member -> member.probe(headers));
         }
     }
 
