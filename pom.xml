@@ -28,6 +28,7 @@
     <module>raftify-test</module>
     <module>raftify-coordination</module>
     <module>raftify-spring-boot-starter</module>
+    <module>raftify-client-spring-boot-starter</module>
     <module>raftify-cli</module>
     <module>raftify-chaos</module>
     <module>sample-app</module>
@@ -133,6 +134,11 @@
       <dependency>
         <groupId>io.raftify</groupId>
         <artifactId>raftify-spring-boot-starter</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftify</groupId>
+        <artifactId>raftify-client-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

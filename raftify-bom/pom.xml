@@ -65,6 +65,11 @@
       </dependency>
       <dependency>
         <groupId>io.raftify</groupId>
+        <artifactId>raftify-client-spring-boot-starter</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftify</groupId>
         <artifactId>raftify-test</artifactId>
         <version>${project.version}</version>
       </dependency>

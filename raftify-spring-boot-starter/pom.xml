@@ -23,6 +23,11 @@
       <groupId>io.raftify</groupId>
       <artifactId>raftify-lmdb</artifactId>
     </dependency>
+    <!-- Direct, so that the client starter's exclusion cannot remove it. -->
+    <dependency>
+      <groupId>io.raftify</groupId>
+      <artifactId>raftify-jraft</artifactId>
+    </dependency>
 
     <!-- Tracing is tested here, because a tracer on the class path would change every test of the auto-configuration. -->
     <dependency>

@@ -15,6 +15,11 @@
       <groupId>io.raftify</groupId>
       <artifactId>raftify-autoconfigure</artifactId>
     </dependency>
+    <!-- Direct, so that the client starter's exclusion cannot remove it. -->
+    <dependency>
+      <groupId>io.raftify</groupId>
+      <artifactId>raftify-jraft</artifactId>
+    </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-test-autoconfigure</artifactId>

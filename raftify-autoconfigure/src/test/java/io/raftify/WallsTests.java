@@ -39,6 +39,7 @@ class WallsTests {
                     .and(resideOutsideOfPackage("io.raftify.replication.observe"))
                     .and(not(name("io.raftify.replication.outcome.BusinessExceptions")))
                     .and(not(name("io.raftify.replication.call.CallProgress")))
+                    .and(resideOutsideOfPackage("io.raftify.replication.client"))
                     .and(not(name("io.raftify.replication.scan.LeaderOnlyCheck"))));
 
     @ArchTest
@@ -64,7 +65,7 @@ class WallsTests {
     @ArchTest
     static final ArchRule only_the_service_for_other_programs_speaks_grpc = noClasses()
             .that()
-            .resideOutsideOfPackage("io.raftify.service..")
+            .resideOutsideOfPackages("io.raftify.service..", "io.raftify.clientmode..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("io.grpc..", "io.raftify.client..", "io.raftify.service..");
@@ -108,6 +109,8 @@ class WallsTests {
             .resideInAPackage("io.raftify.autoconfigure..")
             .and()
             .areNotAnnotatedWith(AutoConfiguration.class)
+            .and()
+            .areNotAnnotations()
             .should()
             .notBePublic();
 

@@ -19,9 +19,10 @@ final class ApplicationDefaults implements EnvironmentPostProcessor {
         defaults.put("logging.level.com.alipay.sofa.jraft", "error");
         // As text: a malformed value is reported later, with the name of the property.
         if (!new PropertyValues(environment, environment.getPropertySources())
-                .get("raftify.enabled")
-                .strip()
-                .matches("(?i)false|no|off|0")) {
+                        .get("raftify.enabled")
+                        .strip()
+                        .matches("(?i)false|no|off|0")
+                && !OnClientCondition.isClient(environment)) {
             defaults.put("spring.main.keep-alive", "true");
         }
         // Asked for, since default properties of the application come after this source.

@@ -34,6 +34,7 @@ import org.springframework.context.annotation.DependsOn;
 /** The member itself. A {@link StateMachine} or {@link RaftNode} bean of the application takes the place of ours. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnBooleanProperty(name = "raftify.enabled", matchIfMissing = true)
+@ConditionalOnClient(false)
 @EnableConfigurationProperties({FormatProperties.class, EffectProperties.class})
 class MemberConfiguration {
 

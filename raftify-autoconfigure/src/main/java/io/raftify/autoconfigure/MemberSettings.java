@@ -36,6 +36,7 @@ final class MemberSettings {
                       n2: host2:9090
                       n3: host3:9090
 
+            To call a cluster without being a member, set 'raftify.client.members'.
             In a test, put @AutoConfigureTestMember of raftify-test on the class instead.
 
             Or set 'raftify.enabled' to false to run without a member; replicated commands and queries are refused \

@@ -14,6 +14,7 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.context.support.PropertySourcesPlaceholderConfigurer;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.PropertySources;
+import org.springframework.util.ClassUtils;
 
 /**
  * Checks, normalizes and completes the {@code raftify.*} properties just before the first bean reads them. Not earlier: beans of the
@@ -64,12 +65,22 @@ final class PropertyPreparation implements BeanFactoryPostProcessor {
         new UnknownProperties(known, values).report();
         known.forEach(property -> ScalarProperties.normalize(property, values));
         if (configuresMember(beans)) {
+            requireEngine(beans.getBeanClassLoader());
             prepareMember(values, new Standalone(values, environment, beans.getBeanClassLoader()));
         }
         if (!values.raw(PeersProperty.NAME).isEmpty() && peers.isEmpty()) {
             values.set(PeersProperty.NAME, ""); // Unused, but the binder would reject a string.
         }
         prepared = true;
+    }
+
+    private static void requireEngine(@Nullable ClassLoader loader) {
+        if (!ClassUtils.isPresent("com.alipay.sofa.jraft.Node", loader)) {
+            throw new ConfigurationException(
+                    "The property 'raftify.client.members' is not set, and this application cannot be a member, because it has no consensus engine.",
+                    "Set 'raftify.client.members' to the members' gRPC servers, as in 'app-0:9090, app-1:9090'. To run a member,"
+                            + " add raftify-spring-boot-starter. In a test with mocks, set 'raftify.enabled' to false.");
+        }
     }
 
     /** Null if the properties were checked. */

@@ -18,6 +18,7 @@ import io.raftify.replication.StateDivergence;
 import io.raftify.replication.observe.BeanStatistics;
 import io.raftify.replication.observe.CallObserver;
 import io.raftify.replication.observe.ObservedCall;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -28,6 +29,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.event.ContextRefreshedEvent;
 
@@ -39,11 +41,13 @@ import org.springframework.context.event.ContextRefreshedEvent;
             "org.springframework.boot.micrometer.metrics.autoconfigure.CompositeMeterRegistryAutoConfiguration"
         })
 @ConditionalOnClass(MeterRegistry.class)
-@ConditionalOnBean({RaftNode.class, MeterRegistry.class})
+@ConditionalOnBean(MeterRegistry.class)
+@Conditional(OnMemberOrClientCondition.class)
 public final class RaftifyMetricsAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
+    @ConditionalOnClient(false)
     RaftMetrics raftMetrics(RaftNode node) {
         return new RaftMetrics(node);
     }
@@ -55,6 +59,7 @@ public final class RaftifyMetricsAutoConfiguration {
     }
 
     @Bean
+    @ConditionalOnClient(false)
     ClusterMetrics raftClusterMetrics(RaftNode node, ObjectProvider<ReplicatedStateMachine> beans) {
         ReplicatedStateMachine stateMachine = beans.getIfAvailable();
         return new ClusterMetrics(node, () -> stateMachine == null ? null : stateMachine.refusal());
@@ -62,6 +67,7 @@ public final class RaftifyMetricsAutoConfiguration {
 
     @Bean
     @Lazy(false)
+    @ConditionalOnClient(false)
     TimingMetrics raftTimingMetrics(RaftNode node, MeterRegistry registry) {
         TimingMetrics metrics = new TimingMetrics(registry);
         node.addTimingListener(metrics);
@@ -70,6 +76,7 @@ public final class RaftifyMetricsAutoConfiguration {
 
     /** The peers are known only after the member has started. */
     @Bean
+    @ConditionalOnClient(false)
     ApplicationListener<ContextRefreshedEvent> raftPeerMetrics(RaftNode node, MeterRegistry registry) {
         PeerMetrics metrics = new PeerMetrics(node, registry);
         return event -> metrics.update();
@@ -104,8 +111,12 @@ public final class RaftifyMetricsAutoConfiguration {
             }
             BeanStatistics statistics = context.getBean(BeanStatistics.class);
             BeanMetrics beanMetrics = new BeanMetrics(registry);
-            beanMetrics.register(statistics.queries(), statistics::stateSizes);
-            beanMetrics.registerMaps(statistics::mapEntries, statistics::mapBytes);
+            if (OnClientCondition.isClient(context.getEnvironment())) {
+                beanMetrics.register(statistics.queries(), Map::of);
+            } else {
+                beanMetrics.register(statistics.queries(), statistics::stateSizes);
+                beanMetrics.registerMaps(statistics::mapEntries, statistics::mapBytes);
+            }
             for (ReplicatedMethod command : replicated.commands()) {
                 for (CommandListener.Outcome outcome : CommandListener.Outcome.values()) {
                     metrics.register(command.command(), OutcomeTag.of(outcome));
@@ -115,6 +126,7 @@ public final class RaftifyMetricsAutoConfiguration {
     }
 
     @Bean
+    @ConditionalOnClient(false)
     ApplicationListener<PayloadApplicationEvent<StateDivergence>> raftDivergenceMetrics(MeterRegistry registry) {
         DivergenceMetrics metrics = new DivergenceMetrics(registry);
         return ApplicationListener.forPayload(divergence -> metrics.record(divergence.odd(), divergence.fields()));

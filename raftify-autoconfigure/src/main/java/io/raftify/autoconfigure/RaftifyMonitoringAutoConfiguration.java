@@ -22,6 +22,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
@@ -33,12 +34,14 @@ import org.springframework.context.annotation.Lazy;
             "org.springframework.boot.micrometer.observation.autoconfigure.ObservationAutoConfiguration",
             CallTracingConfiguration.BOOT_TRACING
         })
-@ConditionalOnBean({RaftNode.class, ReplicatedBeans.class})
+@ConditionalOnBean(ReplicatedBeans.class)
+@Conditional(OnMemberOrClientCondition.class)
 @EnableConfigurationProperties(MonitoringProperties.class)
 @Import(CallTracingConfiguration.class)
 public final class RaftifyMonitoringAutoConfiguration {
 
     @Bean
+    @ConditionalOnClient(false)
     CallObserver raftSlowCallLog(RaftNode node, CommandWatch watch, MonitoringProperties properties) {
         SlowCallLog log = new SlowCallLog(
                 watch, properties.slowCallThreshold(), node.status().leaderId());
@@ -61,6 +64,7 @@ public final class RaftifyMonitoringAutoConfiguration {
 
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass({Endpoint.class, ConditionalOnAvailableEndpoint.class})
+    @ConditionalOnClient(false)
     static class ConsoleConfiguration {
 
         @Bean(initMethod = "start")

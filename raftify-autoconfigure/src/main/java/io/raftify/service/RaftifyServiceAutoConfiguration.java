@@ -2,6 +2,7 @@ package io.raftify.service;
 
 import io.raftify.actuate.OperatorCheck;
 import io.raftify.actuate.RaftEndpoint;
+import io.raftify.autoconfigure.ConditionalOnClient;
 import io.raftify.autoconfigure.RaftifyAutoConfiguration;
 import io.raftify.autoconfigure.RaftifyEndpointAutoConfiguration;
 import io.raftify.node.InvalidSettingException;
@@ -32,6 +33,7 @@ import tools.jackson.databind.json.JsonMapper;
         after = {RaftifyAutoConfiguration.class, RaftifyEndpointAutoConfiguration.class},
         beforeName = RaftifyServiceAutoConfiguration.SERVER)
 @ConditionalOnBooleanProperty("raftify.service.enabled")
+@ConditionalOnClient(false)
 @ConditionalOnBean(ReplicatedBeans.class)
 public final class RaftifyServiceAutoConfiguration {
 

@@ -2,19 +2,22 @@ package io.raftify.replication;
 
 import io.raftify.node.OutcomeUnknownException;
 import io.raftify.node.ProposalRejectedException;
-import io.raftify.replication.call.OutcomeResolver;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds out what became of commands whose outcome was unknown, by their {@linkplain OutcomeUnknownException#commandId()
  * id}: on any member, also after a restart. Outcomes are kept for a day by the time in the log, unless there are very many.
- * Thread-safe.
+ * A client resolves only its own commands, for about two minutes, by sending them again with the same key. Thread-safe.
  */
 public final class CommandOutcomes {
 
-    private final OutcomeResolver resolver;
+    interface Resolver {
+        @Nullable Object resolve(String commandId) throws Exception;
+    }
 
-    CommandOutcomes(OutcomeResolver resolver) {
+    private final Resolver resolver;
+
+    CommandOutcomes(Resolver resolver) {
         this.resolver = resolver;
     }
 

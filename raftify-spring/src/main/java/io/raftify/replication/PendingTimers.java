@@ -77,21 +77,30 @@ public final class PendingTimers {
             @Nullable Instant nextAttempt,
             @Nullable String lastError) {}
 
-    private final TaskHandlers handlers;
+    private final @Nullable TaskHandlers handlers;
     private final StateGate gate;
     private final ClusterClock clock;
     private final TimerLifecycle lifecycle;
 
-    PendingTimers(TaskHandlers handlers, StateGate gate, ClusterClock clock, TimerLifecycle lifecycle) {
+    /** @param handlers null on a client */
+    PendingTimers(@Nullable TaskHandlers handlers, StateGate gate, ClusterClock clock, TimerLifecycle lifecycle) {
         this.handlers = handlers;
         this.gate = gate;
         this.clock = clock;
         this.lifecycle = lifecycle;
     }
 
+    private TaskHandlers handlers() {
+        if (handlers == null) {
+            throw new IllegalStateException(
+                    "A client has no timers or effects. Use PendingTimers on a member, or its rafttimers endpoint.");
+        }
+        return handlers;
+    }
+
     /** The number of pending timers and effects, without dead letters. */
     public int size() {
-        return saturated(handlers.table().size());
+        return saturated(handlers().table().size());
     }
 
     private static int saturated(long count) {
@@ -109,7 +118,7 @@ public final class PendingTimers {
 
     /** Every task that has a handler, ordered by name. */
     public List<Task> tasks() {
-        return handlers.names().stream().map(this::task).toList();
+        return handlers().names().stream().map(this::task).toList();
     }
 
     /**
@@ -130,7 +139,7 @@ public final class PendingTimers {
         return new Task(
                 task,
                 kind(task),
-                saturated(handlers.table().pending(task)),
+                saturated(handlers().table().pending(task)),
                 overdue,
                 counts.completed(task).sum(),
                 counts.failures(task).sum());
@@ -147,7 +156,7 @@ public final class PendingTimers {
         TaskStatus status = lifecycle.status();
         return new TaskDetails(
                 task,
-                handlers.table().deadLetterCount(task),
+                handlers().table().deadLetterCount(task),
                 lifecycle.counts().stuck(task).get(),
                 status == null ? null : status.schedule(task),
                 status == null ? null : status.nextRun(task));
@@ -190,7 +199,7 @@ public final class PendingTimers {
         if (task != null) {
             requireHandler(task);
         }
-        return fromTables(() -> handlers.table().first(task, dead, limit)).stream()
+        return fromTables(() -> handlers().table().first(task, dead, limit)).stream()
                 .map(this::describe)
                 .toList();
     }
@@ -203,7 +212,7 @@ public final class PendingTimers {
      */
     public Optional<RowDetails> find(String task, String key) {
         requireHandler(task);
-        return fromTables(() -> Optional.ofNullable(handlers.table().get(task, key)))
+        return fromTables(() -> Optional.ofNullable(handlers().table().get(task, key)))
                 .map(this::describe);
     }
 
@@ -297,15 +306,16 @@ public final class PendingTimers {
     }
 
     private void requireHandler(String task) {
-        if (!handlers.has(task)) {
-            throw new IllegalArgumentException("There is no task '" + task + "'. Known tasks: " + handlers.names());
+        if (!handlers().has(task)) {
+            throw new IllegalArgumentException("There is no task '" + task + "'. Known tasks: "
+                    + handlers().names());
         }
     }
 
     private Kind kind(String task) {
-        if (!handlers.has(task)) {
+        if (!handlers().has(task)) {
             return Kind.RETIRED;
         }
-        return handlers.timer(task) != null ? Kind.TIMER : Kind.EFFECT;
+        return handlers().timer(task) != null ? Kind.TIMER : Kind.EFFECT;
     }
 }

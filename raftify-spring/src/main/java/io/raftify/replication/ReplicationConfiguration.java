@@ -69,7 +69,8 @@ public final class ReplicationConfiguration {
 
     @Bean
     static CommandOutcomes commandOutcomes(ReplicatedBeans beans) {
-        return new CommandOutcomes(beans.parts().outcomes);
+        ReplicationParts parts = beans.parts();
+        return new CommandOutcomes(parts.remote.get() != null ? parts.client::resolve : parts.outcomes::resolve);
     }
 
     @Bean
@@ -142,7 +143,9 @@ public final class ReplicationConfiguration {
     static PendingTimers raftPendingTimers(
             ObjectProvider<RaftNode> node, ReplicatedBeans beans, TimerLifecycle lifecycle) {
         ReplicationParts parts = beans.parts();
-        return new PendingTimers(parts.tasks, parts.gate, new CommandAwareClock(node, parts.gate), lifecycle);
+        boolean client = parts.remote.get() != null;
+        return new PendingTimers(
+                client ? null : parts.tasks, parts.gate, new CommandAwareClock(node, parts.gate), lifecycle);
     }
 
     @Bean

@@ -16,6 +16,8 @@ import io.raftify.replication.call.CommandWriter;
 import io.raftify.replication.call.OutcomeResolver;
 import io.raftify.replication.call.QueryCaller;
 import io.raftify.replication.call.ReplicatedMethodInterceptor;
+import io.raftify.replication.client.ClientCalls;
+import io.raftify.replication.client.RemoteCluster;
 import io.raftify.replication.codec.Codecs;
 import io.raftify.replication.divergence.Checkpoints;
 import io.raftify.replication.divergence.Divergence;
@@ -34,6 +36,7 @@ import io.raftify.replication.replay.DataLossCheck;
 import io.raftify.replication.replay.History;
 import io.raftify.replication.replay.RetiredBeans;
 import io.raftify.replication.scan.BeanDiscovery;
+import io.raftify.replication.scan.ClientCheck;
 import io.raftify.replication.scan.ProxiedBeans;
 import io.raftify.replication.state.ApplicationState;
 import io.raftify.replication.state.StateDigests;
@@ -87,11 +90,16 @@ final class ReplicationParts {
     final OutcomeReader outcomeReader;
     final OutcomeResolver outcomes;
     final BeanStatistics statistics;
+    final ClientCalls client;
+
+    /** Supplies null unless the application is a client. */
+    final Supplier<@Nullable RemoteCluster> remote;
 
     /** Shared by the beans' proxies and the timers. It needs the member, so it is created at the first command. */
     final Supplier<CommandCaller> commandCaller = SingletonSupplier.of(this::newCommandCaller);
 
     private final Context context;
+    private final CallRules rules;
     private final RollbackPolicy rollback;
     private final StateExits exits = new StateExits(gate);
     private final ThrownHere thrownHere = new ThrownHere(exits);
@@ -129,6 +137,14 @@ final class ReplicationParts {
         this.outcomeReader = new OutcomeReader(codecs);
         this.outcomes = new OutcomeResolver(context.node(), context.settings(), catalog, gate, outcomeReader);
         this.statistics = new BeanStatistics(catalog, state);
+        this.rules = new CallRules(tasks, afterApply);
+        this.remote = SingletonSupplier.of(context.beanFactory().getBeanProvider(RemoteCluster.class)::getIfAvailable);
+        this.client = new ClientCalls(
+                context.beanFactory(),
+                new ClientCheck(codecs, context.beanFactory()::resolveEmbeddedValue, rollback),
+                codecs,
+                stateFormat,
+                rules::checkProposal);
         this.discovery =
                 new BeanDiscovery(context.beanFactory(), codecs, state, rollback, tasks, proxied, stateMachineType);
     }
@@ -144,6 +160,9 @@ final class ReplicationParts {
                 ApplicationBuild.of(beanFactory, found.commands(), found.beans(), codecs, state.format());
         tasks.names().forEach(task -> build.names().put(TaskHandlers.announcedName(task), ""));
         analysis = new Analysis(build, scopes, new StoredWriteRules(found.beans()));
+        if (remote.get() != null) {
+            client.start(found.beans());
+        }
         catalog.publish(found);
         admission.announce();
         afterStart.forEach(Runnable::run);
@@ -172,14 +191,15 @@ final class ReplicationParts {
     }
 
     MethodInterceptor interceptor() {
-        return new ReplicatedMethodInterceptor(
+        MethodInterceptor local = new ReplicatedMethodInterceptor(
                 new BeanCalls(catalog, exits),
-                new CallRules(tasks, afterApply),
+                rules,
                 gate,
                 exits,
                 appliedCommands,
                 commandCaller,
                 SingletonSupplier.of(this::newQueryCaller));
+        return remote.get() != null ? client.interceptor(local) : local;
     }
 
     CommandReader commandReader() {

@@ -42,6 +42,7 @@ class LayersTests {
             Set.of("replay"),
             Set.of("apply"),
             Set.of("call"),
+            Set.of("client"),
             Set.of(ENTRY_POINTS));
 
     /** Released names keep these in one package with the API, which is everything else in it. */
@@ -50,6 +51,8 @@ class LayersTests {
             "EventDelivery",
             "HistoryGuard",
             "HoldBack",
+            "ImportReplicatedBean",
+            "ImportedBeans",
             "JsonCalls",
             "PendingTimers",
             "ReplicatedBeans",
@@ -86,6 +89,8 @@ class LayersTests {
                     public SliceIdentifier getIdentifierOf(JavaClass type) {
                         return type.getPackageName().equals(ROOT)
                                         && partOf(type).equals(ENTRY_POINTS)
+                                        // It and its registrar must name each other.
+                                        && !topLevelName(type).equals("ImportReplicatedBean")
                                 ? SliceIdentifier.of(topLevelName(type))
                                 : SliceIdentifier.ignore();
                     }
@@ -101,6 +106,19 @@ class LayersTests {
     }
 
     @Test
+    void onlyRemoteCallsUseGrpc() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages(ROOT + ".client", ROOT + ".remote", ROOT + ".watch")
+                .and()
+                .doNotHaveSimpleName("ClientCustomizer")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("io.grpc..")
+                .check(MODULE);
+    }
+
+    @Test
     void moduleUsesOnlySpringAndTheApiOfAMember() {
         noClasses()
                 .should()
@@ -108,7 +126,6 @@ class LayersTests {
                 .resideInAnyPackage(
                         "org.springframework.boot..",
                         "io.micrometer..",
-                        "io.grpc..",
                         "io.netty..",
                         "com.alipay..",
                         "io.raftify.engine..",

@@ -25,7 +25,7 @@ public final class CallRules {
         return !ReplicatedBean.isLibrary(beanClass) && !beanClass.equals(TimerTable.class);
     }
 
-    void checkProposal(ReplicatedMethod command) {
+    public void checkProposal(ReplicatedMethod command) {
         if (tasks.timer(command.command()) != null) {
             throw new IllegalStateException(
                     "The " + command

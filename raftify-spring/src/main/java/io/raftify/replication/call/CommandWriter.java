@@ -12,6 +12,7 @@ import io.raftify.replication.admission.CommandAdmission;
 import io.raftify.replication.atomic.AtomicScopes;
 import io.raftify.replication.atomic.StoredWriteRules;
 import io.raftify.replication.codec.CborCommandCodec;
+import io.raftify.replication.codec.Codecs;
 import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.model.Signatures;
 import io.raftify.replication.observe.CallerTrace;
@@ -74,13 +75,7 @@ public final class CommandWriter {
         byte[] payload;
         CallKey key;
         try {
-            payload = codec.encodeCall(method, written);
-            // What cannot be read back would stop every member once it is in the log; here it only costs its
-            // caller.
-            @Nullable Object[] decoded = codec.decodeCall(method, payload);
-            if (codec instanceof CborCommandCodec) {
-                CborCommandCodec.requireSameArguments(method, written, decoded);
-            }
+            payload = Codecs.encodeExactly(codec, method, written);
             key = key(method, written, payload);
         } catch (IllegalArgumentException unwritable) {
             throw new UnsupportedArgumentException(unwritable);

@@ -1,6 +1,7 @@
 package io.raftify.replication.codec;
 
 import io.raftify.replication.CommandCodec;
+import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.encoding.Waiver;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,6 +29,20 @@ public final class Codecs {
                         + other.getClass().getName());
             }
         }
+    }
+
+    /**
+     * Serializes arguments and deserializes them again. Once in the log, arguments that cannot be read would stop every member.
+     *
+     * @throws IllegalArgumentException if an argument would not arrive as it is
+     */
+    public static byte[] encodeExactly(CommandCodec codec, ReplicatedMethod method, @Nullable Object[] arguments) {
+        byte[] payload = codec.encodeCall(method, arguments);
+        @Nullable Object[] decoded = codec.decodeCall(method, payload);
+        if (codec instanceof CborCommandCodec) {
+            CborCommandCodec.requireSameArguments(method, arguments, decoded);
+        }
+        return payload;
     }
 
     /** For entries whose proposer did not ask for exact values. */

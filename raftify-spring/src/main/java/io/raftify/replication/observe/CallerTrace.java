@@ -21,6 +21,15 @@ public final class CallerTrace {
         }
     }
 
+    /** The trace of this thread; empty if it has none. */
+    public static String traceId() {
+        return id(TRACE_ID);
+    }
+
+    public static String spanId() {
+        return id(SPAN_ID);
+    }
+
     /** An id may come from a request header, and ends up in every member's logs. */
     private static String id(String key) {
         String id = MDC.get(key);

@@ -158,7 +158,8 @@ public record BeanScan(
     }
 
     private static boolean isCandidate(Class<?> beanClass) {
-        return AnnotationUtils.isCandidateClass(beanClass, Set.of(ReplicatedCommand.class));
+        return AnnotationUtils.isCandidateClass(beanClass, Set.of(ReplicatedCommand.class))
+                && !ImportedBean.class.isAssignableFrom(beanClass);
     }
 
     /** What stands on the method itself, also within an annotation of the application. */

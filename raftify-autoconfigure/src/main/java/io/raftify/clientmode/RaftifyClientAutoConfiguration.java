@@ -1,0 +1,71 @@
+package io.raftify.clientmode;
+
+import io.grpc.ChannelCredentials;
+import io.grpc.InsecureChannelCredentials;
+import io.raftify.autoconfigure.ConditionalOnClient;
+import io.raftify.autoconfigure.RaftifyAutoConfiguration;
+import io.raftify.client.ClusterConnection;
+import io.raftify.replication.ClientCustomizer;
+import io.raftify.replication.client.RemoteCluster;
+import java.util.List;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.ssl.DefaultSslBundleRegistry;
+import org.springframework.boot.ssl.SslBundles;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/**
+ * Auto-configuration for an application that calls the replicated beans of a cluster instead of being a member.
+ *
+ * @since 0.1.0
+ */
+@AutoConfiguration(after = RaftifyAutoConfiguration.class)
+@ConditionalOnClient
+@ConditionalOnMissingBean(RemoteCluster.class)
+@EnableConfigurationProperties(ClientProperties.class)
+public final class RaftifyClientAutoConfiguration {
+
+    @Bean
+    @ConditionalOnMissingBean
+    ClusterConnection raftClusterConnection(
+            ClientProperties properties,
+            ObjectProvider<SslBundles> bundles,
+            ObjectProvider<ClientCustomizer> customizers) {
+        List<String> members = properties.checkedMembers();
+        String bundle = properties.bundle();
+        ChannelCredentials credentials = bundle == null
+                ? InsecureChannelCredentials.create()
+                : ClientTls.credentials(bundle, bundles.getIfAvailable(DefaultSslBundleRegistry::new));
+        LoggerFactory.getLogger(RaftifyClientAutoConfiguration.class)
+                .info(
+                        "This application is a client of {}. It has no member, and ignores the settings of one.",
+                        members);
+        return new ClusterConnection(
+                members, credentials, channel -> customizers.orderedStream().forEach(each -> each.customize(channel)));
+    }
+
+    @Bean
+    RemoteCluster raftRemoteCluster(
+            ClusterConnection connection, ClientProperties properties, ObjectProvider<ClientCustomizer> customizers) {
+        return new RemoteCluster(connection, customizers.orderedStream().toList(), properties.checkedTimeout());
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass({HealthIndicator.class, ConditionalOnEnabledHealthIndicator.class})
+    static class HealthConfiguration {
+
+        @Bean
+        @ConditionalOnEnabledHealthIndicator("raft")
+        @ConditionalOnMissingBean(name = "raftClientHealthIndicator")
+        HealthIndicator raftClientHealthIndicator(RemoteCluster cluster) {
+            return new ClientHealthIndicator(cluster);
+        }
+    }
+}

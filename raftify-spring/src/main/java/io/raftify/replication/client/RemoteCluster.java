@@ -1,0 +1,59 @@
+package io.raftify.replication.client;
+
+import io.raftify.client.ClusterConnection;
+import io.raftify.replication.ClientCustomizer;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** The cluster of an application in client mode, and how much of its log the application has seen. Thread-safe. Internal to raftify. */
+public final class RemoteCluster {
+
+    private final ClusterConnection connection;
+    private final List<ClientCustomizer> customizers;
+    private final Duration timeout;
+    private final AtomicLong seen = new AtomicLong();
+
+    public RemoteCluster(ClusterConnection connection, List<ClientCustomizer> customizers, Duration timeout) {
+        this.connection = connection;
+        this.customizers = List.copyOf(customizers);
+        this.timeout = timeout;
+    }
+
+    public ClusterConnection connection() {
+        return connection;
+    }
+
+    /** The timeout of a call that declares none. */
+    public Duration timeout() {
+        return timeout;
+    }
+
+    /** The headers of a call on this thread. */
+    public Map<String, String> headers() {
+        if (customizers.isEmpty()) {
+            return Map.of();
+        }
+        Map<String, String> headers = new HashMap<>();
+        customizers.forEach(customizer -> headers.putAll(customizer.headers()));
+        return Map.copyOf(headers);
+    }
+
+    /** Later queries see at least the state at this index. */
+    public void seen(long index) {
+        if (index > seen.get()) {
+            seen.accumulateAndGet(index, Math::max);
+        }
+    }
+
+    public long seenIndex() {
+        return seen.get();
+    }
+
+    /** A query that asked for one index saw an earlier one, so the cluster was restored from a backup. */
+    void rewind(long index) {
+        seen.set(index);
+    }
+}
