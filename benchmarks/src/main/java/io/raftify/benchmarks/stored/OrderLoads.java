@@ -1,7 +1,9 @@
 package io.raftify.benchmarks.stored;
 
+import com.sun.management.ThreadMXBean;
 import io.raftify.benchmarks.contender.Measurement;
 import java.io.Serializable;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
@@ -16,8 +18,8 @@ final class OrderLoads {
 
     private OrderLoads() {}
 
-    /** Commands before, during and after full scans. */
-    record BesideScan(Measurement before, Measurement during, Measurement after, Timing scans)
+    /** Commands before, during and after full scans, and the bytes that the scans allocated. */
+    record BesideScan(Measurement before, Measurement during, Measurement after, Timing scans, long allocated)
             implements Serializable {}
 
     /** The mean time of one read. */
@@ -55,15 +57,18 @@ final class OrderLoads {
             throws InterruptedException {
         Orders orders = host.bean(Orders.class);
         Runnable update = update(orders, entries);
+        ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
         // At the measured rate, because a faster warm-up would leave a merge behind that slows the idle figure.
         Callers.paced(callers, rate, update).stopAfter(warmUp);
         OrderPasses.warmUpScan(orders, entries);
         Measurement before = Callers.paced(callers, rate, update).stopAfter(time);
         Callers running = Callers.paced(callers, rate, update);
+        long allocatedBefore = threads.getCurrentThreadAllocatedBytes();
         Timing scans = OrderPasses.scanFor(orders, entries, time);
+        long allocated = threads.getCurrentThreadAllocatedBytes() - allocatedBefore;
         Measurement during = running.stopAfter(Duration.ZERO);
         return new BesideScan(
-                before, during, Callers.paced(callers, rate, update).stopAfter(time), scans);
+                before, during, Callers.paced(callers, rate, update).stopAfter(time), scans, allocated);
     }
 
     /** Alternates between both kinds of read. Each query makes many, so that the cost of the call does not hide the difference. */
