@@ -122,7 +122,9 @@ final class OperationsBenchmark {
         double after = addP99(column, commands + "after the scan, ms", result.after());
         column.add("p99 during the scan / the lower idle p99 (target: at most 2)", during / Math.min(before, after));
         column.addPerEntry("Snapshot scan beside commands", result.scans());
-        column.add("Allocation of that scan, bytes per entry", (double) result.allocated() / result.scans().entries());
+        column.add(
+                "Allocation of that scan, bytes per entry",
+                (double) result.allocated() / result.scans().entries());
     }
 
     private static double addP99(SizeTable.Column column, String figure, Measurement calls) {

@@ -15,6 +15,7 @@ import tools.jackson.core.io.IOContext;
 import tools.jackson.core.sym.ByteQuadsCanonicalizer;
 import tools.jackson.core.sym.PropertyNameMatcher;
 import tools.jackson.dataformat.cbor.CBORParser;
+import tools.jackson.dataformat.cbor.CBORReadContext;
 
 /**
  * Reads the values and names that {@link AnyTextGenerator} writes. It decodes text of a definite length itself, because Jackson
@@ -29,6 +30,12 @@ final class AnyTextParser extends CBORParser {
     private static final int TEXT_WITH_8_BIT_LENGTH = 0x78;
     private static final int TEXT_WITH_64_BIT_LENGTH = 0x7b;
 
+    /** Keeps the root context's count of values from overflowing. */
+    private static final int MAX_RESTARTS = 1 << 16;
+
+    /** Replaces Jackson's detection of duplicates, from the first {@link #restart} on. */
+    private @Nullable NameSequences names;
+
     AnyTextParser(
             ObjectReadContext reading,
             IOContext context,
@@ -42,11 +49,41 @@ final class AnyTextParser extends CBORParser {
         super(reading, context, readFeatures, formatFeatures, noTable, in, buffer, start, end, in != null);
     }
 
+    /** Starts on another small value. The parser must have been created for an array, and be unused or {@link #canRestart}. */
+    void restart(byte[] value) {
+        if (names == null) {
+            names = new NameSequences();
+            _streamReadContext = CBORReadContext.createRootContext(null);
+        }
+        _inputBuffer = value;
+        _inputPtr = 0;
+        _inputEnd = value.length;
+        _sharedString = null;
+    }
+
+    /** Whether nothing remains of the last value that could affect the next. */
+    boolean canRestart() {
+        return !isClosed()
+                && _currToken == null
+                && !_tokenIncomplete
+                && _stringRefs.empty()
+                && _streamReadContext.inRoot()
+                && _streamReadContext.getCurrentIndex() < MAX_RESTARTS;
+    }
+
     @Override
     public @Nullable JsonToken nextToken() {
-        if (!isBeforeName()) {
-            return super.nextToken();
+        JsonToken token = isBeforeName() ? readName() : super.nextToken();
+        if (token == JsonToken.PROPERTY_NAME
+                && names != null
+                && !names.add(
+                        _streamReadContext.getNestingDepth(), _streamReadContext.getCurrentIndex(), currentName())) {
+            throw _constructReadException("A name occurs twice");
         }
+        return token;
+    }
+
+    private JsonToken readName() {
         _tokenInputTotal = _currInputProcessed + _inputPtr;
         _numTypesValid = NR_UNKNOWN;
         _binaryValue = null;
@@ -55,7 +92,18 @@ final class AnyTextParser extends CBORParser {
         _streamReadContext.expectMoreValues();
         int length = readLength(readByte());
         _streamReadConstraints.validateNameLength(length);
-        _streamReadContext.setCurrentName(readText(length));
+        String known = names == null || length > _inputEnd - _inputPtr
+                ? null
+                : names.find(
+                        _streamReadContext.getNestingDepth(),
+                        _streamReadContext.getCurrentIndex(),
+                        _inputBuffer,
+                        _inputPtr,
+                        length);
+        if (known != null) {
+            _inputPtr += length;
+        }
+        _streamReadContext.setCurrentName(known != null ? known : readText(length));
         return _updateToken(JsonToken.PROPERTY_NAME);
     }
 

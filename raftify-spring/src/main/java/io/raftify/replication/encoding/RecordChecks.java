@@ -126,12 +126,26 @@ public final class RecordChecks {
 
     private static @Nullable Field firstChanged(Canonical canonical, @Nullable Object[] components, Object record) {
         for (int i = 0; i < components.length; i++) {
+            if (holdsNumber(canonical.fields[i], record, components[i])) {
+                continue;
+            }
             Object kept = ReflectionUtils.getField(canonical.fields[i], record);
             if (kept != components[i] && Differences.between(components[i], kept) != null) {
                 return canonical.fields[i];
             }
         }
         return null;
+    }
+
+    /** Compares the most common primitives without boxing them. */
+    private static boolean holdsNumber(Field field, Object record, @Nullable Object value) {
+        try {
+            return field.getType() == long.class
+                    ? value instanceof Long wide && field.getLong(record) == wide
+                    : field.getType() == int.class && value instanceof Integer narrow && field.getInt(record) == narrow;
+        } catch (IllegalAccessException impossible) {
+            throw new IllegalStateException(impossible);
+        }
     }
 
     private static final class CheckedRecords extends ValueDeserializerModifier {
@@ -150,8 +164,11 @@ public final class RecordChecks {
 
     private static final class Checked extends ValueInstantiator.Delegating {
 
+        private final ValueInstantiator creator;
+
         Checked(ValueInstantiator delegate) {
             super(delegate);
+            creator = SpreadingInstantiator.of(delegate);
         }
 
         @Override
@@ -168,7 +185,7 @@ public final class RecordChecks {
 
         @Override
         public Object createFromObjectWith(DeserializationContext context, @Nullable Object[] stored) {
-            Object record = super.createFromObjectWith(context, stored);
+            Object record = creator.createFromObjectWith(context, stored);
             afterReading(record, stored);
             return record;
         }

@@ -21,16 +21,17 @@ final class Cursor<T> implements Iterator<T> {
 
     private final SortedRows entries;
     private final Function<Entries.Row, T> mapper;
-    private Range remaining;
+    private final Range range;
     private Iterator<Entries.Row> batch = Collections.emptyIterator();
     private int batchSize;
     private long batchVersion = -1;
     private Entries.@Nullable Row next;
+    private byte @Nullable [] last;
     private byte @Nullable [] removable;
 
     Cursor(SortedRows entries, Range range, Function<Entries.Row, T> mapper) {
         this.entries = entries;
-        this.remaining = range;
+        this.range = range;
         this.mapper = mapper;
     }
 
@@ -41,11 +42,12 @@ final class Cursor<T> implements Iterator<T> {
             if (version != batchVersion || !batch.hasNext()) {
                 batchSize = version != batchVersion ? 1 : Math.min(MAX_BATCH, 4 * batchSize);
                 batchVersion = version;
+                Range remaining = last == null ? range : range.from(last, false);
                 batch = entries.scan(remaining.start(), remaining.startInclusive(), remaining.descending(), batchSize)
                         .iterator();
             }
             Entries.Row row = batch.hasNext() ? batch.next() : null;
-            next = row == null || remaining.endsBefore(row.position()) ? null : row;
+            next = row == null || range.endsBefore(row.position()) ? null : row;
         }
         return next != null;
     }
@@ -63,7 +65,7 @@ final class Cursor<T> implements Iterator<T> {
             next = null;
         }
         removable = row.position();
-        remaining = remaining.from(row.position(), false);
+        last = removable;
         return mapper.apply(row);
     }
 

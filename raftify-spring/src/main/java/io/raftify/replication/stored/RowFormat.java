@@ -5,6 +5,7 @@ import io.raftify.replication.bytecode.ConstructorFingerprint;
 import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.encoding.KotlinChanges;
 import io.raftify.replication.encoding.Redacted;
+import io.raftify.replication.encoding.RepeatedReader;
 import io.raftify.replication.encoding.SealedTypes;
 import io.raftify.replication.encoding.StateSchema;
 import io.raftify.replication.encoding.UnfitValueException;
@@ -33,6 +34,7 @@ final class RowFormat {
     private final KeyType keys;
     private final ObjectWriter writer;
     private final ObjectReader reader;
+    private final RepeatedReader values;
     private final long fingerprint;
     private final boolean needsCopies;
 
@@ -45,6 +47,7 @@ final class RowFormat {
         needsCopies = ValueTypes.requireImmutable(valueType);
         writer = CanonicalForm.writer(cbor, valueType);
         reader = cbor.reader(valueType);
+        values = new RepeatedReader(cbor, valueType);
         // Another Jackson or constructor may give other bytes for the same entry, which would look like divergence.
         Version jackson = cbor.mapper().version();
         fingerprint = WrittenForms.hash(describe(keyType) + describe(valueType) + jackson.getMajorVersion() + "."
@@ -139,7 +142,7 @@ final class RowFormat {
 
     Object decode(byte[] value) {
         try {
-            return reader.readValue(value);
+            return values.read(value);
         } catch (JacksonException rejected) {
             throw new IllegalStateException(
                     "A stored value cannot be deserialized: " + Redacted.reason(rejected)
