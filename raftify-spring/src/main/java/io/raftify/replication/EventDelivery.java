@@ -1,9 +1,12 @@
 package io.raftify.replication;
 
 import io.raftify.node.RaftNode;
+import io.raftify.replication.client.RemoteCluster;
 import io.raftify.replication.events.AfterApply;
 import io.raftify.replication.events.IsolatedListeners;
+import io.raftify.replication.events.RemoteEvents;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.SmartLifecycle;
@@ -41,9 +44,47 @@ public final class EventDelivery implements SmartLifecycle, DisposableBean {
         return afterApply.waiters().size();
     }
 
+    /**
+     * The number of clients whose stream of events this member serves.
+     *
+     * @since 0.1.0
+     */
+    public int streams() {
+        return afterApply.feed().streams();
+    }
+
+    /**
+     * The number of events and notices that this member skipped in those streams.
+     *
+     * @since 0.1.0
+     */
+    public long droppedInStreams() {
+        return afterApply.feed().dropped();
+    }
+
+    /**
+     * Why this client receives no events from the cluster; null if it does or needs none, and on a member.
+     *
+     * @since 0.1.0
+     */
+    public @Nullable String streamProblem() {
+        return afterApply.remote().problem();
+    }
+
     @Override
     public void start() {
         running = true;
+        RemoteCluster remote = context.getBeanProvider(RemoteCluster.class).getIfAvailable();
+        if (remote != null) {
+            afterApply
+                    .remote()
+                    .start(
+                            new RemoteEvents.Cluster(
+                                    remote.connection(), remote::headers, remote::seen, remote.timeout()),
+                            context,
+                            new IsolatedListeners(context, failures)::deliver);
+            return;
+        }
         context.getBeanProvider(RaftNode.class)
                 .ifUnique(node -> afterApply.events().start(node, new IsolatedListeners(context, failures)::deliver));
     }
@@ -67,6 +108,7 @@ public final class EventDelivery implements SmartLifecycle, DisposableBean {
 
     @Override
     public void destroy() {
+        afterApply.remote().close();
         afterApply.events().close();
         afterApply.waiters().close();
     }

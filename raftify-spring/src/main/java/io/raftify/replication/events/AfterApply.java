@@ -6,19 +6,27 @@ import io.raftify.replication.model.StateGate;
 import java.util.List;
 
 /** The extension point after apply. It is called outside the state lock, never blocks, and runs no listener. */
-public record AfterApply(EventQueue events, StateWaiters waiters, Notices notices) {
+public record AfterApply(
+        EventQueue events, StateWaiters waiters, EventFeed feed, Notices notices, RemoteEvents remote) {
 
     public AfterApply(StateGate gate, StateExits exits) {
-        this(new EventQueue(exits::event), new StateWaiters(gate, exits), new Notices());
+        this(new EventQueue(exits::event), new StateWaiters(gate, exits), new EventFeed(exits::event), new Notices());
+    }
+
+    private AfterApply(EventQueue events, StateWaiters waiters, EventFeed feed, Notices notices) {
+        this(events, waiters, feed, notices, new RemoteEvents(events, waiters, notices));
+        notices.sendThrough(feed::notice);
     }
 
     public void applied(long index, List<Object> published) {
         events.applied(index, published);
+        feed.applied(index, published);
         waiters.stateChanged();
     }
 
     public void restored() {
         events.restored();
+        feed.restored();
         waiters.stateChanged();
     }
 

@@ -23,7 +23,8 @@ public final class EventQueue {
     private static final Logger log = LoggerFactory.getLogger(EventQueue.class);
     private static final long CATCH_UP_POLL_MILLIS = 20;
 
-    private record Connection(RaftNode node, Consumer<Object> listeners) {}
+    /** @param node null on a client */
+    private record Connection(@Nullable RaftNode node, Consumer<Object> listeners) {}
 
     private final ScheduledExecutorService executor = DaemonThreads.executor("raftify-events", 1);
     private final Deque<Object> queue = new ArrayDeque<>();
@@ -52,6 +53,23 @@ public final class EventQueue {
         awaitCatchUp();
     }
 
+    /** Starts on a client, whose events come through {@link #received}. */
+    synchronized void startRemote(Consumer<Object> listeners) {
+        connection = new Connection(null, listeners);
+        live = true;
+    }
+
+    /** Queues an event from a member, or a {@link Resync} for null. */
+    synchronized void received(long index, @Nullable Object event) {
+        if (!live) {
+            return;
+        }
+        if (event == null && queue.peekLast() instanceof Resync) {
+            queue.removeLast();
+        }
+        offer(index, List.of(event != null ? event : new Resync(index)), UnaryOperator.identity());
+    }
+
     public synchronized void stop() {
         connection = null;
         live = false;
@@ -71,11 +89,14 @@ public final class EventQueue {
             return;
         }
         lastIndex = index;
-        if (!live || events.isEmpty()) {
-            return;
+        if (live && !events.isEmpty()) {
+            offer(index, events, copy);
         }
+    }
+
+    private void offer(long index, List<Object> events, UnaryOperator<Object> copier) {
         if (queue.size() + events.size() <= CAPACITY) {
-            enqueue(events.stream().map(copy).toList());
+            enqueue(events.stream().map(copier).toList());
             return;
         }
         dropped += queue.size() + events.size();
@@ -107,7 +128,7 @@ public final class EventQueue {
     /** Must not be called on the apply thread, since it asks the member. */
     void resumeIfCaughtUp() {
         Connection current = connection;
-        if (live || current == null) {
+        if (live || current == null || current.node() == null) {
             return;
         }
         NodeStatus status = current.node().status();

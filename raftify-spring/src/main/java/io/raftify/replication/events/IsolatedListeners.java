@@ -63,8 +63,13 @@ public final class IsolatedListeners extends SimpleApplicationEventMulticaster {
     }
 
     @Override
-    @SuppressWarnings("unchecked")
     protected Collection<ApplicationListener<?>> getApplicationListeners(ApplicationEvent event, ResolvableType type) {
+        return listeners(multicaster, event, type);
+    }
+
+    @SuppressWarnings("unchecked")
+    static Collection<ApplicationListener<?>> listeners(
+            Object multicaster, ApplicationEvent event, ResolvableType type) {
         return (Collection<ApplicationListener<?>>)
                 Objects.requireNonNull(ReflectionUtils.invokeMethod(LISTENERS, multicaster, event, type));
     }

@@ -26,6 +26,7 @@ public final class StateWaiters implements StateWatch {
 
     static final int CAPACITY = 10_000;
 
+    private static final int REMOTE_THREADS = 16;
     private static final long RETRY_MILLIS = 100;
     private static final long CHEAP_ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long LONGEST_REST_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -43,9 +44,20 @@ public final class StateWaiters implements StateWatch {
 
     private boolean suspended;
 
+    /** Set on a client, where a check waits for a member. */
+    private volatile @Nullable ScheduledExecutorService remoteChecks;
+
+    private volatile Runnable onWait = () -> {};
+
     StateWaiters(StateGate gate, StateExits exits) {
         this.gate = gate;
         this.exits = exits;
+    }
+
+    /** Checks each waiter by itself from now on, so that a slow one does not delay the others. */
+    void checkRemotely(Runnable onWait) {
+        this.remoteChecks = DaemonThreads.executor("raftify-watch-check", REMOTE_THREADS);
+        this.onWait = onWait;
     }
 
     @Override
@@ -64,6 +76,7 @@ public final class StateWaiters implements StateWatch {
         if (waiter.result.isDone() || !register(waiter)) {
             return waiter.result;
         }
+        onWait.run();
         if (!answered || changes.get() != before) {
             queueRound();
         }
@@ -107,6 +120,11 @@ public final class StateWaiters implements StateWatch {
 
     private void round() {
         roundQueued.set(false);
+        ScheduledExecutorService pool = remoteChecks;
+        if (pool != null) {
+            waiters.forEach(waiter -> waiter.checkOn(pool));
+            return;
+        }
         long start = System.nanoTime();
         boolean answered = true;
         for (Waiter<?> waiter : waiters) {
@@ -138,6 +156,10 @@ public final class StateWaiters implements StateWatch {
     public synchronized void close() {
         thread.shutdownNow();
         waiters.forEach(Waiter::stop);
+        ScheduledExecutorService pool = remoteChecks;
+        if (pool != null) {
+            pool.shutdownNow();
+        }
     }
 
     private final class Waiter<T extends @Nullable Object> {
@@ -145,10 +167,29 @@ public final class StateWaiters implements StateWatch {
         private final Supplier<T> query;
         private final Predicate<T> done;
         private final CompletableFuture<T> result = new CompletableFuture<>();
+        private final AtomicLong requestedChecks = new AtomicLong();
 
         Waiter(Supplier<T> query, Predicate<T> done) {
             this.query = query;
             this.done = done;
+        }
+
+        /** Runs one check at a time, with a pause after each. */
+        void checkOn(ScheduledExecutorService pool) {
+            if (requestedChecks.getAndIncrement() == 0) {
+                pool.execute(() -> checkAndPause(pool));
+            }
+        }
+
+        private void checkAndPause(ScheduledExecutorService pool) {
+            long requested = requestedChecks.get();
+            boolean answered = check();
+            Runnable again = () -> {
+                if (!answered || requestedChecks.addAndGet(-requested) > 0) {
+                    checkAndPause(pool);
+                }
+            };
+            var unused = pool.schedule(again, RETRY_MILLIS, TimeUnit.MILLISECONDS);
         }
 
         /** Returns false if the state could not be read. */
@@ -157,7 +198,7 @@ public final class StateWaiters implements StateWatch {
             try {
                 if (!result.isDone()) {
                     // A supplier inside the bean can read a replicated field directly.
-                    T value = exits.watched(query.get());
+                    T value = remoteChecks != null ? query.get() : exits.watched(query.get());
                     if (done.test(value)) {
                         result.complete(value);
                     }
