@@ -179,7 +179,8 @@ final class Failover<T> {
         members.release(this, bytes);
         for (Attempt attempt : inFlight) {
             attempt.cancel.run();
-            if (System.nanoTime() - attempt.begun >= share - share / 10) {
+            long now = System.nanoTime();
+            if (now - attempt.begun >= share || now - end >= 0) {
                 attempt.member().timedOut(attempt.begun);
             }
         }

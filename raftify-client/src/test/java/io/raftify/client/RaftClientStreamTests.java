@@ -24,6 +24,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -87,6 +88,17 @@ class RaftClientStreamTests {
         assertThat(client.call("a", "[1]")).isEqualTo("[1]");
         assertThat(client.callAsync("a", "[2]").join()).isEqualTo("[2]");
         assertThat(member.unary).hasSize(2);
+    }
+
+    @Tag("slow")
+    @Test
+    void streamIsTriedAgainAfterAnUpgrade() {
+        member.refusal = Status.UNIMPLEMENTED;
+        client.call("a", "[]");
+        member.refusal = null;
+
+        ClusterConnectionTests.until(() -> client.call("a", "[]").equals("[]") && !member.streamed.isEmpty());
+        assertThat(member.streams).hasSizeLessThanOrEqualTo(3);
     }
 
     @Test
