@@ -30,7 +30,10 @@ final class Failures {
     static RuntimeException exception(RemoteMethod method, Failure failure) {
         String message = failure.getMessage();
         return switch (Status.fromCodeValue(failure.getCode()).getCode()) {
-            case ABORTED, INVALID_ARGUMENT -> rejection(method, failure.getType(), message);
+            // Without a type, no member could be reached.
+            case ABORTED ->
+                rejection(method, failure.getType().isEmpty() ? "NoLeaderException" : failure.getType(), message);
+            case INVALID_ARGUMENT -> rejection(method, failure.getType(), message);
             case PERMISSION_DENIED -> denial(method, DENIED, "The member denied the " + method + ": " + message);
             case UNAUTHENTICATED ->
                 denial(

@@ -6,6 +6,7 @@ import io.raftify.client.wire.Answer;
 import io.raftify.client.wire.Invocation;
 import io.raftify.client.wire.TypedArguments;
 import io.raftify.node.OutcomeUnknownException;
+import io.raftify.node.ProposalOptions;
 import io.raftify.node.RaftException;
 import io.raftify.node.ReadUnavailableException;
 import io.raftify.replication.CommandListener;
@@ -102,6 +103,7 @@ final class RemoteCaller {
         private final RemoteMethod method;
         private final Map<String, String> headers;
         private final Duration timeout;
+        private final Duration firstTimeout;
         private final @Nullable SessionPosition position = SessionPosition.current();
         private final long sessionIndex = position != null ? position.index() : 0;
         private final ObservedCall observed;
@@ -111,6 +113,8 @@ final class RemoteCaller {
             this.method = method;
             this.headers = headers;
             this.timeout = method.timeout(cluster.timeout());
+            ProposalOptions options = method.isCommand() ? ProposalOptions.take() : null;
+            this.firstTimeout = options != null ? options.limit(timeout) : timeout;
             String name = method.signature().command();
             if (method.isCommand()) {
                 rules.accept(method.signature());
@@ -161,7 +165,7 @@ final class RemoteCaller {
         }
 
         CompletableFuture<Answer> send() {
-            return cluster.connection().invoke(request, headers, timeout);
+            return cluster.connection().invoke(request, headers, firstTimeout);
         }
 
         @Nullable Object await() throws Exception {
@@ -169,7 +173,7 @@ final class RemoteCaller {
             try {
                 answer = Waiting.await(
                         send(),
-                        timeout,
+                        firstTimeout,
                         method.isCommand() ? OutcomeUnknownException::new : ReadUnavailableException::new);
             } catch (RuntimeException unanswered) {
                 throw failed(unanswered);
