@@ -61,6 +61,16 @@ public final class TimerMetrics {
         gauge("raftify.watch.waiters", "Calls that wait for a condition on the state", Tags.empty(), waiters);
     }
 
+    /** Registers the meters of the streams that clients watch. */
+    public void streams(LongSupplier open, LongSupplier dropped) {
+        gauge("raftify.events.streams", "Clients that receive events from this member", Tags.empty(), open);
+        counter(
+                "raftify.events.streams.dropped",
+                "Events and notices that those streams skipped",
+                Tags.empty(),
+                dropped);
+    }
+
     private void gauge(String name, String description, Tags tags, LongSupplier value) {
         Gauge.builder(name, value::getAsLong)
                 .description(description)

@@ -2,6 +2,7 @@ package io.raftify.clientmode;
 
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
+import io.raftify.replication.EventDelivery;
 import io.raftify.replication.client.RemoteCluster;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -12,8 +13,10 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 final class ClientHealthIndicator implements HealthIndicator {
 
     private final RemoteCluster cluster;
+    private final EventDelivery events;
 
-    ClientHealthIndicator(RemoteCluster cluster) {
+    ClientHealthIndicator(RemoteCluster cluster, EventDelivery events) {
+        this.events = events;
         this.cluster = cluster;
     }
 
@@ -28,6 +31,10 @@ final class ClientHealthIndicator implements HealthIndicator {
                 : members.values().stream().allMatch(ConnectivityState.TRANSIENT_FAILURE::equals)
                         ? Health.down()
                         : Health.unknown();
+        String streamProblem = events.streamProblem();
+        if (streamProblem != null) {
+            health.withDetail("events", streamProblem);
+        }
         return health.withDetail("members", members).build();
     }
 }

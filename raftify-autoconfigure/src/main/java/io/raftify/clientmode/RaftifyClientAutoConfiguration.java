@@ -6,6 +6,7 @@ import io.raftify.autoconfigure.ConditionalOnClient;
 import io.raftify.autoconfigure.RaftifyAutoConfiguration;
 import io.raftify.client.ClusterConnection;
 import io.raftify.replication.ClientCustomizer;
+import io.raftify.replication.EventDelivery;
 import io.raftify.replication.client.RemoteCluster;
 import java.util.List;
 import org.slf4j.LoggerFactory;
@@ -64,8 +65,8 @@ public final class RaftifyClientAutoConfiguration {
         @Bean
         @ConditionalOnEnabledHealthIndicator("raft")
         @ConditionalOnMissingBean(name = "raftClientHealthIndicator")
-        HealthIndicator raftClientHealthIndicator(RemoteCluster cluster) {
-            return new ClientHealthIndicator(cluster);
+        HealthIndicator raftClientHealthIndicator(RemoteCluster cluster, EventDelivery events) {
+            return new ClientHealthIndicator(cluster, events);
         }
     }
 }

@@ -101,6 +101,7 @@ public final class RaftifyTimersAutoConfiguration {
                     return;
                 }
                 metrics.events(events::queued, events::dropped, events::failures, events::waiters);
+                metrics.streams(events::streams, events::droppedInStreams);
                 for (PendingTimers.Task task : timers.tasks()) {
                     String name = task.task();
                     String kind = task.kind().name().toLowerCase(Locale.ROOT);

@@ -6,6 +6,7 @@ import io.raftify.replication.codec.CborCommandCodec;
 import io.raftify.replication.codec.Codecs;
 import io.raftify.replication.divergence.DivergenceWatch;
 import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.events.EventFeed;
 import io.raftify.replication.events.Notices;
 import io.raftify.replication.events.WaitersLifecycle;
 import io.raftify.replication.model.CommandAwareClock;
@@ -106,7 +107,10 @@ public final class ReplicationConfiguration {
     @Bean
     @Fallback
     static ClusterClock raftClusterClock(ObjectProvider<RaftNode> node, ReplicatedBeans beans) {
-        return new CommandAwareClock(node, beans.parts().gate);
+        ReplicationParts parts = beans.parts();
+        return parts.remote.get() != null
+                ? new CommandAwareClock(parts.afterApply.remote()::time, parts.gate)
+                : new CommandAwareClock(node, parts.gate);
     }
 
     @Bean
@@ -117,6 +121,12 @@ public final class ReplicationConfiguration {
     @Bean
     static EventDelivery raftEventDelivery(ApplicationContext context, ReplicatedBeans beans) {
         return new EventDelivery(context, beans.parts().afterApply);
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static EventFeed raftEventFeed(ReplicatedBeans beans) {
+        return beans.parts().afterApply.feed();
     }
 
     @Bean
