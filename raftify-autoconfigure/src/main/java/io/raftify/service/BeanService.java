@@ -1,37 +1,42 @@
 package io.raftify.service;
 
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.raftify.client.wire.CallRequest;
 import io.raftify.client.wire.CallResponse;
 import io.raftify.client.wire.RaftServiceGrpc;
-import io.raftify.node.IdempotencyKeyReusedException;
-import io.raftify.node.OutcomeUnknownException;
-import io.raftify.node.ProposalTooLargeException;
-import io.raftify.node.RaftException;
 import io.raftify.replication.JsonCalls;
-import io.raftify.replication.RemoteCommandException;
-import io.raftify.replication.UnsupportedArgumentException;
 import io.raftify.replication.call.CallProgress;
-import io.raftify.replication.outcome.BusinessExceptions;
+import io.raftify.replication.remote.Failures;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
 
 /** Calls of replicated beans. What each status means stands in {@code raft_service.proto}. */
-class BeanService extends RaftServiceGrpc.RaftServiceImplBase {
-
-    /** Of a status, which travels among the headers: these have 8 KiB, and a character may take 9 bytes. */
-    private static final int LONGEST_MESSAGE = 500;
+class BeanService implements RaftServiceGrpc.AsyncService, BindableService {
 
     static final boolean SECURED = ClassUtils.isPresent(
             "org.springframework.security.core.context.SecurityContextHolder", BeanService.class.getClassLoader());
 
     private final JsonCalls calls;
+    private final CallStreams streams;
 
-    BeanService(JsonCalls calls) {
+    BeanService(JsonCalls calls, CallStreams streams) {
         this.calls = calls;
+        this.streams = streams;
+    }
+
+    /** The generated binding would hide the headers and the flow control of a stream. */
+    @Override
+    public ServerServiceDefinition bindService() {
+        ServerServiceDefinition.Builder service =
+                ServerServiceDefinition.builder(RaftServiceGrpc.getServiceDescriptor());
+        RaftServiceGrpc.bindService(this).getMethods().stream()
+                .filter(method -> !method.getMethodDescriptor().equals(RaftServiceGrpc.getInvokeMethod()))
+                .forEach(service::addMethod);
+        return service.addMethod(RaftServiceGrpc.getInvokeMethod(), streams).build();
     }
 
     @Override
@@ -52,15 +57,14 @@ class BeanService extends RaftServiceGrpc.RaftServiceImplBase {
             return CallResponse.newBuilder().setResult(call.call()).build();
         } catch (RuntimeException failed) {
             if (progress.succeeded()) {
-                throw described(
-                                Status.DATA_LOSS,
-                                (command ? "The command was applied" : "The query succeeded")
-                                        + ", but its result cannot be converted to JSON: " + failed)
+                throw Failures.undeliverable(!command, "cannot be converted to JSON: " + failed)
                         .asRuntimeException();
             }
             // These statuses mean "not applied", which is false after @PostAuthorize or a denial inside the command.
             Status denied = SECURED && !(command && progress.started()) ? SecurityStatus.of(failed) : null;
-            throw denied == null ? failed : described(denied, failed.toString()).asRuntimeException();
+            throw denied == null
+                    ? failed
+                    : Failures.described(denied, failed.toString()).asRuntimeException();
         }
     }
 
@@ -78,31 +82,6 @@ class BeanService extends RaftServiceGrpc.RaftServiceImplBase {
 
     /** What the caller is told of a request that has no answer. */
     Status status(Exception failed) {
-        if (failed instanceof StatusRuntimeException known) {
-            return known.getStatus();
-        }
-        if (failed instanceof RemoteCommandException thrown) {
-            return thrown(thrown.originalType(), thrown.originalMessage());
-        }
-        if (!(failed instanceof RaftException)) {
-            return thrown(BusinessExceptions.typeName(failed), failed.getMessage());
-        }
-        boolean forGood = failed instanceof UnsupportedArgumentException
-                || failed instanceof ProposalTooLargeException
-                || failed instanceof IdempotencyKeyReusedException;
-        return described(
-                forGood
-                        ? Status.INVALID_ARGUMENT
-                        : failed instanceof OutcomeUnknownException ? Status.UNAVAILABLE : Status.ABORTED,
-                String.valueOf(failed.getMessage()));
-    }
-
-    private static Status thrown(String type, @Nullable String message) {
-        return described(Status.FAILED_PRECONDITION, message == null ? type : type + ": " + message);
-    }
-
-    private static Status described(Status status, String message) {
-        return status.withDescription(
-                message.length() > LONGEST_MESSAGE ? message.substring(0, LONGEST_MESSAGE) + "…" : message);
+        return failed instanceof StatusRuntimeException known ? known.getStatus() : Failures.status(failed);
     }
 }

@@ -40,8 +40,13 @@ final class ClusterService extends BeanService {
 
     /** @param access what the endpoint allows */
     ClusterService(
-            JsonCalls calls, RaftEndpoint endpoint, BeanStatistics statistics, Access access, OperatorCheck operators) {
-        super(calls);
+            JsonCalls calls,
+            CallStreams streams,
+            RaftEndpoint endpoint,
+            BeanStatistics statistics,
+            Access access,
+            OperatorCheck operators) {
+        super(calls, streams);
         this.endpoint = endpoint;
         this.status = new RaftEndpointWebExtension(endpoint, statistics::mapEntries, statistics::mapBytes);
         this.open = access == Access.UNRESTRICTED;

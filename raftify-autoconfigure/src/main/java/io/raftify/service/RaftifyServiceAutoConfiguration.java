@@ -9,8 +9,6 @@ import io.raftify.node.InvalidSettingException;
 import io.raftify.replication.JsonCalls;
 import io.raftify.replication.ReplicatedBeans;
 import io.raftify.replication.observe.BeanStatistics;
-import org.springframework.beans.factory.BeanFactory;
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.EndpointAccessResolver;
 import org.springframework.boot.actuate.endpoint.EndpointId;
@@ -23,7 +21,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClas
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import tools.jackson.databind.json.JsonMapper;
+import org.springframework.context.annotation.Import;
 
 /**
  * Auto-configuration for the gRPC service by which other programs call replicated beans. Only if it is asked for: Boot starts a gRPC server
@@ -35,14 +33,10 @@ import tools.jackson.databind.json.JsonMapper;
 @ConditionalOnBooleanProperty("raftify.service.enabled")
 @ConditionalOnClient(false)
 @ConditionalOnBean(ReplicatedBeans.class)
+@Import(RaftServiceConfiguration.class)
 public final class RaftifyServiceAutoConfiguration {
 
     static final String SERVER = "org.springframework.boot.grpc.server.autoconfigure.GrpcServerAutoConfiguration";
-
-    @Bean
-    JsonCalls raftifyJsonCalls(ReplicatedBeans beans, BeanFactory beanFactory, ObjectProvider<JsonMapper> json) {
-        return new JsonCalls(beans, beanFactory, json.getIfAvailable(JsonMapper::new));
-    }
 
     /** With what the actuator shows and does, as far as it does. */
     @Configuration(proxyBeanMethods = false)
@@ -53,12 +47,14 @@ public final class RaftifyServiceAutoConfiguration {
         @Bean
         ClusterService raftifyService(
                 JsonCalls calls,
+                CallStreams streams,
                 RaftEndpoint endpoint,
                 BeanStatistics statistics,
                 EndpointAccessResolver access,
                 ApplicationContext context) {
             return new ClusterService(
                     calls,
+                    streams,
                     endpoint,
                     statistics,
                     access.accessFor(EndpointId.of("raft"), Access.READ_ONLY),
@@ -68,8 +64,8 @@ public final class RaftifyServiceAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
-    BeanService raftifyService(JsonCalls calls) {
-        return new BeanService(calls);
+    BeanService raftifyService(JsonCalls calls, CallStreams streams) {
+        return new BeanService(calls, streams);
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -1,8 +1,12 @@
 package io.raftify.replication.call;
 
+import io.raftify.replication.wire.CommandOutcome;
+import java.lang.reflect.Array;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** How far a call of {@code JsonCalls} on this thread got, which decides what its exception means. Internal to raftify. */
+/** How far a remote call on this thread got, which decides what its exception means. Internal to raftify. */
 public final class CallProgress implements AutoCloseable {
 
     private static final ThreadLocal<@Nullable CallProgress> CURRENT = new ThreadLocal<>();
@@ -10,7 +14,63 @@ public final class CallProgress implements AutoCloseable {
     private boolean started;
     private boolean succeeded;
 
+    private volatile @Nullable CommandOutcome outcome;
+    private @Nullable Executor executor;
+    private boolean serialized;
+    private @Nullable CompletableFuture<?> detached;
+
     private CallProgress() {}
+
+    /**
+     * Tracks a call that must not block. The proxy returns a placeholder at once, so the method must have no other advice, and the
+     * call continues in {@link #detached()}.
+     *
+     * @param executor runs the query, and completes the call
+     * @param serialized whether the value of a command is delivered as its {@link CommandOutcome}
+     */
+    public static CallProgress detach(Executor executor, boolean serialized) {
+        CallProgress progress = track();
+        progress.executor = executor;
+        progress.serialized = serialized;
+        return progress;
+    }
+
+    static @Nullable CallProgress current() {
+        return CURRENT.get();
+    }
+
+    /** Returns null unless the call is to be detached. Only the first call of the thread is. */
+    @Nullable Executor takeExecutor() {
+        Executor taken = executor;
+        executor = null;
+        return taken;
+    }
+
+    boolean wantsSerialized() {
+        return serialized;
+    }
+
+    /** Returns the placeholder for a method with this return type. */
+    @Nullable Object continueIn(CompletableFuture<?> call, Class<?> returnType) {
+        detached = call;
+        return returnType.isPrimitive() && returnType != void.class
+                ? Array.get(Array.newInstance(returnType, 1), 0)
+                : null;
+    }
+
+    /** The result of a detached call; null if it ended before it was detached. */
+    public @Nullable CompletableFuture<?> detached() {
+        return detached;
+    }
+
+    void applied(CommandOutcome applied) {
+        outcome = applied;
+    }
+
+    /** The outcome of the last command that the call has applied; null if there is none. */
+    public @Nullable CommandOutcome outcome() {
+        return outcome;
+    }
 
     /** Tracks one call, until closed. */
     public static CallProgress track() {

@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -83,6 +84,10 @@ public final class CommandCaller implements TaskProposer {
     /** Waits for the method's value; throws its exception, or what says which other fate the call had. */
     @Nullable Object call(ReplicatedMethod method, @Nullable Object[] arguments) throws Exception {
         Call call = new Call(method);
+        if (call.remote != null && call.executor != null) {
+            return call.remote.continueIn(
+                    start(call, arguments), method.method().getReturnType());
+        }
         byte[] answer;
         try {
             answer = Waiting.await(call.propose(arguments), call.timeout, OutcomeUnknownException::new);
@@ -103,6 +108,13 @@ public final class CommandCaller implements TaskProposer {
     /** Like {@link #call}, but does not wait. */
     CompletableFuture<@Nullable Object> start(ReplicatedMethod method, @Nullable Object[] arguments) {
         Call call = new Call(method);
+        CompletableFuture<@Nullable Object> started = start(call, arguments);
+        return call.remote != null && call.executor != null
+                ? CompletableFuture.completedFuture(call.remote.continueIn(started, Object.class))
+                : started;
+    }
+
+    private CompletableFuture<@Nullable Object> start(Call call, @Nullable Object[] arguments) {
         CompletableFuture<byte[]> proposed;
         try {
             proposed = call.propose(arguments);
@@ -110,7 +122,7 @@ public final class CommandCaller implements TaskProposer {
             return CompletableFuture.failedFuture(call.failed(notBegun));
         }
         CompletableFuture<@Nullable Object> promise = new CompletableFuture<>();
-        Waiting.whenDone(proposed, promise, (answer, failure) -> {
+        Waiting.whenDone(proposed, promise, call.executor, (answer, failure) -> {
             if (answer == null) {
                 throw call.failed(
                         failure instanceof RuntimeException known ? known : new IllegalStateException(failure));
@@ -118,7 +130,13 @@ public final class CommandCaller implements TaskProposer {
             CommandOutcome outcome = call.parse(answer);
             if (outcome.hasException()) {
                 Waiting.whenDone(
-                        call.appliedHere(outcome), promise, (same, none) -> promise.complete(call.read(outcome)));
+                        call.appliedHere(outcome),
+                        promise,
+                        call.executor,
+                        (same, none) -> promise.complete(call.read(outcome)));
+            } else if (call.executor != null && call.remote != null && call.remote.wantsSerialized()) {
+                call.ended(Outcome.VALUE, null);
+                promise.complete(outcome);
             } else {
                 promise.complete(call.read(outcome));
             }
@@ -152,6 +170,8 @@ public final class CommandCaller implements TaskProposer {
         private final Duration timeout;
         private final ObservedCall observed;
         private final @Nullable SessionPosition position = SessionPosition.current();
+        private final @Nullable CallProgress remote = CallProgress.current();
+        private final @Nullable Executor executor = remote != null ? remote.takeExecutor() : null;
 
         /** Also for a command without a context: it may call one that has it, inline. */
         private final ByteString seed = ByteString.copyFrom(seed());
@@ -178,7 +198,11 @@ public final class CommandCaller implements TaskProposer {
         CommandOutcome parse(byte[] answer) {
             observed.answered();
             try {
-                return OutcomeReader.parse(answer, position);
+                CommandOutcome outcome = OutcomeReader.parse(answer, position);
+                if (remote != null) {
+                    remote.applied(outcome);
+                }
+                return outcome;
             } catch (OutcomeUnknownException unreadable) {
                 ended(Outcome.UNKNOWN, unreadable);
                 throw unreadable;

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -66,6 +67,9 @@ public final class QueryCaller {
     /** Waits for the state and runs the query on the caller's thread. */
     @Nullable Object call(Freshness wanted, Method method, Reading<Throwable> query) throws Throwable {
         Read read = new Read(wanted, method);
+        if (read.remote != null && read.executor != null) {
+            return read.remote.continueIn(start(read, query), method.getReturnType());
+        }
         try {
             Waiting.await(read.fresh(), timeout, ReadUnavailableException::new);
         } catch (RuntimeException unavailable) {
@@ -77,11 +81,18 @@ public final class QueryCaller {
     /** Does not wait: the query runs beside its caller once the state is fresh enough. */
     CompletableFuture<@Nullable Object> start(Freshness wanted, Method method, Reading<Throwable> query) {
         Read read = new Read(wanted, method);
-        return Waiting.then(read.fresh(), (fresh, unavailable) -> {
+        CompletableFuture<@Nullable Object> started = start(read, query);
+        return read.remote != null && read.executor != null
+                ? CompletableFuture.completedFuture(read.remote.continueIn(started, Object.class))
+                : started;
+    }
+
+    private CompletableFuture<@Nullable Object> start(Read read, Reading<Throwable> query) {
+        return Waiting.then(read.fresh(), read.executor, (fresh, unavailable) -> {
             if (unavailable != null) {
                 throw read.failed(unavailable);
             }
-            return wanted.snapshotTimeout() == null ? read.run(query) : Waiting.blocking(() -> read.run(query));
+            return read.wanted.snapshotTimeout() == null ? read.run(query) : Waiting.blocking(() -> read.run(query));
         });
     }
 
@@ -91,6 +102,8 @@ public final class QueryCaller {
         private final Freshness wanted;
         private final RaftNode member;
         private final @Nullable SessionPosition position = SessionPosition.current();
+        private final @Nullable CallProgress remote = CallProgress.current();
+        private final @Nullable Executor executor = remote != null ? remote.takeExecutor() : null;
         private final ObservedCall observed;
 
         Read(Freshness wanted, Method method) {

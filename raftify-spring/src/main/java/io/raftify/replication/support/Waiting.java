@@ -112,13 +112,25 @@ public final class Waiting {
      * @param step runs beside the member's threads, which have no time for it
      */
     public static <T, R> CompletableFuture<@Nullable R> then(CompletableFuture<T> future, Step<T, R> step) {
+        return then(future, null, step);
+    }
+
+    /** Like {@link #then}, on the given executor if there is one. */
+    public static <T, R> CompletableFuture<@Nullable R> then(
+            CompletableFuture<T> future, @Nullable Executor executor, Step<T, R> step) {
         CompletableFuture<@Nullable R> promise = new CompletableFuture<>();
-        whenDone(future, promise, (answer, failure) -> promise.complete(step.take(answer, failure)));
+        whenDone(future, promise, executor, (answer, failure) -> promise.complete(step.take(answer, failure)));
         return promise;
     }
 
     /** Like {@link #then}, but the action completes the promise itself, unless it throws. */
     public static <T> void whenDone(CompletableFuture<T> future, CompletableFuture<?> promise, Action<T> action) {
+        whenDone(future, promise, null, action);
+    }
+
+    /** Like {@link #whenDone}, on the given executor if there is one. */
+    public static <T> void whenDone(
+            CompletableFuture<T> future, CompletableFuture<?> promise, @Nullable Executor executor, Action<T> action) {
         future.whenCompleteAsync(
                 (answer, failure) -> {
                     try {
@@ -128,7 +140,7 @@ public final class Waiting {
                         promise.completeExceptionally(thrown);
                     }
                 },
-                BESIDE);
+                executor != null ? executor : BESIDE);
     }
 
     public interface Action<T> {

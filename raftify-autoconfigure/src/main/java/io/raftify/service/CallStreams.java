@@ -1,0 +1,146 @@
+package io.raftify.service;
+
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.Status;
+import io.raftify.client.wire.Answers;
+import io.raftify.client.wire.Invocations;
+import io.raftify.node.RaftNode;
+import io.raftify.node.Role;
+import io.raftify.replication.remote.StreamedCalls;
+import io.raftify.replication.support.DaemonThreads;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationEvent;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.context.event.SmartApplicationListener;
+
+/** Accepts the {@code Invoke} streams of a member, and holds the threads and limits that they share. */
+final class CallStreams implements ServerCallHandler<Invocations, Answers>, SmartApplicationListener, AutoCloseable {
+
+    /**
+     * @param calls in flight or unanswered; a stream that has that many is not read
+     * @param bytes of those calls and their answers
+     * @param lifetime after which a stream starts no call. It bounds the use of expired credentials, and must stay well below the
+     *     retention of short-lived keys, because a call may wait in the socket of a frozen member.
+     */
+    record Limits(int streams, int calls, long bytes, int totalCalls, long totalBytes, Duration lifetime) {
+        static final Limits DEFAULT = new Limits(1024, 1024, 8 << 20, 65_536, 128 << 20, Duration.ofMinutes(2));
+    }
+
+    private static final int SPARE_THREADS = 256;
+    private static final long ROLE_CACHE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    final StreamedCalls calls;
+    final UnaryRules rules;
+    final RemoteTraces traces;
+    final Limits limits;
+    final AtomicLong totalCalls = new AtomicLong();
+    final AtomicLong totalBytes = new AtomicLong();
+    final ScheduledThreadPoolExecutor timer = DaemonThreads.executor("raftify-service", 1);
+
+    private final ApplicationContext context;
+    private final Set<CallStream> open = ConcurrentHashMap.newKeySet();
+    private final Semaphore spareThreads = new Semaphore(SPARE_THREADS);
+
+    /** The lanes bound its size. */
+    private final ExecutorService threads = new ThreadPoolExecutor(
+            0,
+            Integer.MAX_VALUE,
+            10,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
+            timer.getThreadFactory(),
+            new ThreadPoolExecutor.DiscardPolicy());
+
+    private volatile boolean stopping;
+    private volatile boolean leader;
+    private volatile long roleRead = System.nanoTime() - ROLE_CACHE_NANOS;
+
+    CallStreams(StreamedCalls calls, UnaryRules rules, ApplicationContext context, Limits limits) {
+        this.calls = calls;
+        this.rules = rules;
+        this.context = context;
+        this.limits = limits;
+        this.traces = new RemoteTraces(context);
+    }
+
+    @Override
+    public ServerCall.Listener<Invocations> startCall(ServerCall<Invocations, Answers> call, Metadata headers) {
+        Status refusal = rules.allowsStreams()
+                ? Status.ABORTED.withDescription("The member is stopping, or has its limit of " + limits.streams()
+                        + " streams. Use another member.")
+                : Status.UNIMPLEMENTED.withDescription(
+                        "The member serves no streams. Protect raftify.v1.RaftService/Invoke like Call and Query, and set raftify.service.streams=true.");
+        CallStream stream = null;
+        synchronized (this) {
+            if (refusal.getCode() == Status.Code.ABORTED && !stopping && open.size() < limits.streams()) {
+                stream = new CallStream(this, call, headers);
+                open.add(stream);
+            }
+        }
+        if (stream == null) {
+            call.close(refusal, new Metadata());
+            return new ServerCall.Listener<>() {};
+        }
+        stream.begin();
+        return stream;
+    }
+
+    Lane lane(boolean blocking) {
+        return new Lane(threads, spareThreads, timer, blocking);
+    }
+
+    void ended(CallStream stream) {
+        open.remove(stream);
+    }
+
+    boolean isStopping() {
+        return stopping;
+    }
+
+    /** A hint for clients. The status is too costly to read for each frame. */
+    boolean isLeader() {
+        long now = System.nanoTime();
+        if (now - roleRead >= ROLE_CACHE_NANOS) {
+            leader = context.getBean(RaftNode.class).status().role() == Role.LEADER;
+            roleRead = now;
+        }
+        return leader;
+    }
+
+    /** Spring gRPC is optional. Its server stops in the first phase, and waits for open streams. */
+    @Override
+    public boolean supportsEventType(Class<? extends ApplicationEvent> type) {
+        return type == ContextClosedEvent.class
+                || type.getSimpleName().equals("GrpcServerShutdownEvent")
+                || type.getSimpleName().equals("GrpcServerStartedEvent");
+    }
+
+    @Override
+    public void onApplicationEvent(ApplicationEvent event) {
+        if (event instanceof ContextClosedEvent closed && !context.equals(closed.getApplicationContext())) {
+            return;
+        }
+        synchronized (this) {
+            stopping = !event.getClass().getSimpleName().equals("GrpcServerStartedEvent");
+        }
+        open.forEach(CallStream::flushSoon);
+    }
+
+    @Override
+    public void close() {
+        timer.shutdownNow();
+        threads.shutdownNow();
+    }
+}

@@ -1,0 +1,195 @@
+package io.raftify.service;
+
+import io.grpc.Attributes;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.SecurityLevel;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.raftify.client.wire.CallRequest;
+import io.raftify.client.wire.CallResponse;
+import io.raftify.client.wire.RaftServiceGrpc;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.Method;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.context.ApplicationContext;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+import org.springframework.util.function.SingletonSupplier;
+
+/**
+ * Applies an application's rules for the methods {@code Call} and {@code Query} to a stream, which those rules do not name. The stream's
+ * headers pass the server's global interceptors once more, as an empty call of that method. Spring gRPC is optional, so it is used by name.
+ */
+final class UnaryRules {
+
+    private static final String GLOBAL = "org.springframework.grpc.server.GlobalServerInterceptor";
+    private static final String FACTORY = "org.springframework.grpc.server.GrpcServerFactory";
+    private static final String SERVLET = "org.springframework.boot.grpc.server.GrpcServletRegistration";
+    private static final long TIMEOUT_SECONDS = 10;
+
+    private final ApplicationContext context;
+    private final Supplier<List<ServerInterceptor>> interceptors = SingletonSupplier.of(this::findInterceptors);
+
+    UnaryRules(ApplicationContext context) {
+        this.context = context;
+    }
+
+    /** Whether streams are served. By default they are not if servlet filters hold the rules, which cannot be applied here. */
+    boolean allowsStreams() {
+        Boolean configured = context.getEnvironment().getProperty("raftify.service.streams", Boolean.class);
+        if (configured != null) {
+            return configured;
+        }
+        Class<?> servlet = type(SERVLET);
+        return servlet == null
+                || context.getBeanNamesForType(servlet).length == 0
+                || !context.containsBean("springSecurityFilterChain");
+    }
+
+    /**
+     * Returns the credentials that a unary call would run with. Blocks while the interceptors authenticate the client.
+     *
+     * @throws StatusRuntimeException if an interceptor rejects the call
+     */
+    Credentials admit(boolean query, ServerCall<?, ?> stream, Metadata headers) {
+        Probe probe = new Probe(query ? RaftServiceGrpc.getQueryMethod() : RaftServiceGrpc.getCallMethod(), stream);
+        ServerCallHandler<CallRequest, CallResponse> chain = (call, unused) -> new ServerCall.Listener<>() {
+            @Override
+            public void onHalfClose() {
+                probe.result.complete(Credentials.current());
+                call.close(Status.OK, new Metadata());
+            }
+        };
+        for (int i = interceptors.get().size() - 1; i >= 0; i--) {
+            ServerInterceptor interceptor = interceptors.get().get(i);
+            ServerCallHandler<CallRequest, CallResponse> next = chain;
+            chain = (call, metadata) -> interceptor.interceptCall(call, metadata, next);
+        }
+        Metadata copy = new Metadata();
+        copy.merge(headers);
+        try {
+            ServerCall.Listener<CallRequest> listener = chain.startCall(probe, copy);
+            try {
+                if (!probe.result.isDone()) {
+                    listener.onMessage(CallRequest.getDefaultInstance());
+                }
+                if (!probe.result.isDone()) {
+                    listener.onHalfClose();
+                }
+                return probe.result.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
+            } finally {
+                listener.onComplete();
+            }
+        } catch (RuntimeException rejected) {
+            Status denial = BeanService.SECURED ? SecurityStatus.of(rejected) : null;
+            Status status = denial != null ? denial : Status.fromThrowable(rejected);
+            boolean denied = status.getCode() == Status.Code.UNAUTHENTICATED
+                    || status.getCode() == Status.Code.PERMISSION_DENIED;
+            throw (denied ? status : Status.ABORTED)
+                    .withDescription("The server does not admit this client to " + probe.method.getFullMethodName()
+                            + ", whose rules also apply to streams: " + status.getCode()
+                            + (status.getDescription() == null ? "" : ", " + status.getDescription()))
+                    .asRuntimeException();
+        }
+    }
+
+    private List<ServerInterceptor> findInterceptors() {
+        Class<?> annotation = type(GLOBAL);
+        if (annotation == null) {
+            return List.of();
+        }
+        Collection<Object> global = context.getBeansWithAnnotation(annotation.asSubclass(Annotation.class))
+                .values();
+        return context.getBeanProvider(ServerInterceptor.class)
+                .orderedStream()
+                .filter(global::contains)
+                // Meters and traces would show calls that nobody made.
+                .filter(each -> !each.getClass().getName().startsWith("io.micrometer."))
+                .filter(this::appliesToService)
+                .toList();
+    }
+
+    /** A {@code ServerInterceptorFilter} may exempt the service from an interceptor. */
+    private boolean appliesToService(ServerInterceptor interceptor) {
+        Class<?> type = type(FACTORY);
+        Method supports = type == null
+                ? null
+                : ReflectionUtils.findMethod(type, "supports", ServerInterceptor.class, ServerServiceDefinition.class);
+        if (type == null || supports == null) {
+            return true;
+        }
+        ServerServiceDefinition service = RaftServiceGrpc.bindService(new RaftServiceGrpc.AsyncService() {});
+        Collection<?> factories = context.getBeansOfType(type).values();
+        return factories.isEmpty()
+                || factories.stream()
+                        .anyMatch(factory -> Boolean.TRUE.equals(
+                                ReflectionUtils.invokeMethod(supports, factory, interceptor, service)));
+    }
+
+    private @Nullable Class<?> type(String name) {
+        ClassLoader loader = context.getClassLoader();
+        return ClassUtils.isPresent(name, loader) ? ClassUtils.resolveClassName(name, loader) : null;
+    }
+
+    /** A unary call on the connection of a stream. It sends nothing. */
+    private static final class Probe extends ServerCall<CallRequest, CallResponse> {
+
+        final CompletableFuture<Credentials> result = new CompletableFuture<>();
+        final MethodDescriptor<CallRequest, CallResponse> method;
+        private final ServerCall<?, ?> stream;
+
+        Probe(MethodDescriptor<CallRequest, CallResponse> method, ServerCall<?, ?> stream) {
+            this.method = method;
+            this.stream = stream;
+        }
+
+        @Override
+        public void request(int messages) {}
+
+        @Override
+        public void sendHeaders(Metadata headers) {}
+
+        @Override
+        public void sendMessage(CallResponse message) {}
+
+        @Override
+        public void close(Status status, Metadata trailers) {
+            result.completeExceptionally(status.asRuntimeException());
+        }
+
+        @Override
+        public boolean isCancelled() {
+            return stream.isCancelled();
+        }
+
+        @Override
+        public Attributes getAttributes() {
+            return stream.getAttributes();
+        }
+
+        @Override
+        public @Nullable String getAuthority() {
+            return stream.getAuthority();
+        }
+
+        @Override
+        public SecurityLevel getSecurityLevel() {
+            return stream.getSecurityLevel();
+        }
+
+        @Override
+        public MethodDescriptor<CallRequest, CallResponse> getMethodDescriptor() {
+            return method;
+        }
+    }
+}
