@@ -39,6 +39,8 @@ class WallsTests {
                     .and(resideOutsideOfPackage("io.raftify.replication.observe"))
                     .and(not(name("io.raftify.replication.outcome.BusinessExceptions")))
                     .and(not(name("io.raftify.replication.call.CallProgress")))
+                    .and(resideOutsideOfPackage("io.raftify.replication.remote"))
+                    .and(not(name("io.raftify.replication.support.DaemonThreads")))
                     .and(resideOutsideOfPackage("io.raftify.replication.client"))
                     .and(not(name("io.raftify.replication.scan.LeaderOnlyCheck"))));
 
@@ -78,6 +80,8 @@ class WallsTests {
             .doNotHaveSimpleName("RaftifyMetricsAutoConfiguration")
             .and()
             .doNotHaveSimpleName("RaftifyMonitoringAutoConfiguration")
+            .and()
+            .haveNameNotMatching(".*\\.RemoteTraces.*")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.micrometer..")

@@ -42,7 +42,7 @@ class LayersTests {
             Set.of("replay"),
             Set.of("apply"),
             Set.of("call"),
-            Set.of("client"),
+            Set.of("client", "remote"),
             Set.of(ENTRY_POINTS));
 
     /** Released names keep these in one package with the API, which is everything else in it. */
