@@ -34,7 +34,7 @@ public final class EventFeed {
     private static final ClassValue<Set<String>> TYPE_NAMES = new ClassValue<>() {
         @Override
         protected Set<String> computeValue(Class<?> type) {
-            Set<String> names = new HashSet<>(Set.of(type.getName(), Object.class.getName()));
+            Set<String> names = new HashSet<>(List.of(type.getName(), Object.class.getName()));
             for (Class<?> implemented : type.getInterfaces()) {
                 names.addAll(get(implemented));
             }

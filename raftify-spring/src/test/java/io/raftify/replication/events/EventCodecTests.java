@@ -1,0 +1,101 @@
+package io.raftify.replication.events;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftify.client.wire.Changes.Event;
+import java.math.BigDecimal;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+@NullMarked
+class EventCodecTests {
+
+    private static final AtomicBoolean initialized = new AtomicBoolean();
+
+    sealed interface Change {}
+
+    record Sold(String seat, long cents) implements Change {}
+
+    record Batch(List<Change> changes, BigDecimal total, Instant time) {}
+
+    enum Signal implements Change {
+        OPEN {}
+    }
+
+    record Generic<T>(T value) {}
+
+    record Doubled(int value) {
+        Doubled {
+            value *= 2;
+        }
+    }
+
+    record WithoutCents(String seat) {}
+
+    record WithIntCents(String seat, int cents) {}
+
+    record WithPrice(String seat, long price) {}
+
+    record WithRow(String seat, long cents, int row) {}
+
+    record Unwanted(String seat, long cents) {
+        static {
+            initialized.set(true);
+        }
+    }
+
+    private final EventCodec member = new EventCodec();
+    private final EventCodec client = new EventCodec();
+
+    private @Nullable Object read(Event event, Class<?> listener) {
+        return client.read(event, Set.of(listener), getClass().getClassLoader());
+    }
+
+    /** As a client whose version of the class is the given one. */
+    private @Nullable Object readAs(Class<?> version, Object sent) {
+        return read(member.write(sent).toBuilder().setType(version.getName()).build(), Object.class);
+    }
+
+    @Test
+    void valuesArriveAsTheyWereSent() {
+        Sold sold = new Sold("A\ud800", Long.MAX_VALUE);
+        Batch batch = new Batch(List.of(sold, Signal.OPEN), new BigDecimal("1.50"), Instant.ofEpochSecond(1, 1));
+        for (Object event : List.of(sold, batch, Signal.OPEN, "text", 7L, (short) 7)) {
+            assertThat(read(member.write(event), Object.class)).isEqualTo(event);
+        }
+    }
+
+    @Test
+    void valueThatWouldChangeIsNotSent() {
+        for (Object event : List.of(
+                new Generic<>(1L), List.of(1L), new Doubled(1), new Object(), "x".repeat(EventCodec.MAX_BYTES))) {
+            assertThat(member.write(event)).isEqualTo(Event.getDefaultInstance());
+        }
+        assertThat(read(Event.getDefaultInstance(), Object.class)).isNull();
+    }
+
+    @Test
+    void anotherVersionGetsTheExactValueOrNone() {
+        assertThat(readAs(WithoutCents.class, new Sold("A1", 5))).isEqualTo(new WithoutCents("A1"));
+        assertThat(readAs(WithIntCents.class, new Sold("A1", 5))).isEqualTo(new WithIntCents("A1", 5));
+        assertThat(readAs(WithIntCents.class, new Sold("A1", 1L << 40))).isNull();
+        assertThat(readAs(WithPrice.class, new Sold("A1", 5))).isNull();
+        assertThat(readAs(WithRow.class, new Sold("A1", 5))).isNull();
+    }
+
+    @Test
+    void createsOnlyKnownClassesThatAListenerAccepts() {
+        Event sold = member.write(new Sold("A1", 5));
+        assertThat(read(sold, Change.class)).isEqualTo(new Sold("A1", 5));
+        assertThat(read(sold.toBuilder().setType("com.example.Newer").build(), Change.class))
+                .isNull();
+        assertThat(read(sold.toBuilder().setType(Unwanted.class.getName()).build(), Change.class))
+                .isNull();
+        assertThat(initialized).isFalse();
+    }
+}
