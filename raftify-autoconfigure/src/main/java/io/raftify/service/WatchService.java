@@ -7,6 +7,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.raftify.actuate.Readiness;
 import io.raftify.client.wire.Changes;
 import io.raftify.client.wire.WatchRequest;
@@ -33,9 +34,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationEvent;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.context.event.SmartApplicationListener;
 
 /** Serves {@code Watch}. One thread writes all streams, and skips a stream whose client has not taken the last frame. */
-final class WatchService implements BindableService, AutoCloseable {
+final class WatchService implements BindableService, SmartApplicationListener, AutoCloseable {
 
     /** @param maxAge after which a client must authenticate again */
     record Limits(int streams, Duration maxAge, Duration maxStall) {
@@ -44,6 +49,7 @@ final class WatchService implements BindableService, AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(WatchService.class);
 
+    private static final String STOPPING = "the member is shutting down";
     private static final int MAX_REQUEST_BYTES = 64 << 10;
     private static final long TICK_MILLIS = 50;
     private static final long HEARTBEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -58,6 +64,8 @@ final class WatchService implements BindableService, AutoCloseable {
     private static final Changes RESET =
             Changes.newBuilder().setEventsWithheld("reset").build();
 
+    private final ApplicationContext context;
+    private final UnaryRules rules;
     private final RaftNode node;
     private final EventFeed feed;
     private final Supplier<String> withheld;
@@ -66,7 +74,7 @@ final class WatchService implements BindableService, AutoCloseable {
     private final ScheduledExecutorService thread = DaemonThreads.executor("raftify-watch-streams", 1);
     private final Set<Stream> streams = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean flushQueued = new AtomicBoolean();
-    private volatile boolean closed;
+    private volatile boolean stopping;
 
     private @Nullable Future<?> ticks;
     private boolean probing;
@@ -74,7 +82,15 @@ final class WatchService implements BindableService, AutoCloseable {
     private long lastUsed;
 
     /** @param withheld why clients receive no events; empty if they do */
-    WatchService(RaftNode node, EventFeed feed, Supplier<String> withheld, Limits limits) {
+    WatchService(
+            ApplicationContext context,
+            UnaryRules rules,
+            RaftNode node,
+            EventFeed feed,
+            Supplier<String> withheld,
+            Limits limits) {
+        this.context = context;
+        this.rules = rules;
         this.node = node;
         this.feed = feed;
         this.withheld = withheld;
@@ -93,21 +109,34 @@ final class WatchService implements BindableService, AutoCloseable {
                                 WatchServiceGrpc.getServiceDescriptor().getSchemaDescriptor())
                         .addMethod(method)
                         .build())
-                .addMethod(method, (call, headers) -> new Stream(call))
+                .addMethod(method, (call, headers) -> new Stream(call, headers))
                 .build();
     }
 
-    /** Ends the streams, and rejects new ones. */
+    /** Spring gRPC is optional. Its server stops in the first phase, and waits for open streams. */
     @Override
-    public void close() {
-        closed = true;
-        endStreams();
-        thread.shutdown();
+    public boolean supportsEventType(Class<? extends ApplicationEvent> type) {
+        return type == ContextClosedEvent.class
+                || type.getSimpleName().equals("GrpcServerShutdownEvent")
+                || type.getSimpleName().equals("GrpcServerStartedEvent");
     }
 
-    /** Does not wait. A server that shuts down gracefully would wait for the streams. */
-    void endStreams() {
-        thread.execute(() -> endAll("the member is shutting down"));
+    @Override
+    public void onApplicationEvent(ApplicationEvent event) {
+        if (event instanceof ContextClosedEvent closed && !context.equals(closed.getApplicationContext())) {
+            return;
+        }
+        stopping = !event.getClass().getSimpleName().equals("GrpcServerStartedEvent");
+        if (stopping) {
+            thread.execute(() -> endAll(STOPPING));
+        }
+    }
+
+    @Override
+    public void close() {
+        stopping = true;
+        thread.execute(() -> endAll(STOPPING));
+        thread.shutdown();
     }
 
     private void endAll(String reason) {
@@ -188,6 +217,7 @@ final class WatchService implements BindableService, AutoCloseable {
     private final class Stream extends ServerCall.Listener<WatchRequest> {
 
         private final ServerCall<WatchRequest, Changes> call;
+        private final Metadata headers;
         private final long opened = System.nanoTime();
         private final AtomicBoolean holdsSlot = new AtomicBoolean();
 
@@ -197,29 +227,34 @@ final class WatchService implements BindableService, AutoCloseable {
         private long lastSent = opened;
         private long sentIndex = -1;
 
-        Stream(ServerCall<WatchRequest, Changes> call) {
+        Stream(ServerCall<WatchRequest, Changes> call, Metadata headers) {
+            this.headers = headers;
             this.call = call;
             // The call is then ready only if nothing is buffered, so that closing it cannot wait for the client.
             call.setOnReadyThreshold(1);
-            if (!closed && slots.tryAcquire()) {
+            Status refusal;
+            if (stopping) {
+                refusal = Status.UNAVAILABLE.withDescription(STOPPING);
+            } else if (!rules.allowsStreams()) {
+                refusal = Status.FAILED_PRECONDITION.withDescription("the member serves no streams; protect "
+                        + WatchServiceGrpc.SERVICE_NAME + " like Query, and set raftify.service.streams=true");
+            } else if (!slots.tryAcquire()) {
+                refusal = Status.RESOURCE_EXHAUSTED.withDescription(
+                        "the member already serves " + limits.streams() + " streams; add a learner");
+            } else {
                 holdsSlot.set(true);
                 thread.execute(this::register);
                 call.request(1);
-            } else {
-                call.close(
-                        closed
-                                ? Status.UNAVAILABLE.withDescription("the member is shutting down")
-                                : Status.RESOURCE_EXHAUSTED.withDescription("the member already serves "
-                                        + limits.streams() + " streams; add a member or a learner"),
-                        new Metadata());
+                return;
             }
+            call.close(refusal, new Metadata());
         }
 
         private void register() {
             streams.add(this);
             feed.streams(streams.size());
-            if (closed) {
-                endAll("the member is shutting down");
+            if (stopping) {
+                endAll(STOPPING);
             } else if (ticks == null) {
                 ticks = thread.scheduleWithFixedDelay(
                         WatchService.this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
@@ -229,6 +264,12 @@ final class WatchService implements BindableService, AutoCloseable {
 
         @Override
         public void onMessage(WatchRequest request) {
+            try {
+                Credentials unused = rules.admit(true, call, headers);
+            } catch (StatusRuntimeException denied) {
+                thread.execute(() -> end(denied.getStatus()));
+                return;
+            }
             thread.execute(() -> {
                 if (request.getSerializedSize() > MAX_REQUEST_BYTES || request.getTopicsCount() > Notices.MAX_TOPICS) {
                     end(Status.INVALID_ARGUMENT.withDescription("the request names too many types or topics"));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.client.wire.Changes;
 import io.raftify.client.wire.WatchRequest;
+import java.nio.CharBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -63,7 +64,7 @@ class EventFeedTests {
         EventFeed.Cursor numbers = open(
                 WatchRequest.newBuilder().addEventTypes(Number.class.getName()).build());
 
-        publish("a", 1L, new StringBuilder("not serializable"));
+        publish("a", 1L, CharBuffer.wrap("not serializable"));
         feed.notice("mine", "granted");
         feed.notice("theirs", "lost");
         publish("b");
