@@ -57,6 +57,7 @@ record MemberInitializer(
     private List<String> properties() {
         List<String> properties = new ArrayList<>();
         properties.add("raftify.enabled=true");
+        properties.add("raftify.client.members=");
         properties.add("raftify.standalone=false");
         properties.add("raftify.cluster.join=false");
         properties.add("raftify.transport.ssl.bundle="); // Slices have no bundles, and this network uses none.

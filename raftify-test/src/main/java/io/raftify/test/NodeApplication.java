@@ -2,6 +2,8 @@ package io.raftify.test;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.Banner;
 import org.springframework.boot.SpringApplication;
@@ -16,12 +18,15 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.GenericApplicationListener;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.Ordered;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.io.DefaultResourceLoader;
+import org.springframework.core.io.support.PropertySourceDescriptor;
 import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.MergedContextConfiguration;
+import org.springframework.test.context.cache.DefaultCacheAwareContextLoaderDelegate;
 import org.springframework.test.context.support.TestPropertySourceUtils;
 import org.springframework.util.StringUtils;
 
@@ -39,8 +44,38 @@ final class NodeApplication {
         this.web = webEnvironment == WebEnvironment.RANDOM_PORT;
     }
 
-    /** @param prepared runs when what is shared by all applications of this JVM, such as logging, has been set up */
-    ConfigurableApplicationContext start(MemberInitializer member, Runnable prepared) {
+    private NodeApplication(MergedContextConfiguration configuration, boolean web) {
+        this.configuration = configuration;
+        this.web = web;
+    }
+
+    /** Another application, without the test's beans, profiles and properties. Its component scan still skips test classes. */
+    NodeApplication other(Class<?> application) {
+        Set<ContextCustomizer> scanFilter = configuration.getContextCustomizers().stream()
+                .filter(customizer -> customizer.getClass().getSimpleName().equals("ExcludeFilterContextCustomizer"))
+                .collect(Collectors.toSet());
+        return new NodeApplication(
+                new MergedContextConfiguration(
+                        configuration.getTestClass(),
+                        null,
+                        new Class<?>[] {application},
+                        null,
+                        null,
+                        List.<PropertySourceDescriptor>of(),
+                        null,
+                        scanFilter,
+                        configuration.getContextLoader(),
+                        new DefaultCacheAwareContextLoaderDelegate(),
+                        null),
+                web);
+    }
+
+    /**
+     * @param properties win over those of the test
+     * @param prepared runs when what is shared by all applications of this JVM, such as logging, has been set up
+     */
+    ConfigurableApplicationContext start(
+            ApplicationContextInitializer<GenericApplicationContext> role, List<String> properties, Runnable prepared) {
         SpringApplication application = new SpringApplication(configuration.getClasses());
         application.setMainApplicationClass(configuration.getTestClass());
         if (!web) {
@@ -53,7 +88,7 @@ final class NodeApplication {
             listeners.add(
                     listener instanceof LoggingApplicationListener logging ? new LoggingThatStays(logging) : listener);
         }
-        listeners.add(new TestProperties());
+        listeners.add(new TestProperties(properties));
         application.setListeners(listeners);
         application.addInitializers((ApplicationContextInitializer<ConfigurableApplicationContext>) context -> {
             prepared.run();
@@ -62,12 +97,18 @@ final class NodeApplication {
                 customizer.customizeContext(context, configuration);
             }
         });
-        application.addInitializers(member);
+        application.addInitializers(role);
         return application.run();
     }
 
     /** Before the application's own files are read, since profiles decide which. */
     private final class TestProperties implements ApplicationListener<ApplicationEnvironmentPreparedEvent>, Ordered {
+
+        private final List<String> overrides;
+
+        TestProperties(List<String> overrides) {
+            this.overrides = overrides;
+        }
 
         @Override
         public int getOrder() {
@@ -94,6 +135,7 @@ final class NodeApplication {
                     "spring.application.admin.enabled=false");
             TestPropertySourceUtils.addInlinedPropertiesToEnvironment(
                     environment, configuration.getPropertySourceProperties());
+            TestPropertySourceUtils.addInlinedPropertiesToEnvironment(environment, overrides.toArray(String[]::new));
         }
     }
 

@@ -16,7 +16,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.support.GenericApplicationContext;
 
 /**
  * A cluster of applications in this JVM, and what can happen to it. Comes from {@link RaftClusterTest}.
@@ -35,6 +37,7 @@ public final class RaftCluster {
     private final TestTime time = new TestTime();
     private final Map<String, PeerAddress> addresses = new LinkedHashMap<>();
     private final List<RaftClusterNode> nodes;
+    private final Clients clients;
 
     /** @param directory for the nodes' data; null if they keep it in memory */
     RaftCluster(NodeApplication application, int size, @Nullable Path directory, Duration timeout) {
@@ -47,6 +50,7 @@ public final class RaftCluster {
         this.nodes = IntStream.rangeClosed(1, size)
                 .mapToObj(number -> new RaftClusterNode("n" + number, timeout))
                 .toList();
+        this.clients = new Clients(nodes, network, time);
     }
 
     /** All nodes, whether they run or not. */
@@ -64,6 +68,29 @@ public final class RaftCluster {
                 .filter(node -> node.id().equals(id))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("There is no node '" + id + "', only " + nodes + "."));
+    }
+
+    /**
+     * Starts the application once more, in client mode. Each call starts another client. One that a test method starts is killed
+     * when that method has finished; one from {@code @BeforeAll} lasts as long as the cluster.
+     *
+     * @param properties as {@code name=value}; they win over those of the nodes
+     * @since 0.1.0
+     */
+    public RaftClusterClient client(String... properties) {
+        return clients.start(application, properties);
+    }
+
+    /**
+     * Starts another application, or another version of this one, as a {@linkplain #client(String...) client}. It gets none of the
+     * beans, profiles and properties that the test class adds.
+     *
+     * @param other its configuration class, with auto-configuration enabled
+     * @param properties as {@code name=value}
+     * @since 0.1.0
+     */
+    public RaftClusterClient client(Class<?> other, String... properties) {
+        return clients.start(application.other(other), properties);
     }
 
     /**
@@ -117,11 +144,12 @@ public final class RaftCluster {
                         .orElse(null));
     }
 
-    /** Cuts these nodes off from all others, in both directions; among themselves they stay connected. */
+    /** Cuts these nodes off from all others and from clients, in both directions; among themselves they stay connected. */
     public void cut(RaftClusterNode... group) {
         Set<RaftClusterNode> cutOff = Set.of(group);
         cutOff.forEach(this::own);
         for (RaftClusterNode inside : cutOff) {
+            clients.cutFrom(inside);
             for (RaftClusterNode outside : nodes) {
                 if (!cutOff.contains(outside)) {
                     network.cut(inside.id(), outside.id());
@@ -136,8 +164,9 @@ public final class RaftCluster {
         network.cut(own(from).id(), own(to).id());
     }
 
-    /** Ends every cut. Paused nodes stay paused, stopped ones stay stopped. */
+    /** Ends every cut and every loss of responses. Paused nodes stay paused, stopped ones stay stopped. */
     public void heal() {
+        clients.heal();
         network.heal();
     }
 
@@ -243,14 +272,19 @@ public final class RaftCluster {
     private void start(RaftClusterNode node, Runnable prepared) {
         Path dataDir = directory == null ? null : directory.resolve(node.id());
         MemberInitializer member = new MemberInitializer(node.id(), addresses, dataDir, network, time, node::created);
-        ConfigurableApplicationContext started = InParallel.named(node.id(), () -> application.start(member, prepared));
+        ApplicationContextInitializer<GenericApplicationContext> role = context -> {
+            member.initialize(context);
+            node.addService(context);
+        };
+        ConfigurableApplicationContext started =
+                InParallel.named(node.id(), () -> application.start(role, List.of(), prepared));
         node.started(started);
     }
 
     /** What every test method finds: all nodes there, reaching each other, ready. */
     void restore() {
         time.clearSkews();
-        network.heal();
+        heal();
         nodes.forEach(node -> network.resume(node.id()));
         List<RaftClusterNode> missing = nodes.stream()
                 .filter(node -> !node.running() || node.status().failure() != null)
@@ -260,9 +294,18 @@ public final class RaftCluster {
         nodes.forEach(RaftClusterNode::awaitReady);
     }
 
+    /** Closing the result kills the clients that were started since. */
+    AutoCloseable clientScope() {
+        return clients.scope();
+    }
+
     /** At the end nobody needs a successor, and each would wait for it. */
     void close() {
-        InParallel.forEach(nodes, RaftClusterNode::kill);
+        try {
+            clients.killAllBut(List.of());
+        } finally {
+            InParallel.forEach(nodes, RaftClusterNode::kill);
+        }
     }
 
     private List<RaftClusterNode> running() {

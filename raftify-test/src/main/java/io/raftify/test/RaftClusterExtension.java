@@ -55,6 +55,7 @@ final class RaftClusterExtension
             }
         }
         cluster.restore();
+        context.getStore(NAMESPACE).put(RaftClusterClient.class, cluster.clientScope());
     }
 
     @Override

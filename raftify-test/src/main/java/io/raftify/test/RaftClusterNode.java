@@ -2,10 +2,14 @@ package io.raftify.test;
 
 import io.raftify.actuate.Readiness;
 import io.raftify.node.NodeStatus;
+import io.raftify.service.RaftServiceConfiguration;
+import io.raftify.test.network.ServiceEndpoint;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.AnnotatedBeanDefinitionReader;
+import org.springframework.context.support.GenericApplicationContext;
 
 /**
  * One node of a {@link RaftCluster}: an application and its member. The same object through all stops and restarts; the
@@ -17,6 +21,7 @@ public final class RaftClusterNode {
     private final Duration timeout;
     private volatile @Nullable ConfigurableApplicationContext context;
     private volatile @Nullable InProcessMember member;
+    private volatile @Nullable ServiceEndpoint service;
     private volatile String absence = "has not been started";
 
     RaftClusterNode(String id, Duration timeout) {
@@ -93,6 +98,20 @@ public final class RaftClusterNode {
         member = created;
     }
 
+    /** Gives a starting context the gRPC services for clients, whether or not the application enables them. */
+    void addService(GenericApplicationContext starting) {
+        ServiceEndpoint endpoint = new ServiceEndpoint(starting);
+        new AnnotatedBeanDefinitionReader(starting).register(RaftServiceConfiguration.class);
+        starting.getBeanFactory().registerSingleton("raftTestServiceEndpoint", endpoint);
+        service = endpoint;
+    }
+
+    /** Returns 0 while the node is down. */
+    int servicePort() {
+        ServiceEndpoint endpoint = service;
+        return endpoint == null ? 0 : endpoint.port();
+    }
+
     void started(ConfigurableApplicationContext started) {
         context = started;
     }
@@ -110,9 +129,11 @@ public final class RaftClusterNode {
     void kill() {
         ConfigurableApplicationContext running = context;
         InProcessMember victim = member;
-        if (running != null && victim != null) {
+        ServiceEndpoint endpoint = service;
+        if (running != null && victim != null && endpoint != null) {
             absence = "was killed";
             context = null;
+            endpoint.crash();
             victim.crash();
             running.close();
         }
