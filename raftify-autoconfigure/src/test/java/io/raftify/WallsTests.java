@@ -37,6 +37,7 @@ class WallsTests {
             .should()
             .dependOnClassesThat(resideInAPackage("io.raftify.replication.*..")
                     .and(resideOutsideOfPackage("io.raftify.replication.observe"))
+                    .and(resideOutsideOfPackage("io.raftify.replication.events"))
                     .and(not(name("io.raftify.replication.outcome.BusinessExceptions")))
                     .and(not(name("io.raftify.replication.call.CallProgress")))
                     .and(resideOutsideOfPackage("io.raftify.replication.remote"))
