@@ -306,7 +306,7 @@ final class CallStream extends ClientCall.Listener<Answers> {
     private static Status ofCall(Status stream, boolean refused) {
         if (refused && stream.getCode() == Code.UNIMPLEMENTED) {
             return Status.ABORTED.withDescription("the member does not serve clients (" + stream.getDescription()
-                    + "). Upgrade it, and check that raftify's gRPC service is enabled");
+                    + "). Check the port, set raftify.service.enabled there, and upgrade raftify if it is older");
         }
         if (refused || stream.getCode() == Code.UNAVAILABLE || stream.getCode() == Code.RESOURCE_EXHAUSTED) {
             return stream;

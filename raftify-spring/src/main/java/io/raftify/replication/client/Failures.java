@@ -41,13 +41,6 @@ final class Failures {
                         UNAUTHENTICATED,
                         "The member requires valid credentials for the " + method + ": " + message
                                 + ". Send them with a ClientCustomizer bean.");
-            case UNIMPLEMENTED ->
-                rejection(
-                        method,
-                        "",
-                        "The " + method + " was not called, because the server does not serve clients: " + message
-                                + ". Set raftify.service.enabled on the members, and list the ports of their gRPC servers in"
-                                + " raftify.client.members.");
             default ->
                 method.isCommand() ? new OutcomeUnknownException(message) : new ReadUnavailableException(message);
         };
