@@ -58,6 +58,7 @@
     <microraft.version>0.9</microraft.version>
     <shedlock.version>7.9.0</shedlock.version>
     <bucket4j.version>8.19.0</bucket4j.version>
+    <awssdk.version>2.59.7</awssdk.version>
     <asm.version>9.11.1</asm.version>
     <metrics-core.version>4.2.33</metrics-core.version>
     <archunit.version>1.5.0</archunit.version>
@@ -151,6 +152,26 @@
         <groupId>io.raftify</groupId>
         <artifactId>raftify-test</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>s3</artifactId>
+        <version>${awssdk.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache5-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>netty-nio-client</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>url-connection-client</artifactId>
+        <version>${awssdk.version}</version>
       </dependency>
       <dependency>
         <groupId>org.lmdbjava</groupId>

@@ -17,6 +17,7 @@ import org.springframework.core.convert.ConverterNotFoundException;
 final class NewerSections implements ConfigurationPropertiesBindHandlerAdvisor {
 
     private static final Set<String> NAMES = Set.of(
+            "raftify.backup",
             "raftify.client",
             "raftify.coordination",
             "raftify.effects",
