@@ -59,6 +59,12 @@ final class EtcdClient implements AutoCloseable {
         call(PUT, putRequest(id, balance));
     }
 
+    /** A linearizable read. */
+    long balance(long id) {
+        UnknownFieldSet entry = message(call(RANGE, field(REQUEST_KEY, key(id))), RANGE_ENTRIES);
+        return bytes(entry, ENTRY_VALUE).asReadOnlyByteBuffer().getLong();
+    }
+
     /** Writes at most 128 keys, etcd's default limit for a transaction. */
     void fill(long from, long to) {
         UnknownFieldSet.Builder transaction = UnknownFieldSet.newBuilder();

@@ -77,7 +77,7 @@ final class EtcdCluster implements Target, AutoCloseable {
         }
     }
 
-    private EtcdClient leader() throws Exception {
+    EtcdClient leader() throws Exception {
         List<EtcdClient> leaders = new ArrayList<>();
         Await.until("etcd to elect a leader", () -> {
             if (!processes.stream().allMatch(Process::isAlive)) {

@@ -1,0 +1,230 @@
+package io.raftify.benchmarks.stored;
+
+import io.raftify.benchmarks.contender.Measurement;
+import io.raftify.benchmarks.process.Ports;
+import io.raftify.benchmarks.report.Spread;
+import io.raftify.benchmarks.stored.ClientLoads.Hold;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.FutureTask;
+import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.HdrHistogram.Histogram;
+
+/** The entry point of {@code benchmarks/run-clients}. The callers of each system run outside its three members. */
+public final class ClientBenchmark {
+
+    private static final String USAGE = """
+            benchmarks/run-clients [options], with etcd on the PATH
+              --etcd-entries N   in etcd and in the stored map (100000)
+              --callers N        concurrent callers (64)
+              --rounds N         measurements of each workload, after the warm-up (3)
+              --seconds N        length of a measurement (7)
+              --warm-up N        seconds of unmeasured load on the raftify cluster (120)
+              --jfr              writes a flight recording for each member and workload
+              --jvm OPTION       for members and clients; repeatable, and -D sets a property
+              --work DIR         parent of the run's directory (benchmarks/target/clients)
+            """;
+
+    private interface Load {
+        Measurement run(Duration time) throws Exception;
+    }
+
+    private record Side(String label, Load load, Supplier<Duration> cpu, List<Measurement> rounds) {
+
+        Side(String label, Load load, Supplier<Duration> cpu) {
+            this(label, load, cpu, new ArrayList<>());
+        }
+
+        Measurement run(String round, Duration time) throws Exception {
+            Duration before = cpu.get();
+            Measurement result = load.run(time);
+            System.out.printf("%s, %s: %s%n", round, label, Results.describe(result));
+            return result.withCpu(cpu.get().minus(before).toNanos(), result.seconds());
+        }
+
+        String spread(ToDoubleFunction<Measurement> figure) {
+            return Spread.text(rounds.stream().mapToDouble(figure).toArray());
+        }
+    }
+
+    private final Settings settings;
+    private final List<String> addresses = List.of(Ports.nextAddress(), Ports.nextAddress(), Ports.nextAddress());
+    private final Results table = new Results();
+
+    private ClientBenchmark(Settings settings) throws IOException {
+        this.settings = settings;
+    }
+
+    public static void main(String[] arguments) throws Exception {
+        if (List.of(arguments).contains("--help") || !EtcdCluster.isInstalled()) {
+            System.out.print(USAGE);
+            System.exit(List.of(arguments).contains("--help") ? 0 : 2);
+        }
+        Stream<String> defaults =
+                Stream.of("--rounds", "3", "--seconds", "7", "--warm-up", "120", "--work", "benchmarks/target/clients");
+        Settings settings =
+                Settings.parse(Stream.concat(defaults, Stream.of(arguments)).toArray(String[]::new));
+        Locale.setDefault(Locale.ROOT);
+        Runtime.getRuntime()
+                .addShutdownHook(
+                        new Thread(() -> ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly)));
+        new ClientBenchmark(settings).run();
+    }
+
+    private void run() throws Exception {
+        Files.createDirectories(settings.work());
+        table.add(
+                "Setup",
+                "Java %s, %d cores, %d callers, %d entries"
+                        .formatted(
+                                Runtime.version(),
+                                Runtime.getRuntime().availableProcessors(),
+                                settings.callers(),
+                                settings.etcdEntries()));
+        try (BeanCluster cluster = new BeanCluster("members", ServedAccounts.class, settings, memberProperties())) {
+            cluster.start(3);
+            cluster.growTo(settings.etcdEntries());
+            HostProcess client = startClient("client-1");
+            try (EtcdCluster etcd = new EtcdCluster(settings)) {
+                etcd.start();
+                compare(cluster, client, etcd);
+            }
+            handOver(client, startClient("client-2"));
+        } finally {
+            table.write(settings.work().resolve("results.md"));
+        }
+    }
+
+    private String[] memberProperties() {
+        Stream<String> ports = IntStream.range(0, addresses.size())
+                .mapToObj(i -> "--ports.n" + i + "=" + addresses.get(i).replaceFirst(".*:", ""));
+        return Stream.concat(
+                        ports,
+                        Stream.of(
+                                "--raftify.service.enabled=true",
+                                "--raftify.service.coordination=true",
+                                "--spring.grpc.server.enabled=true",
+                                "--spring.grpc.server.address=127.0.0.1",
+                                "--spring.grpc.server.port=${ports.${raftify.node-id}}"))
+                .toArray(String[]::new);
+    }
+
+    private HostProcess startClient(String name) throws IOException {
+        List<String> arguments =
+                List.of(ServedAccounts.class.getName(), "--raftify.client.members=" + String.join(",", addresses));
+        return new HostProcess(settings.jvmOptions(), arguments, settings.work().resolve(name + ".log"));
+    }
+
+    private void compare(BeanCluster cluster, HostProcess client, EtcdCluster etcd) throws Exception {
+        int callers = settings.callers();
+        int keys = settings.etcdEntries();
+        List<String> members = addresses;
+        Supplier<Duration> ours = () -> cluster.cpu().plus(Target.cpuOf(Stream.of(client.process())));
+        Supplier<Duration> theirs = () -> etcd.cpu()
+                .plus(ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO));
+        List<List<Side>> groups = new ArrayList<>();
+        for (boolean write : List.of(true, false)) {
+            String kind = write ? " put" : " read";
+            Load other = time -> {
+                EtcdClient leader = etcd.leader();
+                return ClientLoads.onRandomKeys(
+                        callers, keys, time, write ? id -> leader.put(id, id) : leader::balance);
+            };
+            Load bean = time -> cluster.profile(
+                    "bean" + kind, () -> client.call(host -> ClientLoads.bean(host, write, callers, keys, time)));
+            Load json = time -> cluster.profile(
+                    "json" + kind, () -> client.call(host -> ClientLoads.json(members, write, callers, keys, time)));
+            List<Side> group = List.of(
+                    new Side("etcd" + kind, other, theirs),
+                    new Side("bean" + kind, bean, ours),
+                    new Side("RaftClient" + kind, json, ours));
+            groups.add(group);
+            group.get(0).run("warm-up", settings.time());
+            group.get(1).run("warm-up", settings.warmUp().dividedBy(4));
+            group.get(2).run("warm-up", settings.warmUp().dividedBy(4));
+        }
+        List<Side> sides = new ArrayList<>(groups.stream().flatMap(List::stream).toList());
+        for (int round = 1; round <= settings.rounds(); round++) {
+            for (Side side : sides) {
+                // Lets the previous system finish its background writes.
+                Thread.sleep(1_000);
+                side.rounds().add(side.run("round " + round, settings.time()));
+            }
+            Collections.reverse(sides);
+        }
+        groups.forEach(this::report);
+    }
+
+    /** The first side is etcd. */
+    private void report(List<Side> group) {
+        for (Side side : group) {
+            long failed =
+                    side.rounds().stream().mapToLong(Measurement::failures).sum();
+            table.add(
+                    "Thousand calls/s: " + side.label(),
+                    side.spread(round -> round.throughput() / 1e3) + ", " + failed + " failed");
+            table.add("CPU per call of members and callers, µs: " + side.label(), side.spread(Measurement::cpuMicros));
+        }
+        Side etcd = group.get(0);
+        for (Side side : group.subList(1, group.size())) {
+            double[] ratios = IntStream.range(0, settings.rounds())
+                    .mapToDouble(round -> side.rounds().get(round).throughput()
+                            / etcd.rounds().get(round).throughput())
+                    .toArray();
+            table.add("Throughput: " + side.label() + " / " + etcd.label(), Spread.text(ratios));
+        }
+    }
+
+    /** A hand-over lasts from the start of one client's release until the other client's {@code acquire} returns. */
+    private void handOver(HostProcess first, HostProcess second) throws Exception {
+        Duration time = settings.time();
+        int keys = settings.etcdEntries();
+        // Unmeasured, to warm up the second client and the lock's code.
+        contend(first, second, time);
+        List<Hold> holds = contend(first, second, time);
+        Histogram handOvers = new Histogram(3);
+        for (int i = 1; i < holds.size(); i++) {
+            long nanos = holds.get(i).acquired() - holds.get(i - 1).releasing();
+            if (nanos < 0) {
+                throw new IllegalStateException("Two clients held the lock at once: " + holds.subList(i - 1, i + 1));
+            } else if (holds.get(i).process() != holds.get(i - 1).process()) {
+                handOvers.recordValue(nanos);
+            }
+        }
+        if (handOvers.getTotalCount() == 0) {
+            throw new IllegalStateException("The lock never passed between the clients. Use more --seconds.");
+        }
+        double command = first.call(host -> ClientLoads.bean(host, true, 1, keys, time.dividedBy(2)))
+                        .micros(50)
+                / 1e3;
+        double median = handOvers.getValueAtPercentile(50) / 1e6;
+        table.add("Median latency of one caller's command", "%.2f ms".formatted(command));
+        table.add(
+                "Lock hand-over between two clients",
+                "median %.2f ms (%.1f commands), p99 %.1f ms, %d times"
+                        .formatted(
+                                median,
+                                median / command,
+                                handOvers.getValueAtPercentile(99) / 1e6,
+                                handOvers.getTotalCount()));
+    }
+
+    private static List<Hold> contend(HostProcess first, HostProcess second, Duration time) throws Exception {
+        second.run(host -> {}); // Waits until it has started.
+        Host.Task<List<Hold>> task = host -> ClientLoads.contend(host, time);
+        FutureTask<List<Hold>> other = new FutureTask<>(() -> second.call(task));
+        new Thread(other).start();
+        return Stream.concat(first.call(task).stream(), other.get().stream())
+                .sorted(Comparator.comparingLong(Hold::token))
+                .toList();
+    }
+}
