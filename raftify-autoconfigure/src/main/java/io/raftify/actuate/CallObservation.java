@@ -8,7 +8,9 @@ import org.jspecify.annotations.Nullable;
 public final class CallObservation {
 
     /** Marks the observations for {@link CallObservationMetrics} and {@link CallTracingHandler}. */
-    static final class CallContext extends Observation.Context {}
+    static final class CallContext extends Observation.Context {
+        boolean unsampled;
+    }
 
     private final Observation observation;
 
@@ -21,6 +23,11 @@ public final class CallObservation {
                 .contextualName(name)
                 .lowCardinalityKeyValue(command ? "command" : "query", name)
                 .start();
+    }
+
+    /** Whether the tracer has decided not to record the call. */
+    public boolean isUnsampled() {
+        return observation.getContext() instanceof CallContext call && call.unsampled;
     }
 
     public void stop(String outcome, @Nullable Throwable failure) {

@@ -36,6 +36,7 @@ final class CallTracingHandler implements TracingObservationHandler<Observation.
         Span span = tracing.getSpan();
         if (span != null && span.isNoop()) {
             tracing.setSpan(null);
+            ((CallObservation.CallContext) context).unsampled = true;
         }
     }
 

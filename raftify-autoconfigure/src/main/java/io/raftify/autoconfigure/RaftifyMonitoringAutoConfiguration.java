@@ -58,6 +58,7 @@ public final class RaftifyMonitoringAutoConfiguration {
                 return ended -> {}; // The library's background calls would each start a trace.
             }
             CallObservation observation = new CallObservation(registry, call.isCommand(), call.name());
+            call.unsampled(observation.isUnsampled());
             return ended -> observation.stop(OutcomeTag.of(ended.outcome()), ended.failure());
         };
     }

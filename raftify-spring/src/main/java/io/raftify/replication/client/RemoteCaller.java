@@ -126,6 +126,7 @@ final class RemoteCaller {
                     .setName(name)
                     .setQuery(!method.isCommand())
                     .setTraceId(CallerTrace.traceId())
+                    .setTraceUnsampled(observed.isUnsampled())
                     .setSpanId(CallerTrace.spanId());
             try {
                 call.setTyped(serialize(arguments));

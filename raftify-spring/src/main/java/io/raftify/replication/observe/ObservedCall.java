@@ -26,6 +26,7 @@ public final class ObservedCall {
     private long answered = Long.MAX_VALUE;
     private long ended;
     private boolean besideCommands;
+    private boolean unsampled;
     private Outcome outcome = Outcome.UNKNOWN;
     private @Nullable Throwable failure;
 
@@ -54,6 +55,15 @@ public final class ObservedCall {
             }
         }
         return this;
+    }
+
+    /** Records the tracer's decision, which a client passes on to the member. */
+    public void unsampled(boolean decision) {
+        unsampled = decision;
+    }
+
+    public boolean isUnsampled() {
+        return unsampled;
     }
 
     /** The command is serialized. */
