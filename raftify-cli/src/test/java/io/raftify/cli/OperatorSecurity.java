@@ -32,7 +32,11 @@ class OperatorSecurity {
     @GlobalServerInterceptor
     AuthenticationProcessInterceptor raftCalls(GrpcSecurity grpc) throws Exception {
         return grpc.authorizeRequests(calls -> {
-                    calls.methods("raftify.v1.RaftService/Call", "raftify.v1.RaftService/Query")
+                    calls.methods(
+                                    "raftify.v1.RaftService/Call",
+                                    "raftify.v1.RaftService/Query",
+                                    "raftify.v1.RaftService/Invoke",
+                                    "raftify.v1.WatchService/Watch")
                             .authenticated();
                     calls.allRequests().hasAuthority("ROLE_OPERATOR");
                 })
