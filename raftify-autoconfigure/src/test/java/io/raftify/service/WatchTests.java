@@ -215,8 +215,16 @@ class WatchTests {
         });
     }
 
+    private record Reader(ClientCall<?, ?> call, CompletableFuture<Status> closed) {
+        /** A client learns the status only after it has read the frames that arrived. */
+        Status.Code end() throws Exception {
+            call.request(Integer.MAX_VALUE);
+            return closed.get(1, TimeUnit.MINUTES).getCode();
+        }
+    }
+
     /** Reads one frame, and then no more. */
-    private CompletableFuture<Status> stalledReader(int port) throws InterruptedException {
+    private Reader stalledReader(int port) throws InterruptedException {
         ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", port)
                 .usePlaintext()
                 .flowControlWindow(1024)
@@ -245,7 +253,7 @@ class WatchTests {
         call.halfClose();
         call.request(1);
         assertThat(answered.await(1, TimeUnit.MINUTES)).isTrue();
-        return closed;
+        return new Reader(call, closed);
     }
 
     /** Serves only Watch, with other limits, and counts its calls. */
@@ -310,8 +318,8 @@ class WatchTests {
     void clientWithoutAMemberStartsAndReportsWhy() {
         var client = client(FreePorts.one(), "100ms", Listeners.class);
 
-        eventually(() -> assertThat(client.getBean(EventDelivery.class).streamProblem())
-                .contains("UNAVAILABLE"));
+        eventually(() ->
+                assertThat(client.getBean(EventDelivery.class).streamProblem()).contains("UNAVAILABLE"));
         assertThatThrownBy(() -> {
                     Instant unused = client.getBean(ClusterClock.class).instant();
                 })
@@ -350,15 +358,15 @@ class WatchTests {
     void stalledReaderDelaysNeitherOtherClientsNorTheShutdown() throws Exception {
         var member = member(List.of(), SERVICE);
         List<Object> seen = connected(client(port(member), "60s", Listeners.class));
-        CompletableFuture<Status> stalled = stalledReader(port(member));
+        Reader stalled = stalledReader(port(member));
         for (int i = 0; i < 20; i++) {
             member.getBean(Counter.class).add(500_000, null);
         }
         assertReceives(member, seen);
-        assertThat(stalled).isNotDone();
+        assertThat(member.getBean(EventDelivery.class).streams()).isGreaterThanOrEqualTo(2);
 
         CompletableFuture.runAsync(member::close).get(20, TimeUnit.SECONDS);
-        assertThat(stalled.get(1, TimeUnit.MINUTES).isOk()).isFalse();
+        assertThat(stalled.end()).isEqualTo(Status.Code.CANCELLED);
     }
 
     @Test
@@ -366,11 +374,13 @@ class WatchTests {
     void streamsAreLimitedAndAStalledOneLosesItsPlace() throws Exception {
         var member = member(List.of(), "--spring.grpc.server.enabled=false");
         int port = serve(member, new WatchService.Limits(1, MINUTE, Duration.ofSeconds(2)), new AtomicInteger());
-        CompletableFuture<Status> stalled = stalledReader(port);
-        assertThat(stalledReader(port).get().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+        Reader stalled = stalledReader(port);
+        assertThat(stalledReader(port).end()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
 
         member.getBean(Counter.class).add(500_000, null);
-        assertThat(stalled.get(1, TimeUnit.MINUTES).getCode()).isEqualTo(Status.Code.CANCELLED);
+        eventually(
+                () -> assertThat(member.getBean(EventDelivery.class).streams()).isZero());
+        assertThat(stalled.end()).isEqualTo(Status.Code.CANCELLED);
         assertReceives(member, connected(client(port, "60s", Listeners.class)));
     }
 

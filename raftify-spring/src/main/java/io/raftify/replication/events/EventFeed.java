@@ -25,6 +25,7 @@ public final class EventFeed {
 
     private static final int CAPACITY = EventQueue.CAPACITY;
     private static final int MAX_BYTES = 16 << 20;
+    private static final int MAX_TYPES = 10_000;
     private static final int FRAME_BYTES = 256 << 10;
 
     /** Stands in for a withheld event, and does not reveal its type. */
@@ -65,6 +66,7 @@ public final class EventFeed {
 
     // Of the reading thread.
     private final @Nullable Entry[] ring = new Entry[CAPACITY];
+    private final Set<String> requestedTypes = new HashSet<>();
     private boolean withholdsEvents;
     private long first;
     private long next;
@@ -127,6 +129,8 @@ public final class EventFeed {
         if (request.getEventTypesCount() > 0) {
             recordsEvents = true;
         }
+        requestedTypes.addAll(
+                requestedTypes.size() < MAX_TYPES ? request.getEventTypesList() : List.of(Object.class.getName()));
         String feed = id;
         collect();
         return new Cursor(feed, request);
@@ -139,6 +143,7 @@ public final class EventFeed {
             wakeReader = null;
             recordsEvents = false;
         }
+        requestedTypes.clear();
         evictAll();
     }
 
@@ -159,6 +164,9 @@ public final class EventFeed {
         }
         for (Object item : items) {
             Entry entry = entry(item);
+            if (entry == null) {
+                continue;
+            }
             bytes += entry.change().getSerializedSize();
             while (first < next && (next - first == CAPACITY || bytes > MAX_BYTES)) {
                 evict();
@@ -167,14 +175,19 @@ public final class EventFeed {
         }
     }
 
-    private Entry entry(Object item) {
+    /** Returns null for an event that no client has asked for since the recording started. */
+    private @Nullable Entry entry(Object item) {
         if (item instanceof Changes.Notice.Builder notice) {
             return new Entry(Change.newBuilder().setNotice(notice).build(), Set.of());
         }
-        return withholdsEvents
-                ? WITHHELD
+        if (withholdsEvents) {
+            return WITHHELD;
+        }
+        Set<String> types = TYPE_NAMES.get(item.getClass());
+        return Collections.disjoint(requestedTypes, types)
+                ? null
                 : new Entry(
-                        Change.newBuilder().setEvent(codec.get().write(item)).build(), TYPE_NAMES.get(item.getClass()));
+                        Change.newBuilder().setEvent(codec.get().write(item)).build(), types);
     }
 
     private void evictAll() {

@@ -245,7 +245,7 @@ public final class RemoteEvents {
         private void isolate(Runnable listener) {
             try {
                 listener.run();
-            } catch (RuntimeException failure) {
+            } catch (Throwable failure) {
                 FailureLog.warn(log, "A listener failed on a notice from the cluster.", failure);
             }
         }
