@@ -1,7 +1,6 @@
 package io.raftify.service;
 
 import io.grpc.ServerInterceptor;
-import io.raftify.node.RaftNode;
 import io.raftify.replication.events.EventFeed;
 import java.util.List;
 import java.util.function.Supplier;
@@ -27,11 +26,11 @@ final class WatchConfiguration {
             List.of("io.micrometer.", "org.springframework.boot.", "org.springframework.grpc.server.exception.");
 
     @Bean
-    WatchService raftifyWatchService(RaftNode node, EventFeed feed, UnaryRules rules, ApplicationContext context) {
+    WatchService raftifyWatchService(EventFeed feed, UnaryRules rules, ApplicationContext context) {
         Boolean configured = context.getEnvironment().getProperty(EVENTS, Boolean.class);
         // Decided at the first stream, when all beans exist.
         Supplier<String> withheld = SingletonSupplier.of(() -> withheld(configured, context));
-        return new WatchService(context, rules, node, feed, withheld, WatchService.Limits.DEFAULT);
+        return new WatchService(context, rules, feed, withheld, WatchService.Limits.DEFAULT);
     }
 
     /** Rules for commands and queries do not cover events, so an application that may have such rules must opt in. */

@@ -38,6 +38,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.SmartApplicationListener;
+import org.springframework.util.function.SingletonSupplier;
 
 /** Serves {@code Watch}. One thread writes all streams, and skips a stream whose client has not taken the last frame. */
 final class WatchService implements BindableService, SmartApplicationListener, AutoCloseable {
@@ -66,7 +67,7 @@ final class WatchService implements BindableService, SmartApplicationListener, A
 
     private final ApplicationContext context;
     private final UnaryRules rules;
-    private final RaftNode node;
+    private final SingletonSupplier<RaftNode> node;
     private final EventFeed feed;
     private final Supplier<String> withheld;
     private final Limits limits;
@@ -83,15 +84,10 @@ final class WatchService implements BindableService, SmartApplicationListener, A
 
     /** @param withheld why clients receive no events; empty if they do */
     WatchService(
-            ApplicationContext context,
-            UnaryRules rules,
-            RaftNode node,
-            EventFeed feed,
-            Supplier<String> withheld,
-            Limits limits) {
+            ApplicationContext context, UnaryRules rules, EventFeed feed, Supplier<String> withheld, Limits limits) {
         this.context = context;
         this.rules = rules;
-        this.node = node;
+        this.node = SingletonSupplier.of(context.getBeanProvider(RaftNode.class)::getIfAvailable);
         this.feed = feed;
         this.withheld = withheld;
         this.limits = limits;
@@ -171,8 +167,8 @@ final class WatchService implements BindableService, SmartApplicationListener, A
         try {
             feed.collect();
             // Read afterward, so that it covers the commands of all collected changes.
-            long index = node.applyingIndex();
-            long micros = micros(node.clusterTime());
+            long index = node.obtain().applyingIndex();
+            long micros = micros(node.obtain().clusterTime());
             streams.forEach(stream -> stream.flush(index, micros, progress));
         } catch (RuntimeException | Error failure) {
             log.debug("The streams of clients were ended.", failure);
@@ -200,12 +196,12 @@ final class WatchService implements BindableService, SmartApplicationListener, A
 
     private void checkReady(Duration timeout, Consumer<@Nullable String> then) {
         var unused = CompletableFuture.completedFuture(timeout)
-                .thenCompose(node::readIndex)
+                .thenCompose(node.obtain()::readIndex)
                 .whenCompleteAsync((index, failure) -> then.accept(problem(failure != null)), thread);
     }
 
     private @Nullable String problem(boolean readFailed) {
-        NodeStatus status = node.status();
+        NodeStatus status = node.obtain().status();
         Readiness readiness = Readiness.of(status);
         boolean electing = status.leaderId() == null && status.failure() == null && status.parked() == null;
         if (readFailed) {
@@ -235,6 +231,8 @@ final class WatchService implements BindableService, SmartApplicationListener, A
             Status refusal;
             if (stopping) {
                 refusal = Status.UNAVAILABLE.withDescription(STOPPING);
+            } else if (node.get() == null) {
+                refusal = Status.UNAVAILABLE.withDescription("the application has no member; check raftify.enabled");
             } else if (!rules.allowsStreams()) {
                 refusal = Status.FAILED_PRECONDITION.withDescription("the member serves no streams; protect "
                         + WatchServiceGrpc.SERVICE_NAME + " like Query, and set raftify.service.streams=true");

@@ -33,6 +33,7 @@ import io.raftify.replication.Resync;
 import io.raftify.replication.StateWatch;
 import io.raftify.replication.events.EventFeed;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -259,14 +260,9 @@ class WatchTests {
     /** Serves only Watch, with other limits, and counts its calls. */
     private int serve(ConfigurableApplicationContext member, WatchService.Limits limits, AtomicInteger calls)
             throws IOException {
-        WatchService service = new WatchService(
-                member,
-                new UnaryRules(member),
-                member.getBean(RaftNode.class),
-                member.getBean(EventFeed.class),
-                () -> "",
-                limits);
-        Server server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+        WatchService service =
+                new WatchService(member, new UnaryRules(member), member.getBean(EventFeed.class), () -> "", limits);
+        Server server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .addService(ServerInterceptors.intercept(service, new ServerInterceptor() {
                     @Override
                     public <Q, A> ServerCall.Listener<Q> interceptCall(
@@ -326,6 +322,20 @@ class WatchTests {
                 .isInstanceOf(ReadUnavailableException.class)
                 .hasMessageContaining("no member has reported it");
         assertThat(client.getBean(Listeners.class).seen).isEmpty();
+    }
+
+    @Test
+    @Tag("extended")
+    void applicationWhoseMemberIsDisabledStartsAndRefusesTheStream() throws Exception {
+        var disabled = start(
+                List.of(),
+                List.of(
+                        SERVICE,
+                        "--raftify.enabled=false",
+                        "--spring.grpc.server.address=127.0.0.1",
+                        "--spring.grpc.server.port=0"));
+
+        assertThat(stalledReader(port(disabled)).end()).isEqualTo(Status.Code.UNAVAILABLE);
     }
 
     @Test
