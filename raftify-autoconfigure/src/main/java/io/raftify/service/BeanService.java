@@ -41,20 +41,22 @@ class BeanService implements RaftServiceGrpc.AsyncService, BindableService {
 
     @Override
     public void call(CallRequest request, StreamObserver<CallResponse> caller) {
-        answer(
-                caller,
-                () -> response(true, () -> calls.command(request.getName(), request.getArguments(), request.getKey())));
+        answer(caller, () -> response(true, request));
     }
 
     @Override
     public void query(CallRequest request, StreamObserver<CallResponse> caller) {
-        answer(caller, () -> response(false, () -> calls.query(request.getName(), request.getArguments())));
+        answer(caller, () -> response(false, request));
     }
 
-    private static CallResponse response(boolean command, Callable<String> call) throws Exception {
+    private CallResponse response(boolean command, CallRequest request) throws Exception {
         CallProgress progress = CallProgress.track();
         try (progress) {
-            return CallResponse.newBuilder().setResult(call.call()).build();
+            String key = command ? request.getKey() : "";
+            return CallResponse.newBuilder()
+                    .setResult(calls.call(
+                            !command, request.getName(), request.getArguments(), key, request.getNumbersAsStrings()))
+                    .build();
         } catch (RuntimeException failed) {
             if (progress.succeeded()) {
                 throw Failures.undeliverable(!command, "cannot be converted to JSON: " + failed)

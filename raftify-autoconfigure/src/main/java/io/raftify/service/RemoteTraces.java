@@ -59,7 +59,7 @@ final class RemoteTraces {
                 TraceContext parent = tracer.traceContextBuilder()
                         .traceId(call.getTraceId())
                         .spanId(call.getSpanId())
-                        .sampled(true)
+                        .sampled(!call.getTraceUnsampled())
                         .build();
                 try (CurrentTraceContext.Scope unused =
                         tracer.currentTraceContext().newScope(parent)) {

@@ -44,7 +44,7 @@ public final class JsonCalls {
      * @throws Exception as if the method was called
      */
     public String command(String name, String arguments, String key) throws Exception {
-        return call(false, name, arguments, key);
+        return call(false, name, arguments, key, false);
     }
 
     /**
@@ -57,17 +57,22 @@ public final class JsonCalls {
      * @throws Exception as if the method was called
      */
     public String query(String name, String arguments) throws Exception {
-        return call(true, name, arguments, "");
+        return call(true, name, arguments, "", false);
     }
 
-    private String call(boolean query, String name, String arguments, String key) throws Exception {
+    /**
+     * Calls a command or query with the options of a remote request. Internal to raftify.
+     *
+     * @since 0.1.0
+     */
+    public String call(boolean query, String name, String arguments, String key, boolean numbersAsStrings) throws Exception {
         RemoteMethod method = methods.find(query, name);
         if (method == null) {
             throw RemoteMethods.rejected(RemoteMethods.unknown(query, name));
         }
         Object result = method.call(values.arguments(method, arguments), key);
         CallProgress.markSucceeded();
-        return values.result(method, result);
+        return values.result(method, result, numbersAsStrings);
     }
 
     /**

@@ -16,6 +16,7 @@ public final class CallProgress implements AutoCloseable {
 
     private volatile @Nullable CommandOutcome outcome;
     private @Nullable Executor executor;
+    private boolean detaching;
     private boolean serialized;
     private @Nullable CompletableFuture<?> detached;
 
@@ -29,8 +30,8 @@ public final class CallProgress implements AutoCloseable {
      * @param serialized whether the value of a command is delivered as its {@link CommandOutcome}
      */
     public static CallProgress detach(Executor executor, boolean serialized) {
-        CallProgress progress = track();
-        progress.executor = executor;
+        CallProgress progress = track(executor);
+        progress.detaching = true;
         progress.serialized = serialized;
         return progress;
     }
@@ -39,11 +40,18 @@ public final class CallProgress implements AutoCloseable {
         return CURRENT.get();
     }
 
-    /** Returns null unless the call is to be detached. Only the first call of the thread is. */
-    @Nullable Executor takeExecutor() {
-        Executor taken = executor;
-        executor = null;
-        return taken;
+    static @Nullable Executor executorOf(@Nullable CallProgress progress) {
+        return progress != null ? progress.executor : null;
+    }
+
+    /** Returns null unless the call that starts on this thread is to be detached. Only the first one is. */
+    static @Nullable CallProgress takeDetaching() {
+        CallProgress progress = CURRENT.get();
+        if (progress == null || !progress.detaching) {
+            return null;
+        }
+        progress.detaching = false;
+        return progress;
     }
 
     boolean wantsSerialized() {
@@ -76,6 +84,13 @@ public final class CallProgress implements AutoCloseable {
     public static CallProgress track() {
         CallProgress progress = new CallProgress();
         CURRENT.set(progress);
+        return progress;
+    }
+
+    /** Tracks one call, whose futures complete on the executor instead of the common pool. */
+    public static CallProgress track(Executor executor) {
+        CallProgress progress = track();
+        progress.executor = executor;
         return progress;
     }
 

@@ -84,8 +84,8 @@ public final class CommandCaller implements TaskProposer {
     /** Waits for the method's value; throws its exception, or what says which other fate the call had. */
     @Nullable Object call(ReplicatedMethod method, @Nullable Object[] arguments) throws Exception {
         Call call = new Call(method);
-        if (call.remote != null && call.executor != null) {
-            return call.remote.continueIn(
+        if (call.detaching != null) {
+            return call.detaching.continueIn(
                     start(call, arguments), method.method().getReturnType());
         }
         byte[] answer;
@@ -109,8 +109,8 @@ public final class CommandCaller implements TaskProposer {
     CompletableFuture<@Nullable Object> start(ReplicatedMethod method, @Nullable Object[] arguments) {
         Call call = new Call(method);
         CompletableFuture<@Nullable Object> started = start(call, arguments);
-        return call.remote != null && call.executor != null
-                ? CompletableFuture.completedFuture(call.remote.continueIn(started, Object.class))
+        return call.detaching != null
+                ? CompletableFuture.completedFuture(call.detaching.continueIn(started, Object.class))
                 : started;
     }
 
@@ -134,7 +134,7 @@ public final class CommandCaller implements TaskProposer {
                         promise,
                         call.executor,
                         (same, none) -> promise.complete(call.read(outcome)));
-            } else if (call.executor != null && call.remote != null && call.remote.wantsSerialized()) {
+            } else if (call.detaching != null && call.detaching.wantsSerialized()) {
                 call.ended(Outcome.VALUE, null);
                 promise.complete(outcome);
             } else {
@@ -171,7 +171,8 @@ public final class CommandCaller implements TaskProposer {
         private final ObservedCall observed;
         private final @Nullable SessionPosition position = SessionPosition.current();
         private final @Nullable CallProgress remote = CallProgress.current();
-        private final @Nullable Executor executor = remote != null ? remote.takeExecutor() : null;
+        private final @Nullable CallProgress detaching = CallProgress.takeDetaching();
+        private final @Nullable Executor executor = CallProgress.executorOf(remote);
 
         /** Also for a command without a context: it may call one that has it, inline. */
         private final ByteString seed = ByteString.copyFrom(seed());

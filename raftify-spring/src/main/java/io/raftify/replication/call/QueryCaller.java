@@ -67,8 +67,8 @@ public final class QueryCaller {
     /** Waits for the state and runs the query on the caller's thread. */
     @Nullable Object call(Freshness wanted, Method method, Reading<Throwable> query) throws Throwable {
         Read read = new Read(wanted, method);
-        if (read.remote != null && read.executor != null) {
-            return read.remote.continueIn(start(read, query), method.getReturnType());
+        if (read.detaching != null) {
+            return read.detaching.continueIn(start(read, query), method.getReturnType());
         }
         try {
             Waiting.await(read.fresh(), timeout, ReadUnavailableException::new);
@@ -82,8 +82,8 @@ public final class QueryCaller {
     CompletableFuture<@Nullable Object> start(Freshness wanted, Method method, Reading<Throwable> query) {
         Read read = new Read(wanted, method);
         CompletableFuture<@Nullable Object> started = start(read, query);
-        return read.remote != null && read.executor != null
-                ? CompletableFuture.completedFuture(read.remote.continueIn(started, Object.class))
+        return read.detaching != null
+                ? CompletableFuture.completedFuture(read.detaching.continueIn(started, Object.class))
                 : started;
     }
 
@@ -102,8 +102,8 @@ public final class QueryCaller {
         private final Freshness wanted;
         private final RaftNode member;
         private final @Nullable SessionPosition position = SessionPosition.current();
-        private final @Nullable CallProgress remote = CallProgress.current();
-        private final @Nullable Executor executor = remote != null ? remote.takeExecutor() : null;
+        private final @Nullable CallProgress detaching = CallProgress.takeDetaching();
+        private final @Nullable Executor executor = CallProgress.executorOf(CallProgress.current());
         private final ObservedCall observed;
 
         Read(Freshness wanted, Method method) {

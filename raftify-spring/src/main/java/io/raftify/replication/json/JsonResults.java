@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.raftify.replication.encoding.SealedTypes;
 import io.raftify.replication.encoding.SealedTypes.Subtype;
+import java.io.StringWriter;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -54,9 +55,22 @@ public final class JsonResults {
     }
 
     public String write(Method method, Class<?> beanClass, @Nullable Object result) {
+        return write(method, beanClass, result, false);
+    }
+
+    /** @param numbersAsStrings whether each long, BigInteger and BigDecimal is written as a string */
+    public String write(Method method, Class<?> beanClass, @Nullable Object result, boolean numbersAsStrings) {
         ObjectWriter writer = writers.computeIfAbsent(
                 List.of(method, beanClass), unused -> writer(ResolvableType.forMethodReturnType(method, beanClass)));
-        return RemoteJson.escapeSurrogates(writer.writeValueAsString(UnboxedValues.result(method, result)));
+        Object value = UnboxedValues.result(method, result);
+        if (!numbersAsStrings) {
+            return RemoteJson.escapeSurrogates(writer.writeValueAsString(value));
+        }
+        StringWriter text = new StringWriter();
+        try (JsonGenerator out = new QuotedNumbers(writer.createGenerator(text))) {
+            writer.writeValue(out, value);
+        }
+        return RemoteJson.escapeSurrogates(text.toString());
     }
 
     private ObjectWriter writer(ResolvableType result) {

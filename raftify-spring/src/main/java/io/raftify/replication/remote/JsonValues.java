@@ -25,8 +25,8 @@ public final class JsonValues {
         return arguments.read(signature.method(), signature.beanClass(), json.isEmpty() ? "[]" : json);
     }
 
-    public String result(RemoteMethod method, @Nullable Object value) {
+    public String result(RemoteMethod method, @Nullable Object value, boolean numbersAsStrings) {
         ReplicatedMethod signature = method.signature();
-        return results.write(signature.method(), signature.beanClass(), value);
+        return results.write(signature.method(), signature.beanClass(), value, numbersAsStrings);
     }
 }

@@ -189,14 +189,14 @@ public final class StreamedCalls {
                 return;
             }
             CallProgress tracked =
-                    blocking ? CallProgress.track() : CallProgress.detach(executor(origin.quick()), request.hasTyped());
+                    blocking ? CallProgress.track(executor(origin.quick())) : CallProgress.detach(executor(origin.quick()), request.hasTyped());
             SessionPosition seen = SessionPosition.open(0);
             progress = tracked;
             position = seen;
             Object value = null;
             Throwable failure = null;
             try (tracked) {
-                value = found.call(arguments, request.getKey());
+                value = found.call(arguments, request.getQuery() ? "" : request.getKey());
             } catch (Throwable thrown) {
                 failure = thrown;
             } finally {
@@ -243,7 +243,7 @@ public final class StreamedCalls {
             if (!request.hasTyped()) {
                 return Answer.newBuilder()
                         .setId(request.getId())
-                        .setJson(json.result(found, value))
+                        .setJson(json.result(found, value, request.getNumbersAsStrings()))
                         .build();
             }
             CommandOutcome outcome = progress == null ? null : progress.outcome();
