@@ -69,7 +69,7 @@ final class CallStream extends ServerCall.Listener<Invocations> {
         this.member = member;
         this.call = call;
         this.headers = headers;
-        this.expiry = System.nanoTime() + member.limits.lifetime().toNanos();
+        this.expiry = member.nanos.getAsLong() + member.limits.lifetime().toNanos();
         this.quick = member.lane(false);
         this.blocking = member.lane(true);
     }
@@ -81,7 +81,7 @@ final class CallStream extends ServerCall.Listener<Invocations> {
             requested = 1;
             call.request(1);
         }
-        expiryTimer = member.timer.schedule(this::flushSoon, expiry - System.nanoTime(), TimeUnit.NANOSECONDS);
+        expiryTimer = member.timer.schedule(this::flushSoon, expiry - member.nanos.getAsLong(), TimeUnit.NANOSECONDS);
     }
 
     @Override
@@ -163,7 +163,7 @@ final class CallStream extends ServerCall.Listener<Invocations> {
         if (member.isStopping()) {
             return "The member is stopping. Use another member.";
         }
-        return ended || System.nanoTime() - expiry >= 0 ? "The stream has expired. Open a new one." : null;
+        return ended || member.nanos.getAsLong() - expiry >= 0 ? "The stream has expired. Open a new one." : null;
     }
 
     private synchronized void answer(Invocation request, Answer full) {

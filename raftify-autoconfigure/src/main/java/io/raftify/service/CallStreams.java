@@ -20,6 +20,7 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.event.ContextClosedEvent;
@@ -45,6 +46,7 @@ final class CallStreams implements ServerCallHandler<Invocations, Answers>, Smar
     final UnaryRules rules;
     final RemoteTraces traces;
     final Limits limits;
+    final LongSupplier nanos;
     final AtomicLong totalCalls = new AtomicLong();
     final AtomicLong totalBytes = new AtomicLong();
     final ScheduledThreadPoolExecutor timer = DaemonThreads.executor("raftify-service", 1);
@@ -67,7 +69,8 @@ final class CallStreams implements ServerCallHandler<Invocations, Answers>, Smar
     private volatile boolean leader;
     private volatile long roleRead = System.nanoTime() - ROLE_CACHE_NANOS;
 
-    CallStreams(StreamedCalls calls, UnaryRules rules, ApplicationContext context, Limits limits) {
+    CallStreams(StreamedCalls calls, UnaryRules rules, ApplicationContext context, Limits limits, LongSupplier nanos) {
+        this.nanos = nanos;
         this.calls = calls;
         this.rules = rules;
         this.context = context;

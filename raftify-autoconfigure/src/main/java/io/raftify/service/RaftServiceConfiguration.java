@@ -33,7 +33,7 @@ public final class RaftServiceConfiguration {
 
     @Bean
     CallStreams raftifyCallStreams(JsonCalls calls, UnaryRules rules, ApplicationContext context) {
-        return new CallStreams(calls.streamed(), rules, context, CallStreams.Limits.DEFAULT);
+        return new CallStreams(calls.streamed(), rules, context, CallStreams.Limits.DEFAULT, System::nanoTime);
     }
 
     /** With the property, the auto-configuration declares the service, together with the cluster operations. */

@@ -30,7 +30,7 @@ public final class JsonCalls {
                 parts.state.format(),
                 () -> parts.build().upcasters(),
                 () -> parts.historySettings().discard());
-        this.streamed = new StreamedCalls(parts.catalog, beanFactory, values, typed);
+        this.streamed = new StreamedCalls(parts.catalog, parts.tasks, beanFactory, values, typed);
     }
 
     /**
@@ -65,7 +65,8 @@ public final class JsonCalls {
      *
      * @since 0.1.0
      */
-    public String call(boolean query, String name, String arguments, String key, boolean numbersAsStrings) throws Exception {
+    public String call(boolean query, String name, String arguments, String key, boolean numbersAsStrings)
+            throws Exception {
         RemoteMethod method = methods.find(query, name);
         if (method == null) {
             throw RemoteMethods.rejected(RemoteMethods.unknown(query, name));

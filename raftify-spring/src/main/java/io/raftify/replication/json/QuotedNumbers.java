@@ -30,7 +30,8 @@ final class QuotedNumbers extends JsonGeneratorDelegate {
             return writeNull();
         }
         // Jackson's own limit: beyond it, the plain form would be huge.
-        boolean plain = isEnabled(StreamWriteFeature.WRITE_BIGDECIMAL_AS_PLAIN) && Math.abs((long) value.scale()) < 10_000;
+        boolean plain =
+                isEnabled(StreamWriteFeature.WRITE_BIGDECIMAL_AS_PLAIN) && Math.abs((long) value.scale()) < 10_000;
         return writeString(plain ? value.toPlainString() : value.toString());
     }
 

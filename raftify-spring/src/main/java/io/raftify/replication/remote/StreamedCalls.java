@@ -15,6 +15,7 @@ import io.raftify.replication.model.BeanCatalog;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.outcome.BusinessExceptions;
 import io.raftify.replication.support.SessionPosition;
+import io.raftify.replication.timers.TaskHandlers;
 import io.raftify.replication.wire.BusinessException;
 import io.raftify.replication.wire.CommandOutcome;
 import java.time.Duration;
@@ -39,13 +40,16 @@ public final class StreamedCalls {
 
     private final RemoteMethods jsonMethods;
     private final RemoteMethods typedMethods;
+    private final TaskHandlers tasks;
     private final JsonValues json;
     private final TypedValues typed;
     private final Supplier<List<RemoteLibrary>> libraries;
     private final Supplier<RaftNode> node;
     private final Supplier<Duration> readTimeout;
 
-    public StreamedCalls(BeanCatalog catalog, BeanFactory beanFactory, JsonValues json, TypedValues typed) {
+    public StreamedCalls(
+            BeanCatalog catalog, TaskHandlers tasks, BeanFactory beanFactory, JsonValues json, TypedValues typed) {
+        this.tasks = tasks;
         this.json = json;
         this.typed = typed;
         this.jsonMethods = new RemoteMethods(catalog, beanFactory, CallRules::isRemote);
@@ -136,7 +140,7 @@ public final class StreamedCalls {
         private RemoteMethod find() {
             String name = request.getName();
             RemoteMethod found = (request.hasTyped() ? typedMethods : jsonMethods).find(request.getQuery(), name);
-            if (found != null) {
+            if (found != null && !(request.hasTyped() && tasks.isTaskCommand(found.signature()))) {
                 return found;
             }
             if (!request.hasTyped()) {
@@ -188,8 +192,9 @@ public final class StreamedCalls {
                 client.accept(Failures.retryLater(request, refusal));
                 return;
             }
-            CallProgress tracked =
-                    blocking ? CallProgress.track(executor(origin.quick())) : CallProgress.detach(executor(origin.quick()), request.hasTyped());
+            CallProgress tracked = blocking
+                    ? CallProgress.track(executor(origin.quick()))
+                    : CallProgress.detach(executor(origin.quick()), request.hasTyped());
             SessionPosition seen = SessionPosition.open(0);
             progress = tracked;
             position = seen;

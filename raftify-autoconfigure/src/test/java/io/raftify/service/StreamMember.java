@@ -1,0 +1,45 @@
+package io.raftify.service;
+
+import io.raftify.node.RaftNode;
+import java.nio.file.Path;
+import org.jspecify.annotations.NullMarked;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.grpc.server.lifecycle.GrpcServerLifecycle;
+
+/** A single member with Spring Boot's gRPC server. */
+@NullMarked
+record StreamMember(ConfigurableApplicationContext context) implements AutoCloseable {
+
+    @EnableAutoConfiguration
+    static class Application {}
+
+    static StreamMember start(Path directory, Class<?> beans) {
+        ConfigurableApplicationContext context = new SpringApplicationBuilder(Application.class, beans)
+                .web(WebApplicationType.NONE)
+                .registerShutdownHook(false)
+                .run(
+                        "--raftify.service.enabled=true",
+                        "--spring.grpc.server.address=127.0.0.1",
+                        "--spring.grpc.server.port=0",
+                        "--spring.grpc.server.shutdown.grace-period=10m",
+                        "--raftify.standalone=true",
+                        "--raftify.determinism.check=off",
+                        "--raftify.proposal.timeout=60s",
+                        "--raftify.read.timeout=60s",
+                        "--raftify.data-dir=" + directory);
+        RawStream.eventually(() -> context.getBean(RaftNode.class).status().leading());
+        return new StreamMember(context);
+    }
+
+    RawStream open() {
+        return new RawStream(context.getBean(GrpcServerLifecycle.class).getPort(), true);
+    }
+
+    @Override
+    public void close() {
+        context.close();
+    }
+}
