@@ -161,7 +161,7 @@ final class CallStream extends ServerCall.Listener<Invocations> {
 
     private @Nullable String refusal() {
         if (member.isStopping()) {
-            return "The member is stopping. Use another member.";
+            return CallStreams.STOPPING;
         }
         return ended || member.nanos.getAsLong() - expiry >= 0 ? "The stream has expired. Open a new one." : null;
     }

@@ -39,6 +39,8 @@ final class CallStreams implements ServerCallHandler<Invocations, Answers>, Smar
         static final Limits DEFAULT = new Limits(1024, 1024, 8 << 20, 65_536, 128 << 20, Duration.ofMinutes(2));
     }
 
+    static final String STOPPING = "The member is stopping. Use another member.";
+
     private static final int SPARE_THREADS = 256;
     private static final long ROLE_CACHE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
@@ -80,24 +82,30 @@ final class CallStreams implements ServerCallHandler<Invocations, Answers>, Smar
 
     @Override
     public ServerCall.Listener<Invocations> startCall(ServerCall<Invocations, Answers> call, Metadata headers) {
-        Status refusal = rules.allowsStreams()
-                ? Status.ABORTED.withDescription("The member is stopping, or has its limit of " + limits.streams()
-                        + " streams. Use another member.")
-                : Status.UNIMPLEMENTED.withDescription(
-                        "The member serves no streams. Protect raftify.v1.RaftService/Invoke like Call and Query, and set raftify.service.streams=true.");
-        CallStream stream = null;
-        synchronized (this) {
-            if (refusal.getCode() == Status.Code.ABORTED && !stopping && open.size() < limits.streams()) {
-                stream = new CallStream(this, call, headers);
-                open.add(stream);
-            }
+        if (!rules.allowsStreams()) {
+            return refuse(
+                    call,
+                    Status.UNIMPLEMENTED,
+                    "The member accepts no streams. Protect raftify.v1.RaftService/Invoke like Call and Query, and set raftify.service.streams=true.");
         }
-        if (stream == null) {
-            call.close(refusal, new Metadata());
-            return new ServerCall.Listener<>() {};
+        CallStream stream = new CallStream(this, call, headers);
+        if (!admit(stream)) {
+            return refuse(
+                    call,
+                    Status.ABORTED,
+                    stopping ? STOPPING : "The member has its limit of " + limits.streams() + " streams.");
         }
         stream.begin();
         return stream;
+    }
+
+    private synchronized boolean admit(CallStream stream) {
+        return !stopping && open.size() < limits.streams() && open.add(stream);
+    }
+
+    private static ServerCall.Listener<Invocations> refuse(ServerCall<?, ?> call, Status status, String why) {
+        call.close(status.withDescription(why), new Metadata());
+        return new ServerCall.Listener<>() {};
     }
 
     Lane lane(boolean blocking) {

@@ -21,6 +21,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.context.ApplicationContext;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
@@ -32,28 +34,46 @@ import org.springframework.util.function.SingletonSupplier;
  */
 final class UnaryRules {
 
+    private static final Logger log = LoggerFactory.getLogger(UnaryRules.class);
+    private static final String CUSTOMIZER = "org.springframework.grpc.server.ServerBuilderCustomizer";
     private static final String GLOBAL = "org.springframework.grpc.server.GlobalServerInterceptor";
     private static final String FACTORY = "org.springframework.grpc.server.GrpcServerFactory";
     private static final String SERVLET = "org.springframework.boot.grpc.server.GrpcServletRegistration";
     private static final long TIMEOUT_SECONDS = 10;
 
     private final ApplicationContext context;
+    private final Supplier<Boolean> streams = SingletonSupplier.of(this::decideOnStreams);
     private final Supplier<List<ServerInterceptor>> interceptors = SingletonSupplier.of(this::findInterceptors);
 
     UnaryRules(ApplicationContext context) {
         this.context = context;
     }
 
-    /** Whether streams are served. By default they are not if servlet filters hold the rules, which cannot be applied here. */
+    /** Whether streams are served. By default they are not if the application may have rules that cannot be applied here. */
     boolean allowsStreams() {
+        return streams.get();
+    }
+
+    private boolean decideOnStreams() {
         Boolean configured = context.getEnvironment().getProperty("raftify.service.streams", Boolean.class);
         if (configured != null) {
             return configured;
         }
-        Class<?> servlet = type(SERVLET);
-        return servlet == null
-                || context.getBeanNamesForType(servlet).length == 0
-                || !context.containsBean("springSecurityFilterChain");
+        boolean filtered = !beans(SERVLET).isEmpty() && context.containsBean("springSecurityFilterChain");
+        // A customizer may add an interceptor directly to the server.
+        boolean customized = beans(CUSTOMIZER).stream()
+                .anyMatch(each -> !each.getClass().getName().startsWith("org.springframework.boot."));
+        if (filtered || customized) {
+            log.warn(
+                    "The gRPC service accepts no streams, which Java clients need, because {} may restrict raftify.v1.RaftService/Call or /Query by name. Apply the same rules to raftify.v1.RaftService/Invoke, and set raftify.service.streams=true.",
+                    filtered ? "a SecurityFilterChain" : "a ServerBuilderCustomizer");
+        }
+        return !filtered && !customized;
+    }
+
+    private Collection<?> beans(String typeName) {
+        Class<?> type = type(typeName);
+        return type == null ? List.of() : context.getBeansOfType(type).values();
     }
 
     /**
@@ -125,11 +145,11 @@ final class UnaryRules {
         Method supports = type == null
                 ? null
                 : ReflectionUtils.findMethod(type, "supports", ServerInterceptor.class, ServerServiceDefinition.class);
-        if (type == null || supports == null) {
+        if (supports == null) {
             return true;
         }
         ServerServiceDefinition service = RaftServiceGrpc.bindService(new RaftServiceGrpc.AsyncService() {});
-        Collection<?> factories = context.getBeansOfType(type).values();
+        Collection<?> factories = beans(FACTORY);
         return factories.isEmpty()
                 || factories.stream()
                         .anyMatch(factory -> Boolean.TRUE.equals(

@@ -157,6 +157,14 @@ class OtherProgramsTests {
         write("raftify.json", snippet("json"));
         write("program.js", snippet("javascript"));
 
+        write(
+                "large.js",
+                snippet("javascript")
+                        .replaceAll("(?m)^  await ask.*$", "")
+                        .replace("inventory.available", "inventory.next")
+                        .replace("[\"pen\"]", "[\"9007199254740992\"]"));
+
+        assertThat(run("node", "large.js")).isEqualTo("9007199254740993");
         assertPrintsFive("node", "program.js");
         assertRetriesAnUnansweredCall("node", "program.js");
     }
@@ -257,6 +265,11 @@ class OtherProgramsTests {
         @ReplicatedQuery
         public int available(String sku) {
             return stock.getOrDefault(sku, 0);
+        }
+
+        @ReplicatedQuery
+        public long next(long id) {
+            return id + 1;
         }
     }
 

@@ -6,6 +6,7 @@ import static io.raftify.service.RawStream.get;
 import static io.raftify.service.RawStream.query;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.InsecureChannelCredentials;
 import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.Status.Code;
@@ -14,6 +15,7 @@ import io.raftify.annotation.ReadConsistency;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
+import io.raftify.client.RaftClient;
 import io.raftify.client.wire.Answer;
 import io.raftify.replication.JsonCalls;
 import io.raftify.replication.observe.CallObserver;
@@ -21,6 +23,7 @@ import io.raftify.service.CallStreams.Limits;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,6 +44,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.context.annotation.Bean;
+import org.springframework.grpc.server.ServerBuilderCustomizer;
 
 /** The threads, limits and lifetime of the {@code Invoke} stream. */
 @NullMarked
@@ -90,7 +94,7 @@ class InvokeStreamTests {
                     calls.streamed(), new UnaryRules(member.context()), member.context(), limits, nanos);
             return new Limited(
                     streams,
-                    NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+                    NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                             .directExecutor()
                             .addService(new BeanService(calls, streams))
                             .build()
@@ -261,6 +265,26 @@ class InvokeStreamTests {
             assertThat(get(held).getJson()).isEqualTo("null");
             assertThat(get(busy.ended).getCode()).isEqualTo(Code.OK);
             get(closed);
+        }
+    }
+
+    @Test
+    void aServerWithRulesThatCannotBeAppliedServesOnlyUnaryCalls(@TempDir Path directory) {
+        try (StreamMember customized = StreamMember.start(directory, Customized.class);
+                RawStream stream = customized.open();
+                RaftClient client = new RaftClient(
+                        List.of("127.0.0.1:" + customized.port()), InsecureChannelCredentials.create(), LONG)) {
+            assertThat(get(stream.ended).getCode()).isEqualTo(Code.UNIMPLEMENTED);
+            assertThat(get(stream.ended).getDescription()).contains("raftify.service.streams=true");
+            assertThat(client.call("count", "")).isEqualTo("1");
+        }
+    }
+
+    static class Customized extends Beans {
+
+        @Bean
+        ServerBuilderCustomizer<NettyServerBuilder> customizer() {
+            return server -> server.maxConcurrentCallsPerConnection(100);
         }
     }
 

@@ -34,8 +34,12 @@ record StreamMember(ConfigurableApplicationContext context) implements AutoClose
         return new StreamMember(context);
     }
 
+    int port() {
+        return context.getBean(GrpcServerLifecycle.class).getPort();
+    }
+
     RawStream open() {
-        return new RawStream(context.getBean(GrpcServerLifecycle.class).getPort(), true);
+        return new RawStream(port(), true);
     }
 
     @Override

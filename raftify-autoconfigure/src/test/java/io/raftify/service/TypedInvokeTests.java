@@ -1,6 +1,7 @@
 package io.raftify.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -32,7 +33,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.aopalliance.intercept.MethodInterceptor;
-import org.assertj.core.api.Assertions;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -180,7 +180,7 @@ class TypedInvokeTests {
                 call("addAdvised", 1, "add", -7L),
                 query("bank.check", "add", -7L))) {
             Answer answer = stream.ask(call);
-            Assertions.assertThatExceptionOfType(OverdrawnException.class)
+            assertThatExceptionOfType(OverdrawnException.class)
                     .isThrownBy(() -> value("add", answer))
                     .satisfies(thrown -> assertThat(thrown.missing).isEqualTo(7));
         }
@@ -318,7 +318,7 @@ class TypedInvokeTests {
 
         @Bean
         CommandUpcaster once() {
-            return CommandUpcaster.of("order", 1, arguments -> arguments.add(1));
+            return new CommandUpcaster("order", 1, arguments -> arguments.add(1));
         }
     }
 

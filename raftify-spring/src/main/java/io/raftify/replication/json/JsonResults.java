@@ -58,7 +58,7 @@ public final class JsonResults {
         return write(method, beanClass, result, false);
     }
 
-    /** @param numbersAsStrings whether each long, BigInteger and BigDecimal is written as a string */
+    /** Optionally writes each long, BigInteger and BigDecimal as a string. */
     public String write(Method method, Class<?> beanClass, @Nullable Object result, boolean numbersAsStrings) {
         ObjectWriter writer = writers.computeIfAbsent(
                 List.of(method, beanClass), unused -> writer(ResolvableType.forMethodReturnType(method, beanClass)));
