@@ -8,6 +8,9 @@ import brave.handler.MutableSpan;
 import brave.handler.SpanHandler;
 import brave.propagation.CurrentTraceContext;
 import brave.propagation.TraceContext;
+import io.grpc.BindableService;
+import io.grpc.Server;
+import io.grpc.netty.NettyServerBuilder;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
@@ -17,6 +20,10 @@ import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.node.RaftNode;
+import io.raftify.service.RaftServiceConfiguration;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -106,6 +113,48 @@ class TracingTests {
 
             assertThat(context.getBean(OwnHandler.class).stopped)
                     .containsExactly("counter.add", "counter.add", "counter.get");
+        }
+    }
+
+    @Test
+    void aMemberContinuesTheTraceOfAClientAndFollowsItsSampling() throws IOException {
+        try (ConfigurableApplicationContext member = start(0, App.class, RaftServiceConfiguration.class)) {
+            NettyServerBuilder builder =
+                    NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            member.getBeansOfType(BindableService.class).values().forEach(builder::addService);
+            Server server = builder.build().start();
+            try {
+                callAsClient(server, 0);
+                assertThat(spans).isEmpty();
+
+                tracesInCommands.clear();
+                callAsClient(server, 1);
+            } finally {
+                server.shutdownNow();
+            }
+            MutableSpan request = spans.get(spans.size() - 1);
+            assertThat(spans.subList(0, spans.size() - 1))
+                    .as("three calls, each on the client and on the member")
+                    .hasSize(6)
+                    .allMatch(span -> request.id().equals(span.parentId()));
+            assertThat(tracesInCommands).containsExactly(request.traceId(), request.traceId());
+            assertThat(member.getBean(MeterRegistry.class)
+                            .get("raftify.latency")
+                            .tag("kind", "command")
+                            .timer()
+                            .count())
+                    .isEqualTo(4);
+        }
+    }
+
+    private static void callAsClient(Server server, int probability) {
+        try (ConfigurableApplicationContext client = SpringApplication.run(
+                App.class,
+                "--raftify.client.members=127.0.0.1:" + server.getPort(),
+                "--raftify.client.timeout=60s",
+                "--raftify.determinism.check=off",
+                "--management.tracing.sampling.probability=" + probability)) {
+            inRequest(client, () -> call(client));
         }
     }
 
