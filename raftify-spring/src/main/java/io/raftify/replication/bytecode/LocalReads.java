@@ -52,7 +52,7 @@ public final class LocalReads {
                                             site,
                                             " reads the replicated field '" + field.name + "'",
                                             "outside a query. A client has no state, so it would read the initial value.",
-                                            "Make the method a @ReplicatedQuery, or let it call one through the bean's proxy."));
+                                            "Make the method a @ReplicatedQuery; or private, if only commands and queries call it."));
                 }
             }
         }
