@@ -1,16 +1,23 @@
 package io.raftify.service;
 
 import io.grpc.BindableService;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.ServiceDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
+import io.raftify.client.wire.Answers;
 import io.raftify.client.wire.CallRequest;
 import io.raftify.client.wire.CallResponse;
+import io.raftify.client.wire.Invocations;
 import io.raftify.client.wire.RaftServiceGrpc;
 import io.raftify.replication.JsonCalls;
 import io.raftify.replication.call.CallProgress;
 import io.raftify.replication.remote.Failures;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.springframework.util.ClassUtils;
 
@@ -31,12 +38,18 @@ class BeanService implements RaftServiceGrpc.AsyncService, BindableService {
     /** The generated binding would hide the headers and the flow control of a stream. */
     @Override
     public ServerServiceDefinition bindService() {
-        ServerServiceDefinition.Builder service =
-                ServerServiceDefinition.builder(RaftServiceGrpc.getServiceDescriptor());
-        RaftServiceGrpc.bindService(this).getMethods().stream()
-                .filter(method -> !method.getMethodDescriptor().equals(RaftServiceGrpc.getInvokeMethod()))
-                .forEach(service::addMethod);
-        return service.addMethod(RaftServiceGrpc.getInvokeMethod(), streams).build();
+        MethodDescriptor<Invocations, Answers> invoke =
+                StreamReset.enable(RaftServiceGrpc.getInvokeMethod(), CallStream.RESET);
+        List<ServerMethodDefinition<?, ?>> methods =
+                new ArrayList<>(RaftServiceGrpc.bindService(this).getMethods());
+        methods.removeIf(method -> method.getMethodDescriptor().equals(RaftServiceGrpc.getInvokeMethod()));
+        methods.add(ServerMethodDefinition.create(invoke, streams));
+        ServiceDescriptor.Builder descriptor = ServiceDescriptor.newBuilder(RaftServiceGrpc.SERVICE_NAME)
+                .setSchemaDescriptor(RaftServiceGrpc.getServiceDescriptor().getSchemaDescriptor());
+        methods.forEach(method -> descriptor.addMethod(method.getMethodDescriptor()));
+        ServerServiceDefinition.Builder service = ServerServiceDefinition.builder(descriptor.build());
+        methods.forEach(service::addMethod);
+        return service.build();
     }
 
     @Override

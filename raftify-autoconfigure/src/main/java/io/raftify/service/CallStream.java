@@ -26,6 +26,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class CallStream extends ServerCall.Listener<Invocations> {
 
+    /** See {@link StreamReset}. No real answer lacks a result. */
+    static final Answers RESET =
+            Answers.newBuilder().addAnswers(Answer.getDefaultInstance()).build();
+
     /** gRPC's default limit for a message, less the envelope of an answer. */
     private static final int LARGEST_ANSWER = (4 << 20) - 64;
 
@@ -63,6 +67,7 @@ final class CallStream extends ServerCall.Listener<Invocations> {
     private long answerBytes;
     private long bufferedBytes;
     private boolean roleAsked;
+    private boolean lingering;
     private boolean closed;
 
     CallStream(CallStreams member, ServerCall<Invocations, Answers> call, Metadata headers) {
@@ -229,17 +234,30 @@ final class CallStream extends ServerCall.Listener<Invocations> {
                 member.ended(this);
             }
         } else if (idle && (lastFrameRead || refusal() != null)) {
-            // The limits bound what is left, and the transport delivers it before the status.
-            while (!closed && !unsent.isEmpty()) {
-                send();
-            }
-            close(Status.OK);
+            finish();
         } else if (!closed
                 && requested == accepted
                 && inFlight + unsent.size() < member.limits.calls()
                 && callBytes + answerBytes < member.limits.bytes()) {
             requested++;
             call.request(1);
+        }
+    }
+
+    private void finish() {
+        if (unsent.isEmpty() && call.isReady()) {
+            close(Status.OK);
+        } else if (!closed && !lingering) {
+            lingering = true;
+            long linger = member.limits.linger().toNanos();
+            var unused = member.timer.schedule(() -> quick.execute(this::reset), linger, TimeUnit.NANOSECONDS);
+        }
+    }
+
+    private synchronized void reset() {
+        if (!closed && !ended) {
+            closed = true;
+            call.sendMessage(RESET);
         }
     }
 

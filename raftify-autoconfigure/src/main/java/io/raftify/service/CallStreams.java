@@ -21,6 +21,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.event.ContextClosedEvent;
@@ -34,9 +35,12 @@ final class CallStreams implements ServerCallHandler<Invocations, Answers>, Smar
      * @param bytes of those calls and their answers
      * @param lifetime after which a stream starts no call. It bounds the use of expired credentials, and must stay well below the
      *     retention of short-lived keys, because a call may wait in the socket of a frozen member.
+     * @param linger how long an ending stream waits for its client to read the last answers
      */
-    record Limits(int streams, int calls, long bytes, int totalCalls, long totalBytes, Duration lifetime) {
-        static final Limits DEFAULT = new Limits(1024, 1024, 8 << 20, 65_536, 128 << 20, Duration.ofMinutes(2));
+    record Limits(
+            int streams, int calls, long bytes, int totalCalls, long totalBytes, Duration lifetime, Duration linger) {
+        static final Limits DEFAULT =
+                new Limits(1024, 1024, 8 << 20, 65_536, 128 << 20, Duration.ofMinutes(2), Duration.ofSeconds(5));
     }
 
     static final String STOPPING = "The member is stopping. Use another member.";
@@ -54,6 +58,7 @@ final class CallStreams implements ServerCallHandler<Invocations, Answers>, Smar
     final ScheduledThreadPoolExecutor timer = DaemonThreads.executor("raftify-service", 1);
 
     private final ApplicationContext context;
+    private final @Nullable RaftNode node;
     private final Set<CallStream> open = ConcurrentHashMap.newKeySet();
     private final Semaphore spareThreads = new Semaphore(SPARE_THREADS);
 
@@ -77,6 +82,7 @@ final class CallStreams implements ServerCallHandler<Invocations, Answers>, Smar
         this.rules = rules;
         this.context = context;
         this.limits = limits;
+        this.node = context.getBeanProvider(RaftNode.class).getIfAvailable();
         this.traces = new RemoteTraces(context);
     }
 
@@ -124,7 +130,7 @@ final class CallStreams implements ServerCallHandler<Invocations, Answers>, Smar
     boolean isLeader() {
         long now = System.nanoTime();
         if (now - roleRead >= ROLE_CACHE_NANOS) {
-            leader = context.getBean(RaftNode.class).status().role() == Role.LEADER;
+            leader = node != null && node.status().role() == Role.LEADER;
             roleRead = now;
         }
         return leader;

@@ -178,7 +178,7 @@ class InvokeStreamTests {
 
     @Test
     void aClientThatReadsNothingIsNotReadAndCostsABoundedAmount() throws IOException {
-        try (Limited limited = Limited.to(new Limits(2, 8, 1 << 20, 1000, 64 << 20, LONG));
+        try (Limited limited = Limited.to(new Limits(2, 8, 1 << 20, 1000, 64 << 20, LONG, LONG));
                 RawStream healthy = limited.open(true)) {
             try (RawStream stalled = limited.open(false)) {
                 for (int i = 0; i < 1000; i++) {
@@ -208,7 +208,7 @@ class InvokeStreamTests {
 
     @Test
     void callsBeyondTheLimitOfTheMemberAreNotApplied() throws IOException {
-        try (Limited limited = Limited.to(new Limits(2, 1000, 1 << 20, 20, 64 << 20, LONG));
+        try (Limited limited = Limited.to(new Limits(2, 1000, 1 << 20, 20, 64 << 20, LONG, LONG));
                 RawStream stream = limited.open(true)) {
             int before = Integer.parseInt(stream.ask(command("count", "")).getJson());
 
@@ -240,10 +240,23 @@ class InvokeStreamTests {
 
     @Test
     void anIdleStreamEndsWithItsLifetime() throws IOException {
-        Limits limits = new Limits(2, 8, 1 << 20, 20, 64 << 20, Duration.ofMillis(200));
+        Limits limits = new Limits(2, 8, 1 << 20, 20, 64 << 20, Duration.ofMillis(200), LONG);
         try (Limited limited = Limited.to(limits, System::nanoTime);
                 RawStream idle = limited.open(true)) {
             assertThat(get(idle.ended).getCode()).isEqualTo(Code.OK);
+        }
+    }
+
+    @Test
+    void anEndingStreamIsResetIfItsClientReadsNothing() throws IOException {
+        try (Limited limited = Limited.to(new Limits(2, 8, 8 << 20, 20, 64 << 20, LONG, Duration.ZERO));
+                RawStream stalled = limited.open(false)) {
+            var unused = stalled.send(Collections.nCopies(2, query("store.text", "[4000000]")));
+            eventually(() -> limited.streams().totalCalls.get() == 0 && started.get() == 2);
+
+            stalled.halfClose();
+
+            eventually(() -> limited.streams().totalBytes.get() == 0);
         }
     }
 

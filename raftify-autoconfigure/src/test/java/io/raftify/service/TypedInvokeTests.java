@@ -250,11 +250,11 @@ class TypedInvokeTests {
     void theTraceOfTheClientReachesTheCommandAndNoOtherCall() {
         for (String name : List.of("add", "addAdvised")) {
             traces.clear();
-            stream.ask(call(name, 1, "add", 1L).setTraceId("trace").setSpanId("span"));
+            stream.ask(call(name, 1, "add", 1L).setTraceId("a".repeat(32)).setSpanId("b".repeat(16)));
             stream.ask(call(name, 1, "add", 1L).setTraceId("line\nbreak"));
             stream.ask(call(name, 1, "add", 1L));
 
-            assertThat(traces).containsExactly("trace span", "null null", "null null");
+            assertThat(traces).containsExactly("a".repeat(32) + " " + "b".repeat(16), "null null", "null null");
         }
     }
 

@@ -1,0 +1,33 @@
+package io.raftify.service;
+
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import java.io.InputStream;
+
+/**
+ * Lets a server reset a stream by sending a marker. Closing a stream frees nothing while the client does not read, and gRPC resets a
+ * stream only if a message cannot be serialized.
+ */
+record StreamReset<T>(MethodDescriptor.Marshaller<T> frames, T marker) implements MethodDescriptor.Marshaller<T> {
+
+    static <Q, T> MethodDescriptor<Q, T> enable(MethodDescriptor<Q, T> method, T marker) {
+        return method.toBuilder()
+                .setResponseMarshaller(new StreamReset<>(method.getResponseMarshaller(), marker))
+                .build();
+    }
+
+    @Override
+    public InputStream stream(T frame) {
+        if (marker.equals(frame)) {
+            throw Status.UNAVAILABLE
+                    .withDescription("A client does not read its stream, which is therefore reset.")
+                    .asRuntimeException();
+        }
+        return frames.stream(frame);
+    }
+
+    @Override
+    public T parse(InputStream bytes) {
+        return frames.parse(bytes);
+    }
+}
