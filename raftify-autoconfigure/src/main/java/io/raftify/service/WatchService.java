@@ -17,7 +17,6 @@ import io.raftify.node.RaftNode;
 import io.raftify.replication.events.EventFeed;
 import io.raftify.replication.events.Notices;
 import io.raftify.replication.support.DaemonThreads;
-import java.io.InputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -96,10 +95,7 @@ final class WatchService implements BindableService, SmartApplicationListener, A
 
     @Override
     public ServerServiceDefinition bindService() {
-        MethodDescriptor<WatchRequest, Changes> generated = WatchServiceGrpc.getWatchMethod();
-        MethodDescriptor<WatchRequest, Changes> method = generated.toBuilder()
-                .setResponseMarshaller(new Resetting(generated.getResponseMarshaller()))
-                .build();
+        MethodDescriptor<WatchRequest, Changes> method = StreamReset.enable(WatchServiceGrpc.getWatchMethod(), RESET);
         return ServerServiceDefinition.builder(ServiceDescriptor.newBuilder(WatchServiceGrpc.SERVICE_NAME)
                         .setSchemaDescriptor(
                                 WatchServiceGrpc.getServiceDescriptor().getSchemaDescriptor())
@@ -348,26 +344,6 @@ final class WatchService implements BindableService, SmartApplicationListener, A
                 slots.release();
                 thread.execute(this::forget);
             }
-        }
-    }
-
-    /** A server has no method to reset a stream, and its status would wait behind unread frames. gRPC resets it if a marshaller fails. */
-    private record Resetting(MethodDescriptor.Marshaller<Changes> frames)
-            implements MethodDescriptor.Marshaller<Changes> {
-
-        @Override
-        public InputStream stream(Changes frame) {
-            if (frame.equals(RESET)) {
-                throw Status.UNAVAILABLE
-                        .withDescription("A client does not read its Watch stream, which is therefore reset.")
-                        .asRuntimeException();
-            }
-            return frames.stream(frame);
-        }
-
-        @Override
-        public Changes parse(InputStream bytes) {
-            return frames.parse(bytes);
         }
     }
 }
