@@ -1,8 +1,12 @@
 # Three members on one machine: java -jar sample-app.jar --spring.profiles.active=n1 (n2, n3).
+# With --raftify.service.enabled=true, they serve clients: java -jar sample-app.jar --raftify.client.members=127.0.0.1:9101,…
 # Everything here can be overridden, for example with --server.port=… or RAFTIFY_CLUSTER_PEERS_N1=….
 spring:
   application:
     name: box-office
+  grpc:
+    server:
+      address: ${server.address}
   mvc:
     problemdetails:
       enabled: true
@@ -45,11 +49,14 @@ raftify.cluster.peers:
 spring.config.activate.on-profile: n1
 raftify.node-id: n1
 server.port: 8081
+spring.grpc.server.port: 9101
 ---
 spring.config.activate.on-profile: n2
 raftify.node-id: n2
 server.port: 8082
+spring.grpc.server.port: 9102
 ---
 spring.config.activate.on-profile: n3
 raftify.node-id: n3
 server.port: 8083
+spring.grpc.server.port: 9103

@@ -25,9 +25,11 @@ class SalesHistory {
     record Ticket(long ticket, int show, int seat, String buyer) {}
 
     private final BoxOffice boxOffice;
-    private final RaftNode node;
 
-    SalesHistory(BoxOffice boxOffice, RaftNode node) {
+    /** Empty on a client. */
+    private final Optional<RaftNode> node;
+
+    SalesHistory(BoxOffice boxOffice, Optional<RaftNode> node) {
         this.boxOffice = boxOffice;
         this.node = node;
     }
@@ -59,11 +61,11 @@ class SalesHistory {
 
     /**
      * Called before the history is first needed. Below format level 2, the cluster may still roll back to a version without a history,
-     * which a new command would prevent.
+     * which a new command would prevent. That version cannot serve clients either, so a client assumes that there is no way back to it.
      */
     void openIfPossible() {
         try {
-            if (node.formatLevel() >= 2 && !boxOffice.isHistoryOpen()) {
+            if (node.map(member -> member.formatLevel() >= 2).orElse(true) && !boxOffice.isHistoryOpen()) {
                 boxOffice.openHistory();
             }
         } catch (UnsupportedCommandException heldBack) {

@@ -1,4 +1,4 @@
 package io.raftify.sample;
 
-/** Published on every member when a seat of the show is held, released, sold or refunded. */
+/** Published on every member and client when a seat of the show is held, released, sold or refunded. */
 record ShowChanged(int show) {}

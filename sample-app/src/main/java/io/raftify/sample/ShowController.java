@@ -19,7 +19,7 @@ import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.server.ResponseStatusException;
 import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
 
-/** The box office over HTTP. Any member answers; it makes no difference which one is asked. */
+/** The box office over HTTP. Any member or client answers; it makes no difference which one is asked. */
 @RestController
 @RequestMapping("/shows")
 class ShowController {

@@ -54,7 +54,7 @@ class ShowStreams {
         } catch (RejectedExecutionException full) {
             throw new ResponseStatusException(
                     HttpStatus.SERVICE_UNAVAILABLE,
-                    "This member is stopping or already has " + MAX_CLIENTS + " event streams. Use another member.",
+                    "This instance is stopping or already has " + MAX_CLIENTS + " event streams. Use another one.",
                     full);
         }
         return client.emitter();
