@@ -1,5 +1,6 @@
 package io.raftify.cli;
 
+import io.raftify.engine.BackupArchive;
 import io.raftify.storage.DataDirectory;
 import io.raftify.storage.DurableFiles;
 import io.raftify.storage.OwnerOnly;

@@ -1,5 +1,6 @@
 package io.raftify.cli;
 
+import io.raftify.engine.BackupArchive;
 import java.io.PrintWriter;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
@@ -26,6 +27,10 @@ final class ErrorReport {
         if (thrown instanceof Failure failure) {
             err.println(failure.getMessage());
             return failure.exitCode();
+        }
+        if (thrown instanceof BackupArchive.RejectedException) {
+            err.println(thrown.getMessage());
+            return Failure.REFUSED;
         }
         if (System.getenv("RAFTIFY_DEBUG") != null) {
             thrown.printStackTrace(err);

@@ -2,6 +2,7 @@ package io.raftify.cli;
 
 import static io.raftify.cli.Raftify.text;
 
+import io.raftify.engine.BackupArchive;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -71,7 +72,7 @@ final class RecoveryCommands {
                 try {
                     new BackupArchive(directory).verify();
                     return List.of();
-                } catch (Failure damaged) {
+                } catch (BackupArchive.RejectedException damaged) {
                     return List.of(String.valueOf(damaged.getMessage()));
                 }
             });

@@ -1,5 +1,6 @@
 package io.raftify.cli;
 
+import io.raftify.engine.BackupArchive;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,6 +6,7 @@ import io.raftify.member.common.FormatLevel;
 import io.raftify.member.dedup.CommandId;
 import io.raftify.member.peers.Announcements;
 import io.raftify.member.peers.MemberClock;
+import io.raftify.member.recovery.StartupRestore;
 import io.raftify.member.repair.MemberRuns;
 import io.raftify.member.repair.SelfRepair;
 import io.raftify.member.running.Listeners;
@@ -47,6 +48,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -67,6 +69,7 @@ final class Member implements RaftNode {
     private final RaftNodeSettings settings;
     private final StateMachine stateMachine;
     private final MemberRuns runs;
+    private final StartupRestore restore;
     private final Listeners listeners;
     private final Announcements announcements;
     private final Warnings warnings = new Warnings();
@@ -107,8 +110,9 @@ final class Member implements RaftNode {
                 clock,
                 listeners,
                 announcements);
+        this.restore = new StartupRestore(settings, parts.transports(), parts.engines());
         this.runs = new MemberRuns(setup, failStop, (store, ofRun) -> {
-            RunningMember member = new RunningMember(setup, store, ofRun, formatLimit);
+            RunningMember member = new RunningMember(setup.with(restore.effectiveSettings()), store, ofRun, formatLimit);
             formatLevel = member.format()::level;
             return member;
         });
@@ -133,7 +137,22 @@ final class Member implements RaftNode {
             supervisor.start();
             repair = supervisor;
             warnings.add("checkFailing", supervisor::scanWarning);
+            restore.finish(this::recover);
         }
+    }
+
+    @Override
+    public synchronized void restoreIfEmpty(String name, Consumer<OutputStream> download) {
+        if (used) {
+            throw new IllegalStateException("Restore a backup before the member starts");
+        }
+        restore.prepare(name, download);
+    }
+
+    @Override
+    public @Nullable String clusterId() {
+        RunningMember member = runs.running();
+        return member == null ? null : member.clusterId();
     }
 
     @Override

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -434,6 +435,30 @@ public interface RaftNode extends AutoCloseable {
      * @throws IOException if it could not be read or written, also if there is none
      */
     void backUp(OutputStream out) throws IOException;
+
+    /**
+     * Fills an empty data directory from a backup, from which {@link #start()} then begins a new cluster. Call it before the start.
+     * It blocks until every listed member has answered, and restores only if none has data. If several members make this call, the
+     * first by name restores. A member that does not restore never creates a cluster: it joins, as with {@link RaftNodeSettings#join()}.
+     *
+     * @param name identifies the backup, and must be the same on all members that make this call
+     * @param download writes what {@link #backUp} wrote; called only if this member restores
+     * @throws InvalidSettingException if a member does not answer, or the backup is unreadable or damaged; the directory stays empty
+     * @since 0.1.0
+     */
+    default void restoreIfEmpty(String name, Consumer<OutputStream> download) {
+        throw new UnsupportedOperationException(getClass().getName() + " cannot restore a backup.");
+    }
+
+    /**
+     * Distinguishes this cluster from others of the same name. A restore or {@linkplain #recover() recovery} changes it.
+     *
+     * @return null while this member does not know it, and without a data directory
+     * @since 0.1.0
+     */
+    default @Nullable String clusterId() {
+        return null;
+    }
 
     /**
      * Writes a snapshot of the state machine now, unless one is being written.

@@ -230,6 +230,17 @@ public record RaftNodeSettings(
         return StorageSpec.mapSize(storageType);
     }
 
+    /**
+     * These settings with {@link #join()} set.
+     *
+     * @since 0.1.0
+     */
+    public RaftNodeSettings withJoin() {
+        return new RaftNodeSettings(nodeId, clusterName, dataDir, peers, true, electionTimeout, heartbeatInterval, noMajorityTimeout,
+                maxPendingProposals, maxPendingBytes, maxProposalSize, snapshotEntries, snapshotBytes, snapshotInterval, storageType,
+                minFreeSpace, security, allowInsecure, bindAddress, maxFrameSize);
+    }
+
     /** This member's own address. */
     public PeerAddress address() {
         return Objects.requireNonNull(peers.get(nodeId), "checked in the constructor");

@@ -4,7 +4,6 @@ import io.raftify.node.NodeStartException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -122,7 +121,7 @@ public final class RepairEvidence {
     }
 
     public void clearIncoming() throws IOException {
-        deleteTree(incoming());
+        DurableFiles.deleteTree(incoming());
     }
 
     /**
@@ -141,7 +140,7 @@ public final class RepairEvidence {
             }
             DataDirectory.sync(snapshot);
             Path copy = incoming().resolve("former");
-            deleteTree(copy);
+            DurableFiles.deleteTree(copy);
             Files.createDirectory(copy, OwnerOnly.directory(dataDir));
             writeCause(copy, cause);
             for (String each : MOVED) {
@@ -179,15 +178,6 @@ public final class RepairEvidence {
         } catch (IOException | UnsupportedOperationException noHardLinks) {
             return false;
         }
-    }
-
-    private static void deleteTree(Path path) throws IOException {
-        if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
-            for (Path entry : DurableFiles.list(path)) {
-                deleteTree(entry);
-            }
-        }
-        Files.deleteIfExists(path);
     }
 
     /** The newest directory, if the remaining files fit into it without replacing any. */

@@ -8,6 +8,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.List;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,6 +23,9 @@ public record SnapshotDirectory(Path path, boolean temporary) {
 
     /** The file that marks a data directory as coming from a backup. */
     public static final String RESTORED_NOTE = "restored.txt";
+
+    /** The directory that marks a restore at startup as unfinished, and holds its download. */
+    public static final String PENDING_RESTORE = "restore.pending";
 
     private static final Logger log = LoggerFactory.getLogger(SnapshotDirectory.class);
 
@@ -40,6 +44,13 @@ public record SnapshotDirectory(Path path, boolean temporary) {
                     "The directory for snapshots in " + dataDir + " cannot be used: " + notMade.getMessage(),
                     notMade);
         }
+    }
+
+    /** The entries of a data directory, which may be missing, without the one that a new file system has. */
+    public static List<Path> contents(Path dataDir) throws IOException {
+        return DurableFiles.exists(dataDir)
+                ? DurableFiles.list(dataDir).stream().filter(entry -> !entry.endsWith("lost+found")).toList()
+                : List.of();
     }
 
     /** Rejects a partly unpacked backup, from which a cluster would begin with no state. */

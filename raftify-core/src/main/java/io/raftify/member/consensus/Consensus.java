@@ -23,6 +23,15 @@ public interface Consensus {
     @FunctionalInterface
     interface Factory {
         Consensus create(Parts parts);
+
+        /**
+         * Verifies a backup and unpacks it as a data directory.
+         *
+         * @param name of the backup, for messages
+         */
+        default void unpack(Path archive, String name, Path dataDir) throws IOException {
+            throw new IOException("this engine cannot unpack backups");
+        }
     }
 
     /**

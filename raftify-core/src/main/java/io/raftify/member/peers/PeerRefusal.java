@@ -13,7 +13,8 @@ public enum PeerRefusal {
     /** First, because its refusal also has the next phrase. */
     RECOVERED("[code:recovered]", "; a recovery has replaced that cluster"),
     OTHER_CLUSTER("[code:other-cluster]", " belongs to another cluster than "),
-    RESTORED("[code:restored]", " has its state from a backup");
+    RESTORED("[code:restored]", " has its state from a backup"),
+    RESTORING("[code:restoring]", " is about to restore ");
 
     private final String code;
     private final String phrase;
@@ -33,7 +34,7 @@ public enum PeerRefusal {
         return code + " " + text;
     }
 
-    static @Nullable PeerRefusal of(@Nullable CallFailure failure) {
+    public static @Nullable PeerRefusal of(@Nullable CallFailure failure) {
         if (failure == null || failure.kind() != CallFailure.Kind.REFUSED) {
             return null;
         }
@@ -65,6 +66,7 @@ public enum PeerRefusal {
                     case RESTORED ->
                         " was restored from a backup and waits for 'raftify recover'. To add it to a running cluster instead, restart it"
                                 + " with an empty data directory";
+                    case RESTORING -> " is about to restore a backup, as raftify.backup.restore asks. See its log";
                 };
     }
 }

@@ -18,4 +18,9 @@ public record MemberSetup(
         Consensus.Factory engines,
         MemberClock clock,
         Listeners listeners,
-        Announcements announcements) {}
+        Announcements announcements) {
+
+    public MemberSetup with(RaftNodeSettings other) {
+        return new MemberSetup(other, stateMachine, stores, transports, engines, clock, listeners, announcements);
+    }
+}

@@ -474,6 +474,11 @@ public final class RunningMember implements Replica, PeerRules {
         return recovery.forced().recover();
     }
 
+    public @Nullable String clusterId() {
+        String id = peers.identity().cluster();
+        return id.isEmpty() ? null : id;
+    }
+
     public void backUp(OutputStream out) throws IOException {
         recovery.backups().backUp(out);
     }

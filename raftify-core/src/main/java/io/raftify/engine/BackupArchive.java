@@ -1,6 +1,6 @@
-package io.raftify.cli;
+package io.raftify.engine;
 
-import io.raftify.engine.MemberFiles;
+import io.raftify.member.apply.SnapshotDirectory;
 import io.raftify.node.NodeStartException;
 import io.raftify.storage.DataDirectory;
 import io.raftify.storage.DurableFiles;
@@ -11,7 +11,6 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.HashSet;
@@ -24,9 +23,20 @@ import java.util.zip.CheckedInputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
+import org.jspecify.annotations.Nullable;
 
 /** A backup file: a zip archive of a note and one snapshot. */
-final class BackupArchive {
+public final class BackupArchive {
+
+    /** The archive is damaged, or the directory is not empty. Nothing was changed. */
+    public static final class RejectedException extends RuntimeException {
+
+        private static final long serialVersionUID = 1L;
+
+        private RejectedException(String message) {
+            super(message);
+        }
+    }
 
     private static final String NOTE = "restored.txt";
     private static final String SNAPSHOTS = "snapshots";
@@ -35,17 +45,17 @@ final class BackupArchive {
     private final Path file;
     private final String name;
 
-    BackupArchive(Path file) {
+    public BackupArchive(Path file) {
         this(file, file.toString());
     }
 
-    BackupArchive(Path file, String name) {
+    public BackupArchive(Path file, String name) {
         this.file = file;
         this.name = name;
     }
 
     /** Checks the archive's layout and checksums, and returns the last log index that it covers. */
-    long check() throws IOException {
+    public long check() throws IOException {
         try (ZipFile zip = new ZipFile(file.toFile())) {
             Set<Long> indexes = new HashSet<>();
             for (ZipEntry entry : files(zip)) {
@@ -65,24 +75,23 @@ final class BackupArchive {
     }
 
     /** Restores into a temporary directory, which is then deleted. */
-    void verify() throws IOException {
+    public void verify() throws IOException {
         Path scratch = Files.createTempDirectory("raftify-verify-");
         try {
             restore(scratch);
         } finally {
-            delete(scratch);
+            DurableFiles.deleteTree(scratch);
         }
     }
 
     /** Fills a new or empty directory, which may be a mount point, and returns the last log index restored. A failure undoes it. */
-    long restore(Path directory) throws IOException {
+    public long restore(Path directory) throws IOException {
         long index = check();
         boolean existed = DurableFiles.exists(directory);
         if (!existed) {
             Files.createDirectories(directory, OwnerOnly.directory(directory));
-        } else if (!DurableFiles.list(directory).stream().allMatch(entry -> entry.endsWith("lost+found"))) {
-            throw new Failure(
-                    Failure.REFUSED,
+        } else if (!SnapshotDirectory.contents(directory).stream().allMatch(entry -> entry.equals(pending(directory)))) {
+            throw new RejectedException(
                     "Not restored: " + directory + " is not empty. Stop its member and move the contents aside.");
         }
         // A member rejects a note without a snapshot, so the note comes first and the verified snapshot last.
@@ -100,14 +109,20 @@ final class BackupArchive {
             }
             return index;
         } catch (IOException | RuntimeException failed) {
-            delete(staging);
-            delete(directory.resolve(SNAPSHOTS));
+            DurableFiles.deleteTree(staging);
+            DurableFiles.deleteTree(directory.resolve(SNAPSHOTS));
             Files.delete(note);
             if (!existed) {
                 Files.delete(directory);
             }
             throw failed;
         }
+    }
+
+    /** The directory into which a starting member has downloaded this archive; null if the archive is elsewhere. */
+    private @Nullable Path pending(Path directory) {
+        Path pending = directory.resolve(SnapshotDirectory.PENDING_RESTORE);
+        return file.startsWith(pending) ? pending : null;
     }
 
     private void extract(Path staging, long index) throws IOException {
@@ -164,18 +179,8 @@ final class BackupArchive {
         }
     }
 
-    private Failure rejected(String cause) {
-        return new Failure(
-                Failure.REFUSED,
+    private RejectedException rejected(String cause) {
+        return new RejectedException(
                 name + " is not a complete raftify backup (" + cause + "). Download or copy it again.");
-    }
-
-    private static void delete(Path path) throws IOException {
-        if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
-            for (Path entry : DurableFiles.list(path)) {
-                delete(entry);
-            }
-        }
-        Files.deleteIfExists(path);
     }
 }
