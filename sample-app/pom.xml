@@ -37,6 +37,17 @@
     </dependency>
 
     <dependency>
+      <!-- for raftify.backup.location=s3://... -->
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>s3</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>url-connection-client</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>io.raftify</groupId>
       <artifactId>raftify-test</artifactId>
       <scope>test</scope>

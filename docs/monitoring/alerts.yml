@@ -271,3 +271,15 @@ groups:
         annotations:
           summary: "{{ $labels.job }} uses over 80 % of its limit of lock holders and waiters."
           runbook_url: docs/troubleshooting.md#the-lock-table-is-nearly-full
+
+  # Omit this group if you take backups in another way: it also fires when no member has the meter.
+  - name: raftify-backups
+    rules:
+      - alert: RaftifyBackupMissing
+        expr: count by (namespace, job) (raftify_term) unless count by (namespace, job) (raftify_backup_age_seconds < 2 * raftify_backup_interval_seconds)
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.job }} has no verified backup from the last two intervals."
+          runbook_url: docs/troubleshooting.md#backups-are-missing

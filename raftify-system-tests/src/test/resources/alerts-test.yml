@@ -509,3 +509,30 @@ tests:
         exp_samples:
           - labels: '{alertname="RaftifyLockTableNearlyFull",job="shop"}'
             value: 1
+
+  - name: RaftifyBackupMissing
+    interval: 1m
+    input_series:
+      - series: 'raftify_term{job="old",instance="a"}'
+        values: 1x60
+      - series: 'raftify_backup_interval_seconds{job="old",instance="a"}'
+        values: 3600x60
+      - series: 'raftify_backup_age_seconds{job="old",instance="a"}'
+        values: 7199x29 7200x30
+      - series: 'raftify_term{job="absent",instance="a"}'
+        values: 1x60
+      - series: 'raftify_backup_interval_seconds{job="absent",instance="a"}'
+        values: 3600x29 stale
+      - series: 'raftify_backup_age_seconds{job="absent",instance="a"}'
+        values: 60x29 stale
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 55m
+        exp_samples:
+          - labels: '{alertname="RaftifyBackupMissing",job="old"}'
+            value: 1
+          - labels: '{alertname="RaftifyBackupMissing",job="absent"}'
+            value: 1

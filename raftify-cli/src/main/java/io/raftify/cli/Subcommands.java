@@ -15,6 +15,7 @@ final class Subcommands {
     /** Each is a {@link Command}, or a group whose nested {@link Command} classes are all added. */
     private static final List<Class<?>> ALL = List.of(
             Backup.class,
+            Backups.class,
             Call.class,
             Compact.class,
             Describe.class,

@@ -90,7 +90,8 @@ public final class BackupArchive {
         boolean existed = DurableFiles.exists(directory);
         if (!existed) {
             Files.createDirectories(directory, OwnerOnly.directory(directory));
-        } else if (!SnapshotDirectory.contents(directory).stream().allMatch(entry -> entry.equals(pending(directory)))) {
+        } else if (!SnapshotDirectory.contents(directory).stream()
+                .allMatch(entry -> entry.equals(pending(directory)))) {
             throw new RejectedException(
                     "Not restored: " + directory + " is not empty. Stop its member and move the contents aside.");
         }

@@ -112,7 +112,8 @@ final class Member implements RaftNode {
                 announcements);
         this.restore = new StartupRestore(settings, parts.transports(), parts.engines());
         this.runs = new MemberRuns(setup, failStop, (store, ofRun) -> {
-            RunningMember member = new RunningMember(setup.with(restore.effectiveSettings()), store, ofRun, formatLimit);
+            RunningMember member =
+                    new RunningMember(setup.with(restore.effectiveSettings()), store, ofRun, formatLimit);
             formatLevel = member.format()::level;
             return member;
         });

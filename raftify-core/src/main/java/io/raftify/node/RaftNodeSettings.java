@@ -236,9 +236,27 @@ public record RaftNodeSettings(
      * @since 0.1.0
      */
     public RaftNodeSettings withJoin() {
-        return new RaftNodeSettings(nodeId, clusterName, dataDir, peers, true, electionTimeout, heartbeatInterval, noMajorityTimeout,
-                maxPendingProposals, maxPendingBytes, maxProposalSize, snapshotEntries, snapshotBytes, snapshotInterval, storageType,
-                minFreeSpace, security, allowInsecure, bindAddress, maxFrameSize);
+        return new RaftNodeSettings(
+                nodeId,
+                clusterName,
+                dataDir,
+                peers,
+                true,
+                electionTimeout,
+                heartbeatInterval,
+                noMajorityTimeout,
+                maxPendingProposals,
+                maxPendingBytes,
+                maxProposalSize,
+                snapshotEntries,
+                snapshotBytes,
+                snapshotInterval,
+                storageType,
+                minFreeSpace,
+                security,
+                allowInsecure,
+                bindAddress,
+                maxFrameSize);
     }
 
     /** This member's own address. */

@@ -28,16 +28,17 @@ public final class SeaweedFs implements AutoCloseable {
     public static final String SECRET_KEY = "test-secret";
 
     /** System properties with which the AWS SDK looks nowhere else for credentials. */
-    public static final Map<String, String> CREDENTIALS = Map.of(
-            "aws.accessKeyId", ACCESS_KEY, "aws.secretAccessKey", SECRET_KEY, "aws.disableEc2Metadata", "true");
+    public static final Map<String, String> CREDENTIALS =
+            Map.of("aws.accessKeyId", ACCESS_KEY, "aws.secretAccessKey", SECRET_KEY, "aws.disableEc2Metadata", "true");
 
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
-    private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final Process process;
     private final int s3Port;
 
-    /** @param directory for its data and its log */
+    /** Starts the server, with its data and its log in the directory. */
     public SeaweedFs(Path directory) throws IOException {
         String program = find();
         Files.createDirectories(directory);
@@ -75,7 +76,10 @@ public final class SeaweedFs implements AutoCloseable {
         try {
             // The filer needs no signature, and a stored file shows that the volume server is ready too.
             String probe = "http://127.0.0.1:" + ports.get(2) + "/buckets/" + BUCKET + "/probe";
-            awaitStatus(HttpRequest.newBuilder(URI.create(probe)).PUT(HttpRequest.BodyPublishers.ofByteArray(new byte[1 << 16])), 201);
+            awaitStatus(
+                    HttpRequest.newBuilder(URI.create(probe))
+                            .PUT(HttpRequest.BodyPublishers.ofByteArray(new byte[1 << 16])),
+                    201);
             awaitStatus(HttpRequest.newBuilder(URI.create(endpoint() + "/" + BUCKET)), 403);
         } catch (RuntimeException notStarted) {
             close();
@@ -85,7 +89,8 @@ public final class SeaweedFs implements AutoCloseable {
 
     private static String find() {
         return Stream.concat(
-                        Stream.ofNullable(System.getProperty("raftify.test.weed")).map(File::new),
+                        Stream.ofNullable(System.getProperty("raftify.test.weed"))
+                                .map(File::new),
                         Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
                                 .map(directory -> new File(directory, "weed")))
                 .filter(file -> file.isFile() && file.canExecute())
@@ -98,8 +103,11 @@ public final class SeaweedFs implements AutoCloseable {
         await().atMost(TIMEOUT)
                 .failFast("SeaweedFS has ended", () -> !process.isAlive())
                 .ignoreExceptions()
-                .until(() -> http.send(request.timeout(Duration.ofSeconds(20)).build(), HttpResponse.BodyHandlers.discarding())
-                        .statusCode() == status);
+                .until(() -> http.send(
+                                        request.timeout(Duration.ofSeconds(20)).build(),
+                                        HttpResponse.BodyHandlers.discarding())
+                                .statusCode()
+                        == status);
     }
 
     public String endpoint() {

@@ -64,8 +64,8 @@ class PrometheusTests {
                         .until(() -> values(prometheus, "raftify_failures_tolerated == 1")
                                         .size()
                                 == 3);
-                // The sample has no locks; LeaseLossTests checks their meters.
-                for (String series : find("(raftify_(?!locks_)\\w+)", RULES)) {
+                // The sample has no locks or backup location; LeaseLossTests and BackupIT check those meters.
+                for (String series : find("(raftify_(?!locks_|backup_)\\w+)", RULES)) {
                     assertThat(values(prometheus, series))
                             .as("%s before the first call", series)
                             .isNotEmpty();

@@ -49,7 +49,9 @@ public record SnapshotDirectory(Path path, boolean temporary) {
     /** The entries of a data directory, which may be missing, without the one that a new file system has. */
     public static List<Path> contents(Path dataDir) throws IOException {
         return DurableFiles.exists(dataDir)
-                ? DurableFiles.list(dataDir).stream().filter(entry -> !entry.endsWith("lost+found")).toList()
+                ? DurableFiles.list(dataDir).stream()
+                        .filter(entry -> !entry.endsWith("lost+found"))
+                        .toList()
                 : List.of();
     }
 

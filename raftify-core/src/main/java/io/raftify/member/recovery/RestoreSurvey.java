@@ -52,7 +52,10 @@ final class RestoreSurvey implements MemberTransport.InboundHandler {
         this.backup = backup;
         this.transport = transport;
         // It names no disk, so a peer remembers none.
-        this.query = MemberQuery.newBuilder().setAddress(settings.address().toString()).build().toByteString();
+        this.query = MemberQuery.newBuilder()
+                .setAddress(settings.address().toString())
+                .build()
+                .toByteString();
     }
 
     /**
@@ -64,14 +67,18 @@ final class RestoreSurvey implements MemberTransport.InboundHandler {
         transport.start(this);
         long began = System.nanoTime();
         long reminded = began;
-        for (Map<String, String> silent; !(silent = askAll()).isEmpty() && !objection.isDone(); ) {
+        for (Map<String, String> silent = askAll(); !silent.isEmpty() && !objection.isDone(); silent = askAll()) {
             if (System.nanoTime() - began > timeout.toNanos()) {
                 throw new IOException("these members did not answer within " + timeout.toSeconds()
                         + " s, and may have newer data: " + silent + ". Start all members");
             }
             if (System.nanoTime() - reminded > REMINDER_NANOS) {
                 reminded = System.nanoTime();
-                log.warn("Member {} restores {} only if all other members are empty. Start these: {}", self, backup, silent);
+                log.warn(
+                        "Member {} restores {} only if all other members are empty. Start these: {}",
+                        self,
+                        backup,
+                        silent);
             }
             TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
         }
@@ -125,7 +132,8 @@ final class RestoreSurvey implements MemberTransport.InboundHandler {
         return null;
     }
 
-    private record Answer(@Nullable ByteString report, @Nullable CallFailure failure) {}
+    private record Answer(
+            @Nullable ByteString report, @Nullable CallFailure failure) {}
 
     private void reported(String peer, ByteString answer) throws InvalidProtocolBufferException {
         MemberReport report = MemberReport.parseFrom(answer);

@@ -51,7 +51,9 @@ public final class StartupRestore {
     private @Nullable String unpacked;
 
     public StartupRestore(
-            RaftNodeSettings settings, Function<RaftNodeSettings, MemberTransport> transports, Consensus.Factory engine) {
+            RaftNodeSettings settings,
+            Function<RaftNodeSettings, MemberTransport> transports,
+            Consensus.Factory engine) {
         this(settings, transports, engine, SURVEY_TIMEOUT);
     }
 
@@ -74,7 +76,8 @@ public final class StartupRestore {
     /** Call before the member starts. */
     public void prepare(String name, Consumer<OutputStream> download) {
         if (settings.dataDir() == null) {
-            throw new InvalidSettingException(PROPERTY, "A backup needs a data directory, but raftify.storage.type is 'memory'.");
+            throw new InvalidSettingException(
+                    PROPERTY, "A backup needs a data directory, but raftify.storage.type is 'memory'.");
         }
         try {
             String objection = restore(name, download);
@@ -101,12 +104,16 @@ public final class StartupRestore {
         try (MemberTransport transport = transports.apply(settings)) {
             boolean pending = DurableFiles.exists(pending());
             boolean started = DurableFiles.exists(dataDir().resolve("log"));
-            boolean resumed = pending && started && DurableFiles.exists(dataDir().resolve(SnapshotDirectory.RESTORED_NOTE));
+            boolean resumed =
+                    pending && started && DurableFiles.exists(dataDir().resolve(SnapshotDirectory.RESTORED_NOTE));
             if (resumed && !Files.readString(pending().resolve(NAME_FILE)).equals(name)) {
                 throw new IOException(dataDir() + " holds the unfinished restore of another backup."
                         + " Delete the data directories of all members");
             }
-            if (!resumed && (started || (!pending && !SnapshotDirectory.contents(dataDir()).isEmpty()))) {
+            if (!resumed
+                    && (started
+                            || (!pending
+                                    && !SnapshotDirectory.contents(dataDir()).isEmpty()))) {
                 DurableFiles.deleteTree(pending());
                 return dataDir() + " is not empty";
             }
@@ -192,7 +199,9 @@ public final class StartupRestore {
                 ? Objects.requireNonNullElse(failure.getCause(), failure)
                 : failure;
         // The message of a file system exception is only a path.
-        String text = cause instanceof FileSystemException || cause.getMessage() == null ? cause.toString() : cause.getMessage();
+        String text = cause instanceof FileSystemException || cause.getMessage() == null
+                ? cause.toString()
+                : cause.getMessage();
         InvalidSettingException rejected = new InvalidSettingException(
                 PROPERTY, "The backup " + name + " was not restored: " + text + (text.endsWith(".") ? "" : "."));
         rejected.addSuppressed(cause);

@@ -3,15 +3,15 @@ package io.raftify.member.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.raftify.engine.JRaftNodeProvider;
 import io.raftify.member.FreePorts;
+import io.raftify.member.peers.PeerRefusal;
 import io.raftify.node.InvalidSettingException;
 import io.raftify.node.PeerAddress;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.transport.MemberTransport;
 import io.raftify.transport.grpc.GrpcMemberTransport;
-import com.google.protobuf.ByteString;
-import io.raftify.member.peers.PeerRefusal;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -44,7 +44,8 @@ class StartupRestoreTests {
 
     @Test
     void aMemberThatDoesNotRestoreJoins() throws IOException {
-        Path file = Files.writeString(Files.createDirectory(directory.resolve("n1")).resolve("notes.txt"), "mine");
+        Path file =
+                Files.writeString(Files.createDirectory(directory.resolve("n1")).resolve("notes.txt"), "mine");
         StartupRestore notEmpty = restore(settings(1, 1, 2).build(), PATIENT);
         assertThat(notEmpty.effectiveSettings().join()).isFalse();
 
@@ -61,7 +62,8 @@ class StartupRestoreTests {
         try (MemberTransport other = new GrpcMemberTransport(settings(2, 1, 2).build())) {
             other.start(refusing(PeerRefusal.RESTORING.withCode("n2 is about to restore b.zip")));
 
-            assertThatThrownBy(() -> restore(settings(1, 1, 2).build(), PATIENT).prepare("a.zip", StartupRestoreTests::noDownload))
+            assertThatThrownBy(() -> restore(settings(1, 1, 2).build(), PATIENT)
+                            .prepare("a.zip", StartupRestoreTests::noDownload))
                     .hasMessageContainingAll("n2 names another backup", "b.zip");
         }
     }
@@ -82,7 +84,8 @@ class StartupRestoreTests {
     @Test
     @Tag("extended")
     void anUnlistedMemberThatKnowsAnEarlierDiskEndsTheRestore() {
-        try (MemberTransport unlisted = new GrpcMemberTransport(settings(3, 1, 3).build())) {
+        try (MemberTransport unlisted =
+                new GrpcMemberTransport(settings(3, 1, 3).build())) {
             unlisted.start(new MemberTransport.InboundHandler() {
                 @Override
                 public void receive(String peer, int kind, ByteString payload, MemberTransport.Responder responder) {
@@ -111,11 +114,13 @@ class StartupRestoreTests {
     }
 
     private static StartupRestore restore(RaftNodeSettings settings, Duration timeout) {
-        return new StartupRestore(settings, GrpcMemberTransport::new, JRaftNodeProvider.parts().engines(), timeout);
+        return new StartupRestore(
+                settings, GrpcMemberTransport::new, JRaftNodeProvider.parts().engines(), timeout);
     }
 
     private RaftNodeSettings.Builder settings(int self, int... listed) {
-        RaftNodeSettings.Builder settings = RaftNodeSettings.builder().nodeId("n" + self).dataDir(directory.resolve("n" + self));
+        RaftNodeSettings.Builder settings =
+                RaftNodeSettings.builder().nodeId("n" + self).dataDir(directory.resolve("n" + self));
         for (int member : listed) {
             settings.peer("n" + member, PeerAddress.parse("127.0.0.1:" + ports.get(member - 1)));
         }

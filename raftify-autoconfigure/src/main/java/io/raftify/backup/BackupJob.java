@@ -1,0 +1,161 @@
+package io.raftify.backup;
+
+import io.raftify.node.NodeStatus;
+import io.raftify.node.RaftNode;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds the newest backup and, on the leader, writes another when it is due and prunes. The store is the only shared state: a duplicate
+ * after a change of leader is harmless. One thread calls {@link #run}.
+ */
+final class BackupJob {
+
+    private static final Logger log = LoggerFactory.getLogger(BackupJob.class);
+
+    private static final Duration QUORUM_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration SNAPSHOT_TIMEOUT = Duration.ofHours(1);
+
+    private final RaftNode node;
+    private final BackupStore store;
+    private final Duration interval;
+    private final Retention retention;
+    private final Clock clock;
+
+    /** Replaces an interrupt, which would close file channels of the member. */
+    private final CompletableFuture<Long> cancelled = new CompletableFuture<>();
+
+    private volatile @Nullable Instant newest;
+
+    /** The backup that was written last, until pruning has succeeded after it. */
+    private @Nullable String unpruned;
+
+    BackupJob(RaftNode node, BackupStore store, Duration interval, Retention retention, Clock clock) {
+        this.node = node;
+        this.store = store;
+        this.interval = interval;
+        this.retention = retention;
+        this.clock = clock;
+    }
+
+    /** Of the newest verified backup of this cluster; null if none is known. */
+    @Nullable Duration age() {
+        Instant time = newest;
+        return time == null ? null : Duration.ofMillis(Math.max(0, clock.millis() - time.toEpochMilli()));
+    }
+
+    boolean isDue() {
+        Duration age = age();
+        return age == null || age.compareTo(interval) >= 0;
+    }
+
+    void cancel() {
+        cancelled.completeExceptionally(new IOException("the application is stopping"));
+    }
+
+    void run(String clusterId) throws IOException {
+        ClusterBackups backups = new ClusterBackups(store, node.status().clusterName(), clusterId);
+        List<StoredBackup> listed = refresh(backups);
+        if (isDue() && stillLeads()) {
+            try {
+                // First, since leftovers may be what fills the store.
+                backups.removeLeftovers(listed);
+            } catch (IOException failed) {
+                log.debug("Leftovers are not removed; this is retried and reported after the backup", failed);
+            }
+            unpruned = write(backups, listed);
+            listed = refresh(backups);
+        }
+        String written = unpruned;
+        // A former leader must not delete the upload of its successor, so leadership is confirmed after the listing.
+        if (written != null && stillLeads()) {
+            prune(backups, listed, written);
+        }
+        unpruned = null;
+    }
+
+    private List<StoredBackup> refresh(ClusterBackups backups) throws IOException {
+        List<StoredBackup> listed = backups.list();
+        NodeStatus status = node.status();
+        newest = listed.stream()
+                .filter(backup -> backup.verified() && !backup.isFromTheFuture(clock.instant(), status.appliedIndex()))
+                .map(StoredBackup::time)
+                .findFirst()
+                .orElse(null);
+        return listed;
+    }
+
+    private boolean stillLeads() {
+        if (!node.status().leading()) {
+            return false;
+        }
+        await(node.readIndex(QUORUM_TIMEOUT));
+        return node.status().leading();
+    }
+
+    private String write(ClusterBackups backups, List<StoredBackup> listed) throws IOException {
+        Instant time = clock.instant().truncatedTo(ChronoUnit.SECONDS);
+        long committed = await(node.readIndex(QUORUM_TIMEOUT));
+        // The snapshot's index may omit entries without a command, and so be lower than that of an earlier leader's
+        // backup.
+        long index = Math.max(committed, await(node.snapshot()));
+        // A clock that was set back may repeat a name.
+        List<String> taken = listed.stream().map(StoredBackup::name).toList();
+        while (taken.contains(StoredBackup.name(backups.directory(), time, index))) {
+            time = time.plusSeconds(1);
+        }
+        String name = StoredBackup.name(backups.directory(), time, index);
+        backups.write(name, node::backUp, Cancellable::new);
+        log.info("Backup {} was written to {} and verified", name, store);
+        return name;
+    }
+
+    private void prune(ClusterBackups backups, List<StoredBackup> listed, String written) throws IOException {
+        List<StoredBackup> verified =
+                listed.stream().filter(StoredBackup::verified).toList();
+        if (verified.stream().noneMatch(backup -> backup.name().equals(written))) {
+            unpruned = null;
+            throw new IOException("the store does not list the new backup " + written);
+        }
+        for (StoredBackup backup :
+                retention.expired(verified, clock.instant(), node.status().appliedIndex())) {
+            if (!backup.name().equals(written) && !cancelled.isDone()) {
+                backups.delete(backup.name());
+                log.info("Backup {} has expired and was deleted", backup.name());
+            }
+        }
+        backups.removeLeftovers(listed);
+    }
+
+    private long await(CompletableFuture<Long> step) {
+        return step.applyToEither(cancelled, index -> index)
+                .orTimeout(SNAPSHOT_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                .join();
+    }
+
+    private final class Cancellable extends FilterOutputStream {
+
+        Cancellable(OutputStream out) {
+            super(out);
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) throws IOException {
+            if (cancelled.isDone()) {
+                throw new IOException("the application is stopping");
+            }
+            out.write(bytes, offset, length);
+        }
+    }
+}

@@ -1,0 +1,33 @@
+package io.raftify.backup;
+
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.TimeGauge;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** The meters of scheduled backups. There are none without a location. */
+record BackupMetrics(@Nullable ConfiguredBackups backups) implements MeterBinder {
+
+    @Override
+    public void bindTo(MeterRegistry registry) {
+        if (backups == null) {
+            return;
+        }
+        TimeGauge.builder("raftify.backup.age", backups, TimeUnit.MILLISECONDS, each -> millis(each.age()))
+                .description("Age of the newest verified backup of this cluster")
+                .register(registry);
+        TimeGauge.builder("raftify.backup.interval", backups, TimeUnit.MILLISECONDS, each -> millis(each.interval()))
+                .description("Age at which the leader writes the next backup")
+                .register(registry);
+        FunctionCounter.builder("raftify.backup.failures", backups, ConfiguredBackups::failures)
+                .description("Failed attempts to list, write, verify or prune backups")
+                .register(registry);
+    }
+
+    private static double millis(@Nullable Duration duration) {
+        return duration == null ? Double.NaN : (double) duration.toMillis();
+    }
+}

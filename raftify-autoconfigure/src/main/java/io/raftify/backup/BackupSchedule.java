@@ -1,0 +1,124 @@
+package io.raftify.backup;
+
+import io.raftify.node.RaftNode;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.time.Duration;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs a {@link BackupJob} on its own thread, retries failures with backoff, and reports them. */
+final class BackupSchedule implements AutoCloseable {
+
+    private static final Logger log = LoggerFactory.getLogger(BackupSchedule.class);
+
+    private static final long TICK_MILLIS = 250;
+    private static final Duration REFRESH = Duration.ofMinutes(1);
+    private static final Duration FIRST_BACKOFF = Duration.ofSeconds(1);
+    private static final Duration MAX_BACKOFF = Duration.ofMinutes(5);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
+
+    private final RaftNode node;
+    private final BackupJob job;
+    private final String location;
+    private final Duration interval;
+    private final Thread thread = new Thread(this::loop, "raftify-backup");
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private final AtomicLong failures = new AtomicLong();
+    private volatile @Nullable String warning;
+
+    private Duration backoff = Duration.ZERO;
+    private long nextRun = System.nanoTime();
+    private boolean leading;
+
+    BackupSchedule(RaftNode node, BackupJob job, String location, Duration interval) {
+        this.node = node;
+        this.job = job;
+        this.location = location;
+        this.interval = interval;
+        thread.setDaemon(true);
+    }
+
+    void start() {
+        thread.start();
+    }
+
+    long failures() {
+        return failures.get();
+    }
+
+    @Nullable String warning() {
+        return warning;
+    }
+
+    private void loop() {
+        try {
+            while (!closed.await(TICK_MILLIS, TimeUnit.MILLISECONDS)) {
+                try {
+                    tick();
+                } catch (IOException | RuntimeException | LinkageError | OutOfMemoryError failure) {
+                    failed(failure);
+                }
+            }
+        } catch (InterruptedException interrupted) {
+            warning = "No more backups are written, because their thread was interrupted. Restart this member.";
+        }
+    }
+
+    private void tick() throws IOException {
+        boolean led = leading;
+        leading = node.status().leading();
+        String clusterId = node.clusterId();
+        boolean due = leading && (!led || (backoff.isZero() && job.isDue()));
+        if (clusterId == null || !(due || System.nanoTime() - nextRun >= 0)) {
+            return;
+        }
+        job.run(clusterId);
+        if (warning != null) {
+            log.info("Backups to {} no longer fail on this member", location);
+        }
+        warning = null;
+        backoff = Duration.ZERO;
+        nextRun = System.nanoTime() + min(interval, REFRESH).toNanos();
+    }
+
+    private void failed(Throwable failure) {
+        if (closed.getCount() == 0) {
+            log.debug("A backup ended with the application", failure);
+            return;
+        }
+        backoff = min(backoff.isZero() ? FIRST_BACKOFF : backoff.multipliedBy(2), min(interval, MAX_BACKOFF));
+        nextRun = System.nanoTime() + backoff.toNanos();
+        Throwable cause =
+                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        // The message of a file system exception is only a path.
+        boolean readable = cause instanceof IOException && !(cause instanceof FileSystemException);
+        warning = "Backups to " + location + " fail (" + (readable ? cause.getMessage() : cause)
+                + "). Check the store, its free space and this member's access. The member retries in "
+                + backoff.toSeconds() + " s.";
+        failures.incrementAndGet();
+        log.warn("{}", warning);
+        log.debug("The cause of the failed backup", failure);
+    }
+
+    private static Duration min(Duration first, Duration second) {
+        return first.compareTo(second) < 0 ? first : second;
+    }
+
+    /** Waits briefly for an upload to be aborted. The next leader removes what remains. */
+    @Override
+    public void close() {
+        closed.countDown();
+        job.cancel();
+        try {
+            thread.join(STOP_TIMEOUT.toMillis());
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,84 @@
+package io.raftify.backup;
+
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.raftify.autoconfigure.RaftifyAutoConfiguration;
+import io.raftify.node.RaftNode;
+import io.raftify.node.RaftNodeSettings;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
+import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.SearchStrategy;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/**
+ * Auto-configuration for scheduled backups. No condition reads a property, because Spring AOT would evaluate it at build time.
+ *
+ * @since 0.1.0
+ */
+@AutoConfiguration(after = RaftifyAutoConfiguration.class)
+@ConditionalOnBean(
+        value = {RaftNode.class, RaftNodeSettings.class},
+        search = SearchStrategy.CURRENT)
+@EnableConfigurationProperties(BackupProperties.class)
+public final class RaftifyBackupAutoConfiguration {
+
+    /** Holds the backups, if there is a location. They start after all singletons exist, and so before the member. */
+    record Backups(@Nullable ConfiguredBackups configured) implements SmartInitializingSingleton, AutoCloseable {
+
+        @Override
+        public void afterSingletonsInstantiated() {
+            if (configured != null) {
+                configured.start();
+            }
+        }
+
+        @Override
+        public void close() {
+            if (configured != null) {
+                configured.close();
+            }
+        }
+    }
+
+    @Bean
+    Backups raftScheduledBackups(
+            RaftNode node, RaftNodeSettings settings, BackupProperties properties, ApplicationContext context) {
+        properties.check();
+        return new Backups(
+                properties.location().isEmpty()
+                        ? null
+                        : new ConfiguredBackups(
+                                node,
+                                settings,
+                                properties,
+                                BackupLocation.open(properties, settings.dataDir(), context)));
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass({Endpoint.class, ConditionalOnAvailableEndpoint.class})
+    static class EndpointConfiguration {
+
+        @Bean
+        @ConditionalOnAvailableEndpoint
+        BackupsEndpoint raftBackupsEndpoint(RaftNode node, Backups backups) {
+            return new BackupsEndpoint(node, backups.configured());
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(MeterBinder.class)
+    static class MetricsConfiguration {
+
+        @Bean
+        MeterBinder raftBackupMetrics(Backups backups) {
+            return new BackupMetrics(backups.configured());
+        }
+    }
+}

@@ -1,0 +1,67 @@
+package io.raftify.backup;
+
+import static io.raftify.backup.BackupProperties.invalid;
+
+import java.net.URI;
+import java.time.Duration;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.util.ClassUtils;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.S3ClientBuilder;
+
+/** Finds or creates the client of an {@link S3BackupStore}. Loaded only if the AWS SDK is present. */
+final class S3Stores {
+
+    private S3Stores() {}
+
+    static BackupStore open(String bucket, String prefix, BackupProperties.S3 properties, BeanFactory beans) {
+        // The application's client would ignore the endpoint, and send the backups to another server.
+        S3Client shared = properties.endpoint().isEmpty()
+                ? beans.getBeanProvider(S3Client.class).getIfAvailable()
+                : null;
+        if (shared != null) {
+            return new S3BackupStore(shared, () -> {}, bucket, prefix, S3BackupStore.REQUEST_TIMEOUT);
+        }
+        if (!ClassUtils.isPresent(
+                "software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient", S3Stores.class.getClassLoader())) {
+            throw invalid(
+                    "location",
+                    "S3 needs an HTTP client. Add the dependency software.amazon.awssdk:url-connection-client.");
+        }
+        S3Client own = OwnClient.create(properties);
+        return new S3BackupStore(own, own::close, bucket, prefix, S3BackupStore.REQUEST_TIMEOUT);
+    }
+
+    /** Separate, because an application with its own client may lack this HTTP client. */
+    private static final class OwnClient {
+
+        static S3Client create(BackupProperties.S3 properties) {
+            S3ClientBuilder builder = S3Client.builder()
+                    .httpClientBuilder(UrlConnectionHttpClient.builder()
+                            .connectionTimeout(Duration.ofSeconds(10))
+                            .socketTimeout(Duration.ofMinutes(1)))
+                    .forcePathStyle(properties.pathStyle())
+                    // Some servers reject chunked signatures.
+                    .serviceConfiguration(service -> service.chunkedEncodingEnabled(false));
+            String endpoint = properties.endpoint();
+            if (!endpoint.isEmpty()) {
+                if (!endpoint.matches("https?://[\\w.:\\[\\]-]+(/[\\w./-]*)?")) {
+                    throw invalid(
+                            "s3.endpoint", "It must be a URL without credentials, such as https://s3.example.com.");
+                }
+                builder.endpointOverride(URI.create(endpoint));
+            }
+            if (!properties.region().isEmpty()) {
+                builder.region(Region.of(properties.region()));
+            }
+            try {
+                return builder.build();
+            } catch (SdkException failed) {
+                throw invalid("s3.region", "The S3 client cannot be created: " + failed.getMessage());
+            }
+        }
+    }
+}

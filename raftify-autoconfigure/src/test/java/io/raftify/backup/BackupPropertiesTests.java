@@ -1,0 +1,88 @@
+package io.raftify.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftify.autoconfigure.RaftifyAutoConfiguration;
+import io.raftify.member.FreePorts;
+import io.raftify.node.InvalidSettingException;
+import io.raftify.node.RaftNode;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+
+class BackupPropertiesTests {
+
+    @TempDir
+    Path directory;
+
+    private ApplicationContextRunner member() {
+        return new ApplicationContextRunner()
+                .withConfiguration(
+                        AutoConfigurations.of(RaftifyAutoConfiguration.class, RaftifyBackupAutoConfiguration.class))
+                .withPropertyValues(
+                        "raftify.node-id=n1",
+                        "raftify.data-dir=" + directory.resolve("data"),
+                        "raftify.cluster.peers.n1=127.0.0.1:" + FreePorts.one(),
+                        "raftify.backup.location=" + directory.resolve("backups"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "interval, 60, at least 1s",
+        "keep, 0, At least 1",
+        "keep-daily, -1, negative",
+        "restore, ../other/a.zip, relative",
+        "restore, s3://bucket/a.zip, relative",
+        "location, gs://bucket, s3://bucket/prefix",
+        "location, s3:/bucket, s3://bucket/prefix",
+        "location, ${raftify.data-dir}/backups, would be lost",
+        "location, ${UNSET_LOCATION}, placeholder"
+    })
+    void rejectsUnusableValues(String property, String value, String message) {
+        member().withPropertyValues("raftify.backup." + property + "=" + value)
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .rootCause()
+                        .hasMessageContaining(message)
+                        .isInstanceOfSatisfying(
+                                InvalidSettingException.class,
+                                invalid -> assertThat(invalid.setting()).isEqualTo("raftify.backup." + property)));
+    }
+
+    @Test
+    void namesTheMissingSdk() {
+        member().withClassLoader(new FilteredClassLoader("software.amazon"))
+                .withPropertyValues("raftify.backup.location=s3://bucket")
+                .run(context ->
+                        assertThat(context).getFailure().rootCause().hasMessageContaining("software.amazon.awssdk:s3"));
+    }
+
+    @Test
+    void aRestoreNeedsALocation() {
+        member().withPropertyValues("raftify.backup.location=", "raftify.backup.restore=a.zip")
+                .run(context -> assertThat(context).getFailure().rootCause().hasMessageContaining("must be set"));
+    }
+
+    @Test
+    void aMemberInMemoryWarnsThatItHasNoBackups() {
+        member().withPropertyValues("raftify.storage.type=memory")
+                .run(context -> assertThat(
+                                context.getBean(RaftNode.class).warnings().get("backupFailing"))
+                        .contains("memory"));
+    }
+
+    @Test
+    void aClientIgnoresTheProperties() {
+        member().withPropertyValues(
+                        "raftify.client.members=127.0.0.1:" + FreePorts.one(),
+                        "raftify.backup.restore=a.zip",
+                        "raftify.backup.keep=0")
+                .run(context -> assertThat(context).hasNotFailed().doesNotHaveBean(BackupProperties.class));
+        assertThat(directory).isEmptyDirectory();
+    }
+}

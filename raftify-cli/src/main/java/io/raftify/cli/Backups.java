@@ -1,0 +1,35 @@
+package io.raftify.cli;
+
+import static io.raftify.cli.Raftify.text;
+
+import org.jspecify.annotations.NullMarked;
+import picocli.CommandLine.Command;
+import tools.jackson.databind.JsonNode;
+
+/** The {@code backups} subcommand. */
+@Command(name = "backups", description = "Lists the scheduled backups, latest first.")
+@NullMarked
+final class Backups extends Subcommand {
+
+    @Override
+    void run(Raftify cli) {
+        JsonNode answer = cli.member().endpoint("raftbackups").get("");
+        if (answer.hasNonNull("error")) {
+            throw new Failure(Failure.REFUSED, text(answer, "error"));
+        }
+        cli.print(answer, () -> show(cli, answer));
+    }
+
+    private static void show(Raftify cli, JsonNode answer) {
+        if (answer.path("backups").isEmpty()) {
+            cli.out().println("There are no backups in " + text(answer, "location") + " yet.");
+            return;
+        }
+        Table table = new Table("NAME", "TIME", "BYTES", "CLUSTER");
+        for (JsonNode backup : answer.path("backups")) {
+            boolean own = backup.path("clusterId").equals(answer.path("clusterId"));
+            table.row(text(backup, "name"), text(backup, "time"), text(backup, "bytes"), own ? "this" : "other");
+        }
+        table.print(cli.out());
+    }
+}
