@@ -27,7 +27,7 @@ management:
   endpoints:
     web:
       exposure:
-        include: health, metrics, prometheus, raft, raftbackup, raftconsole, rafttimers
+        include: health, metrics, prometheus, raft, raftbackup, raftbackups, raftconsole, rafttimers
   endpoint:
     # For the same reason, whoever is on this machine may change the cluster: see raftify-cli.
     raft:

@@ -19,8 +19,8 @@ class OperatorSecurity {
     @Bean
     @Order(1)
     SecurityFilterChain raftEndpoints(HttpSecurity http) {
-        return http.securityMatcher(
-                        EndpointRequest.to("raft", "raftbackup", "raftlocks", "raftkeys", "rafttimers", "raftconsole"))
+        return http.securityMatcher(EndpointRequest.to(
+                        "raft", "raftbackup", "raftbackups", "raftlocks", "raftkeys", "rafttimers", "raftconsole"))
                 .authorizeHttpRequests(requests -> requests.anyRequest().hasRole("OPERATOR"))
                 .httpBasic(Customizer.withDefaults())
                 .sessionManagement(sessions -> sessions.sessionCreationPolicy(SessionCreationPolicy.STATELESS))
