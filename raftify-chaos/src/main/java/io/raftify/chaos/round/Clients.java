@@ -81,7 +81,7 @@ final class Clients {
     }
 
     private void run(int client, double callsPerSecond, SplittableRandom random) {
-        List<String> members = subject.members();
+        List<String> members = subject.callers();
         String member = members.get(random.nextInt(members.size()));
         while (!stopping) {
             // Mostly the same member, as a caller inside an application would.
@@ -141,7 +141,7 @@ final class Clients {
     /** A linearizable read of every object at every member, after the faults; each is part of the history. */
     void readEverything() {
         List<CompletableFuture<?>> ends = new ArrayList<>();
-        for (String member : subject.members()) {
+        for (String member : subject.callers()) {
             workload.reads().forEach(read -> ends.add(call(-1, member, read)));
         }
         ends.forEach(end -> await(end, "any"));

@@ -13,6 +13,11 @@ public interface Subject {
 
     List<String> members();
 
+    /** Everything that takes calls: the members, and applications in client mode. */
+    default List<String> callers() {
+        return members();
+    }
+
     /**
      * Calls one member. The future completes exceptionally, with {@link UnpromisedException}, only if the member
      * broke its word on how and when calls end.
