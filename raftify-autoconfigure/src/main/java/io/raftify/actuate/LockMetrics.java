@@ -18,13 +18,17 @@ public final class LockMetrics {
     }
 
     /** Registers the gauges. */
-    public void gauges(LongSupplier held, LongSupplier longestHoldMillis, LongSupplier waiting, LongSupplier tickets) {
+    public void gauges(LongSupplier held, LongSupplier longestHoldMillis, LongSupplier waiting) {
         gauge("raftify.locks.held", "Locks that this member holds", held);
         gauge("raftify.locks.waiting", "Calls on this member that wait for a lock", waiting);
-        gauge("raftify.locks.entries", "Holders and waiters in the cluster's lock table", tickets);
         TimeGauge.builder("raftify.locks.oldest.age", longestHoldMillis::getAsLong, TimeUnit.MILLISECONDS)
                 .description("How long this member has held its oldest lock")
                 .register(registry);
+    }
+
+    /** Registers the gauge that only a member has. */
+    public void entries(LongSupplier tickets) {
+        gauge("raftify.locks.entries", "Holders and waiters in the cluster's lock table", tickets);
     }
 
     /** Registers the counter of the requests with one outcome. */

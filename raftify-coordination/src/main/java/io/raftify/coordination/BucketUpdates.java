@@ -19,15 +19,18 @@ final class BucketUpdates implements CompareAndSwapOperation {
 
     private final Values values;
     private final String key;
+    private final @Nullable String client;
     private final ToLongFunction<RemoteBucketState> ttlMillis;
     private final long start = System.nanoTime();
 
     private @Nullable String current;
     private int conflicts;
 
-    BucketUpdates(Values values, String key, ToLongFunction<RemoteBucketState> ttlMillis) {
+    /** @param client the id under which a client reserves; null on a member */
+    BucketUpdates(Values values, String key, @Nullable String client, ToLongFunction<RemoteBucketState> ttlMillis) {
         this.values = values;
         this.key = key;
+        this.client = client;
         this.ttlMillis = ttlMillis;
     }
 
@@ -46,10 +49,11 @@ final class BucketUpdates implements CompareAndSwapOperation {
     @Override
     public boolean compareAndSwap(
             byte @Nullable [] originalData, byte[] newData, RemoteBucketState newState, Optional<Long> timeoutNanos) {
+        boolean reserve = conflicts >= CONFLICTS_BEFORE_RESERVING && (client == null || current != null);
         Result result = values.write(
-                conflicts < CONFLICTS_BEFORE_RESERVING ? Operation.SWAP : Operation.SWAP_OR_RESERVE,
+                reserve ? Operation.SWAP_OR_RESERVE : Operation.SWAP,
                 key,
-                current,
+                reserve && client != null ? client + " " + current : current,
                 values.checkValue(Base64.getEncoder().encodeToString(newData)),
                 ttlMillis.applyAsLong(newState));
         if (!result.written()) {

@@ -1,7 +1,9 @@
 package io.raftify.coordination;
 
+import io.raftify.node.OutcomeUnknownException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A caller's view of its ticket. It counts from the moment a renewal was sent and ends after 80% of the lease, whereas the cluster
@@ -12,12 +14,15 @@ final class Claim {
     /** Also bounds how late a caller learns of a change that reached its member inside a snapshot. */
     private static final long MAX_RENEWAL_INTERVAL = TimeUnit.SECONDS.toNanos(10);
 
+    private static final int MAX_RESOLUTIONS = 3;
+
     private final String owner;
     private final String name;
     private final CountDownLatch decided = new CountDownLatch(1);
 
     private long ttlNanos;
     private long renewedAt = System.nanoTime();
+    private long staleSince = renewedAt;
     private long token;
     private boolean submitted;
     private boolean ended;
@@ -25,6 +30,8 @@ final class Claim {
     private LossCause lossCause = LossCause.EXPIRED;
     private long heldSince = renewedAt;
     private long maxHoldNanos = Long.MAX_VALUE;
+    private @Nullable OutcomeUnknownException requestInDoubt;
+    private int resolutions;
 
     Claim(String owner, String name, long ttlMillis) {
         this.owner = owner;
@@ -62,6 +69,25 @@ final class Claim {
     /** Allows renewals and releases, which must not overtake the request for the ticket. */
     synchronized void markSubmitted() {
         submitted = true;
+    }
+
+    /** The request for the ticket may still reach the log, even after its release. */
+    synchronized void doubt(OutcomeUnknownException request) {
+        requestInDoubt = request;
+    }
+
+    /** Null if the request has been resolved, or cannot be. */
+    synchronized @Nullable OutcomeUnknownException nextResolution() {
+        return resolutions++ < MAX_RESOLUTIONS ? requestInDoubt : null;
+    }
+
+    synchronized void resolved() {
+        requestInDoubt = null;
+    }
+
+    /** A change of the status may have gone unnoticed. The next renewal returns it. */
+    synchronized void renewSoon() {
+        staleSince = System.nanoTime();
     }
 
     synchronized void update(long status) {
@@ -121,7 +147,8 @@ final class Claim {
     }
 
     synchronized boolean needsRenewal() {
-        return submitted && alive() && System.nanoTime() - renewedAt >= Math.min(ttlNanos / 4, MAX_RENEWAL_INTERVAL);
+        boolean due = System.nanoTime() - renewedAt >= Math.min(ttlNanos / 4, MAX_RENEWAL_INTERVAL);
+        return submitted && alive() && (due || staleSince - renewedAt > 0);
     }
 
     synchronized boolean isQueuedFor(String lock) {

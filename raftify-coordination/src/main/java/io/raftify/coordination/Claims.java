@@ -18,6 +18,21 @@ final class Claims implements LockTable.Listener, AutoCloseable {
     private final Map<String, Claim> byOwner = new ConcurrentHashMap<>();
 
     private volatile boolean closed;
+    private volatile LockTable.Listener clients = (owner, status) -> {};
+
+    /** The random id that ends the owner ids of this process. */
+    String process() {
+        return process;
+    }
+
+    static String processOf(String owner) {
+        return owner.substring(owner.indexOf('@') + 1);
+    }
+
+    /** Passes on the changes that this member applies. */
+    void forwardTo(LockTable.Listener listener) {
+        clients = listener;
+    }
 
     Claim create(String name, long ttlMillis) {
         if (closed) {
@@ -66,6 +81,11 @@ final class Claims implements LockTable.Listener, AutoCloseable {
 
     @Override
     public void statusChanged(String owner, long status) {
+        update(owner, status);
+        clients.statusChanged(owner, status);
+    }
+
+    void update(String owner, long status) {
         Claim claim = byOwner.get(owner);
         if (claim != null) {
             claim.update(status);

@@ -2,6 +2,8 @@ package io.raftify.coordination;
 
 import io.raftify.node.ClusterClock;
 import io.raftify.replication.ReplicatedStateMachine;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.springframework.context.annotation.Bean;
 
 /**
@@ -25,8 +27,9 @@ public class CoordinationState {
         return new LockTable(claims);
     }
 
+    /** A client has no state machine, and applies no command. */
     @Bean
-    ValueTable raftifyValues(ClusterClock clock, ReplicatedStateMachine stateMachine) {
-        return new ValueTable(clock, stateMachine::formatLevel);
+    ValueTable raftifyValues(ClusterClock clock, @Nullable ReplicatedStateMachine stateMachine) {
+        return new ValueTable(clock, () -> Objects.requireNonNull(stateMachine).formatLevel());
     }
 }

@@ -8,16 +8,13 @@ import io.raftify.node.OutcomeUnknownException;
 import io.raftify.node.OverloadedException;
 import io.raftify.node.ProposalOptions;
 import io.raftify.node.RaftException;
-import io.raftify.node.RaftNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,7 +35,9 @@ final class LockClient implements AutoCloseable {
     /** How long a cluster that has a quorum may take to answer after the caller's wait is over. */
     private static final Duration MAX_OVERRUN = Duration.ofSeconds(2);
 
-    private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(1);
+    /** Clients come and go, so one that dies in a queue must not block it for a long lease. */
+    static final Duration MAX_CLIENT_WAITER_TTL = Duration.ofSeconds(30);
+
     private static final Logger log = LoggerFactory.getLogger(LockClient.class);
 
     /** The names in lower case are values of a meter's tag. */
@@ -50,8 +49,7 @@ final class LockClient implements AutoCloseable {
 
     private final LockTable table;
     private final Claims claims;
-    private final RaftNode node;
-    private final BooleanSupplier mayWait;
+    private final Origin origin;
     private final LeaseRenewal renewal;
     private final LocalQueues queues = new LocalQueues();
     private final OpenLeases leases = new OpenLeases();
@@ -60,17 +58,11 @@ final class LockClient implements AutoCloseable {
 
     private volatile boolean stopping;
 
-    LockClient(LockTable table, Claims claims, RaftNode node) {
-        this(table, claims, node, () -> true);
-    }
-
-    /** @param mayWait false on a thread that is inside a command or query, where waiting would block the release */
-    LockClient(LockTable table, Claims claims, RaftNode node, BooleanSupplier mayWait) {
-        this.mayWait = mayWait;
+    LockClient(LockTable table, Claims claims, Origin origin) {
         this.table = table;
         this.claims = claims;
-        this.node = node;
-        this.renewal = new LeaseRenewal(claims, this::send);
+        this.origin = origin;
+        this.renewal = new LeaseRenewal(claims, origin, this::send);
     }
 
     static boolean supports(Duration ttl) {
@@ -127,7 +119,7 @@ final class LockClient implements AutoCloseable {
         }
 
         private @Nullable Claim waitIn(Place place) throws InterruptedException {
-            if (stopping || !mayWait.getAsBoolean()) {
+            if (stopping || !origin.mayWait().getAsBoolean()) {
                 // Inside a command or query, this throws.
                 Claim claim = attempt(false);
                 if (claim != null) {
@@ -167,13 +159,15 @@ final class LockClient implements AutoCloseable {
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             }
-            Claim claim = claims.create(name, ttl.toMillis());
-            if (!submit(claim, enqueue)) {
+            boolean shortened = enqueue && origin.client() && ttl.compareTo(MAX_CLIENT_WAITER_TTL) > 0;
+            long ttlMillis = (shortened ? MAX_CLIENT_WAITER_TTL : ttl).toMillis();
+            Claim claim = claims.create(name, ttlMillis);
+            if (!submit(claim, Change.acquire(claim.owner(), name, ttlMillis, enqueue))) {
                 return null;
             }
             boolean held = false;
             try {
-                held = claim.awaitGrant(stopping ? 0 : left());
+                held = claim.awaitGrant(stopping ? 0 : left()) && (!shortened || lengthen(claim));
             } finally {
                 if (!held) {
                     release(claim, false);
@@ -182,28 +176,44 @@ final class LockClient implements AutoCloseable {
             return held ? claim : null;
         }
 
+        /** Gives a new holder the lease that it asked for, and returns whether it still holds the lock. */
+        private boolean lengthen(Claim claim) throws InterruptedException {
+            try {
+                extend(claim, ttl);
+            } catch (RuntimeException failure) {
+                throw unlessInterrupted(failure);
+            }
+            return claim.alive();
+        }
+
+        private RuntimeException unlessInterrupted(RuntimeException failure) throws InterruptedException {
+            if (Thread.interrupted()) {
+                InterruptedException interrupted = new InterruptedException();
+                interrupted.initCause(failure);
+                throw interrupted;
+            }
+            return failure;
+        }
+
         /** Returns whether the claim got a ticket. */
-        private boolean submit(Claim claim, boolean enqueue) throws InterruptedException {
+        private boolean submit(Claim claim, Change request) throws InterruptedException {
             Duration left = Duration.ofNanos(stopping ? 0 : Math.max(0, left()));
             long status;
             try {
                 status = ProposalOptions.withDeadline(
                         left.compareTo(MIN_PATIENCE) > 0 ? left : MIN_PATIENCE,
                         waitNanos > 0 && !stopping ? left.plus(MAX_OVERRUN) : null,
-                        () -> send(Change.acquire(claim.owner(), name, ttl.toMillis(), enqueue))
-                                .get(0));
+                        () -> send(request).get(0));
             } catch (RuntimeException failure) {
-                if (failure instanceof OutcomeUnknownException) {
+                if (failure instanceof OutcomeUnknownException unknown) {
+                    if (origin.client()) {
+                        claim.doubt(unknown); // A member finds its late tickets in its own table.
+                    }
                     claims.releaseLater(claim);
                 } else {
                     claims.remove(claim);
                 }
-                if (Thread.interrupted()) {
-                    InterruptedException interrupted = new InterruptedException();
-                    interrupted.initCause(failure);
-                    throw interrupted;
-                }
-                throw failure;
+                throw unlessInterrupted(failure);
             }
             if (status >= LockTable.WAITING) {
                 claim.update(status);
@@ -272,9 +282,13 @@ final class LockClient implements AutoCloseable {
         renewal.renew(List.of(claim), minTtl.toMillis());
     }
 
-    /** Renews the claims that are due, and releases those that have ended. */
-    void maintain() {
-        renewal.run();
+    void renewDue() {
+        renewal.renewDue();
+    }
+
+    /** Runs on another thread than the renewals, because a client's releases are ordinary commands, which can be slow. */
+    void releaseEnded() {
+        renewal.releaseEnded();
     }
 
     OpenLeases leases() {
@@ -300,7 +314,7 @@ final class LockClient implements AutoCloseable {
         stopping = false;
     }
 
-    /** Runs before the member stops. A ticket that is left in a queue would block the lock for its whole lease. */
+    /** Runs before the member stops, or the client disconnects. A ticket that is left in a queue would block the lock for its whole lease. */
     @Override
     public void close() {
         stopWaiting();
@@ -322,10 +336,10 @@ final class LockClient implements AutoCloseable {
     private List<Long> send(Change change) {
         Reply reply = table.apply(change, null);
         // A follower would apply the entry only after the next heartbeat.
-        reply.grants().forEach(claims::statusChanged);
+        reply.grants().forEach(claims::update);
         if (!reply.grants().keySet().stream().allMatch(claims::contains)) {
             // A read sends the commit index to the followers now. If it fails, the next heartbeat does.
-            CompletableFuture<Long> unused = node.readIndex(FLUSH_TIMEOUT);
+            var unused = origin.startRead().get();
         }
         return reply.statuses();
     }

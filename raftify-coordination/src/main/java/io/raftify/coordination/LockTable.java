@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -137,6 +138,12 @@ class LockTable {
         return queues.values().stream()
                 .map(queue -> new Holder(first(queue), queue.size() - 1))
                 .toList();
+    }
+
+    /** A linearizable read that a client need not wait for. */
+    @ReplicatedQuery
+    public CompletableFuture<Boolean> read() {
+        return CompletableFuture.completedFuture(true);
     }
 
     private long add(String owner, Change change, CommandContext context) {

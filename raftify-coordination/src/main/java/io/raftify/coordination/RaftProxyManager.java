@@ -15,10 +15,12 @@ import io.raftify.coordination.ValueTable.Space;
 import io.raftify.node.ClusterClock;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.util.ReflectionUtils;
 
@@ -29,15 +31,20 @@ public final class RaftProxyManager extends AbstractCompareAndSwapBasedProxyMana
 
     private final ValueTable table;
     private final Values values;
+
+    /** Null on a member. */
+    private final @Nullable String clientId;
+
     private final KeyedBatches<RemoteCommand<?>, CommandResult<?>> updates = new KeyedBatches<>(this::update);
     private final KeyedBatches<String, String> removals = new KeyedBatches<>((key, requests) -> {
         removeProxy(key);
         return requests;
     });
 
-    private RaftProxyManager(ValueTable table, ClientSideConfig config) {
+    private RaftProxyManager(ValueTable table, Origin origin, ClientSideConfig config) {
         super(config);
         this.table = table;
+        this.clientId = origin.client() ? UUID.randomUUID().toString() : null;
         this.values = new Values(
                 table,
                 Space.BUCKETS,
@@ -53,7 +60,8 @@ public final class RaftProxyManager extends AbstractCompareAndSwapBasedProxyMana
     public static RaftProxyManager create(BeanFactory beans, ClientSideConfig config) {
         TimeMeter clock =
                 config.getClientSideClock().orElseGet(() -> new ClusterTimeMeter(beans.getBean(ClusterClock.class)));
-        return new RaftProxyManager(beans.getBean(ValueTable.class), config.withClientClock(clock));
+        return new RaftProxyManager(
+                beans.getBean(ValueTable.class), beans.getBean(Origin.class), config.withClientClock(clock));
     }
 
     @Override
@@ -93,7 +101,9 @@ public final class RaftProxyManager extends AbstractCompareAndSwapBasedProxyMana
     private <Q, R> CompletableFuture<R> submit(KeyedBatches<Q, R> batches, String key, Q request, boolean mayBlock) {
         try {
             values.checkKey(key);
-            table.checkCaller();
+            if (clientId == null) {
+                table.checkCaller(); // A client runs no commands, and would block on this query.
+            }
         } catch (RuntimeException rejected) {
             return CompletableFuture.failedFuture(rejected);
         }
@@ -115,7 +125,7 @@ public final class RaftProxyManager extends AbstractCompareAndSwapBasedProxyMana
 
     @Override
     protected CompareAndSwapOperation beginCompareAndSwapOperation(String key) {
-        return new BucketUpdates(values, key, this::ttlMillis);
+        return new BucketUpdates(values, key, clientId, this::ttlMillis);
     }
 
     @Override

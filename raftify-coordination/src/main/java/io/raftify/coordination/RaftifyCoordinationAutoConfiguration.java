@@ -6,9 +6,12 @@ import io.github.bucket4j.distributed.proxy.ProxyManager;
 import io.raftify.actuate.LockMetrics;
 import io.raftify.autoconfigure.RaftifyAutoConfiguration;
 import io.raftify.autoconfigure.RaftifyMetricsAutoConfiguration;
+import io.raftify.clientmode.RaftifyClientAutoConfiguration;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.ReplicatedStateMachine;
 import io.raftify.replication.StateWatch;
+import io.raftify.replication.client.RemoteCluster;
+import io.raftify.replication.events.Notices;
 import java.time.Duration;
 import java.util.Locale;
 import net.javacrumbs.shedlock.core.LockProvider;
@@ -17,6 +20,7 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.AnyNestedCondition;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -26,6 +30,7 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.DependsOn;
 import org.springframework.core.NativeDetector;
@@ -34,13 +39,19 @@ import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.util.ClassUtils;
 
 /** Auto-configuration for {@link RaftLocks} and the adapters. The replicated beans do not depend on which adapters are enabled. */
-@AutoConfiguration(after = {RaftifyAutoConfiguration.class, RaftifyMetricsAutoConfiguration.class})
-@ConditionalOnBean(
-        value = {RaftNode.class, ReplicatedStateMachine.class},
-        search = SearchStrategy.CURRENT)
+@AutoConfiguration(
+        after = {
+            RaftifyAutoConfiguration.class,
+            RaftifyClientAutoConfiguration.class,
+            RaftifyMetricsAutoConfiguration.class
+        })
+@Conditional(RaftifyCoordinationAutoConfiguration.OnMemberOrClient.class)
 @ConditionalOnBooleanProperty(name = "raftify.coordination.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(CoordinationProperties.class)
 public final class RaftifyCoordinationAutoConfiguration extends CoordinationState {
+
+    /** Depends on the member or on the client's connection, so the beans that depend on it are destroyed before those. */
+    private static final String ORIGIN = "raftifyLockOrigin";
 
     RaftifyCoordinationAutoConfiguration(CoordinationProperties properties, ApplicationContext context) {
         String integration = "org.springframework.integration.support.locks.DistributedLock";
@@ -66,11 +77,7 @@ public final class RaftifyCoordinationAutoConfiguration extends CoordinationStat
     }
 
     @Bean
-    PeriodicTask raftifyValueSweep(ValueTable table, RaftNode node) {
-        return new PeriodicTask("raftify-value-sweep", new ValueSweep(table, node));
-    }
-
-    @Bean
+    @DependsOn(ORIGIN)
     ShedLockJobs raftifyShedLockJobs() {
         return new ShedLockJobs();
     }
@@ -81,28 +88,8 @@ public final class RaftifyCoordinationAutoConfiguration extends CoordinationStat
     }
 
     @Bean
-    LeaseExpiry raftifyLeaseCountdowns(LockTable table, Claims claims, RaftNode node) {
-        return new LeaseExpiry(table, claims, node);
-    }
-
-    @Bean
-    PeriodicTask raftifyLeaseExpiry(LeaseExpiry expiry) {
-        return new PeriodicTask("raftify-lease-expiry", expiry::run);
-    }
-
-    @Bean
-    LockClient raftifyLockClient(LockTable table, Claims claims, RaftNode node, StateWatch raftStateWatch) {
-        return new LockClient(table, claims, node, () -> mayWait(raftStateWatch));
-    }
-
-    /** The condition holds at once, so this only runs the check of the calling thread. */
-    private static boolean mayWait(StateWatch watch) {
-        try {
-            var unused = watch.until(() -> true, done -> true, Duration.ZERO);
-            return true;
-        } catch (IllegalStateException insideCommandOrQuery) {
-            return false;
-        }
+    LockClient raftifyLockClient(LockTable table, Claims claims, Origin origin) {
+        return new LockClient(table, claims, origin);
     }
 
     @Bean
@@ -115,11 +102,16 @@ public final class RaftifyCoordinationAutoConfiguration extends CoordinationStat
         return new PeriodicTask("raftify-lease-watch", client.leases()::check);
     }
 
+    @Bean
+    PeriodicTask raftifyLeaseRelease(LockClient client) {
+        return new PeriodicTask("raftify-lease-release", client::releaseEnded);
+    }
+
     /** The first dependency makes the ShedLock jobs' last wait follow the destruction of the schedulers, which interrupts the jobs. */
     @Bean
-    @DependsOn({"raftifyShedLockJobs", "raftifyLeaseWatch"})
+    @DependsOn({"raftifyShedLockJobs", "raftifyLeaseWatch", "raftifyLeaseRelease"})
     PeriodicTask raftifyLeaseRenewal(LockClient client) {
-        return new PeriodicTask("raftify-lease-renewal", client::maintain);
+        return new PeriodicTask("raftify-lease-renewal", client::renewDue);
     }
 
     @Bean
@@ -131,6 +123,76 @@ public final class RaftifyCoordinationAutoConfiguration extends CoordinationStat
     @ConditionalOnMissingBean
     RaftLocks raftLocks(LockClient client) {
         return (name, ttl, wait) -> client.acquire(name, ttl, wait).map(Lease.class::cast);
+    }
+
+    static class OnMemberOrClient extends AnyNestedCondition {
+
+        OnMemberOrClient() {
+            super(ConfigurationPhase.REGISTER_BEAN);
+        }
+
+        @ConditionalOnBean(
+                value = {RaftNode.class, ReplicatedStateMachine.class},
+                search = SearchStrategy.CURRENT)
+        static class OnMember {}
+
+        @ConditionalOnBean(value = RemoteCluster.class, search = SearchStrategy.CURRENT)
+        static class OnClient {}
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnBean(value = RaftNode.class, search = SearchStrategy.CURRENT)
+    static class MemberConfiguration {
+
+        private static final Duration READ_TIMEOUT = Duration.ofSeconds(1);
+
+        @Bean(ORIGIN)
+        Origin raftifyLockOrigin(RaftNode node, StateWatch raftStateWatch) {
+            return new Origin(false, () -> mayWait(raftStateWatch), () -> node.readIndex(READ_TIMEOUT));
+        }
+
+        /** The condition holds at once, so this only runs the check of the calling thread. */
+        private static boolean mayWait(StateWatch watch) {
+            try {
+                var unused = watch.until(() -> true, done -> true, Duration.ZERO);
+                return true;
+            } catch (IllegalStateException insideCommandOrQuery) {
+                return false;
+            }
+        }
+
+        @Bean
+        PeriodicTask raftifyValueSweep(ValueTable table, RaftNode node) {
+            return new PeriodicTask("raftify-value-sweep", new ValueSweep(table, node));
+        }
+
+        @Bean
+        LeaseExpiry raftifyLeaseCountdowns(LockTable table, Claims claims, RaftNode node) {
+            return new LeaseExpiry(table, claims, node);
+        }
+
+        @Bean
+        PeriodicTask raftifyLeaseExpiry(LeaseExpiry expiry) {
+            return new PeriodicTask("raftify-lease-expiry", expiry::run);
+        }
+
+        @Bean
+        @ConditionalOnBooleanProperty("raftify.service.coordination")
+        ClientAccess raftifyLockClientAccess(LockTable table, Claims claims, Notices raftNotices, RaftNode node) {
+            claims.forwardTo(LockNotices.sender(raftNotices));
+            return new ClientAccess(table, node::formatLevel);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnBean(value = RemoteCluster.class, search = SearchStrategy.CURRENT)
+    static class ClientConfiguration {
+
+        @Bean(ORIGIN)
+        Origin raftifyLockOrigin(RemoteCluster unused, LockTable table, Claims claims, Notices raftNotices) {
+            LockNotices.subscribe(raftNotices, claims);
+            return new Origin(true, () -> true, table::read);
+        }
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -189,11 +251,14 @@ public final class RaftifyCoordinationAutoConfiguration extends CoordinationStat
     static class LockMetricsConfiguration {
 
         @Bean
-        SmartInitializingSingleton raftLockMetrics(BeanFactory beans, LockClient client, LeaseExpiry expiry) {
+        SmartInitializingSingleton raftLockMetrics(BeanFactory beans, LockClient client, Origin origin) {
             return () -> {
                 LockMetrics metrics = new LockMetrics(beans);
                 OpenLeases leases = client.leases();
-                metrics.gauges(leases::size, leases::longestHoldMillis, client::waiting, expiry::tickets);
+                metrics.gauges(leases::size, leases::longestHoldMillis, client::waiting);
+                if (!origin.client()) {
+                    metrics.entries(beans.getBean(LeaseExpiry.class)::tickets);
+                }
                 for (LockClient.Outcome outcome : LockClient.Outcome.values()) {
                     metrics.requests(outcome.name().toLowerCase(Locale.ROOT), () -> client.count(outcome));
                 }
@@ -206,6 +271,7 @@ public final class RaftifyCoordinationAutoConfiguration extends CoordinationStat
 
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass({Endpoint.class, ConditionalOnAvailableEndpoint.class})
+    @ConditionalOnBean(value = RaftNode.class, search = SearchStrategy.CURRENT)
     static class EndpointConfiguration {
 
         @Bean

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class ShedLockClaim {
 
+    /** A client can resolve an outcome only for a few minutes, after which the members no longer accept the call. */
+    private static final int MAX_UNRESOLVED_RELEASES = 20;
+
     private final Values values;
     private final String name;
 
@@ -28,6 +31,7 @@ final class ShedLockClaim {
     private String token;
     private boolean writeInDoubt;
     private @Nullable OutcomeUnknownException acquisitionInDoubt;
+    private int unresolvedReleases;
     private Duration longestHold;
     private volatile Period confirmed;
 
@@ -96,7 +100,7 @@ final class ShedLockClaim {
                 Operation.SWAP_BACKDATED,
                 atLeast.isZero() ? null : UUID.randomUUID().toString(),
                 atLeast);
-        if (unresolved != null) {
+        if (unresolved != null && ++unresolvedReleases < MAX_UNRESOLVED_RELEASES) {
             throw unresolved;
         }
     }

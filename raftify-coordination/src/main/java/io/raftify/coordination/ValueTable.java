@@ -65,7 +65,27 @@ class ValueTable {
             String key,
             @Nullable String expected,
             @Nullable String value,
-            long ttlMillis) {}
+            long ttlMillis) {
+
+        /**
+         * Many clients share a proposer, so a client that reserves a bucket puts its id and a space before the expected Base64. That
+         * counts from format level 3; below it, the member removes the id before it proposes the write.
+         */
+        @Nullable String client() {
+            if (space != Space.BUCKETS || operation != Operation.SWAP_OR_RESERVE || expected == null) {
+                return null;
+            }
+            int end = expected.indexOf(' ');
+            return end < 0 ? null : expected.substring(0, end);
+        }
+
+        Write withoutClient() {
+            String client = client();
+            return client == null || expected == null
+                    ? this
+                    : new Write(space, operation, key, expected.substring(client.length() + 1), value, ttlMillis);
+        }
+    }
 
     /** {@code found} is set only after a conflict or an unconditional removal, which keeps stored outcomes small. */
     record Result(Status status, @Nullable String found) {
@@ -98,7 +118,13 @@ class ValueTable {
     @ReplicatedCommand("raftify.values.apply")
     public Result apply(Write write, @Nullable CommandContext context) {
         long now = Objects.requireNonNull(context).time().toEpochMilli();
-        String member = context.proposer();
+        String client = write.client();
+        return client != null && formatLevel.getAsInt() >= STORED_LEVEL
+                ? write(write.withoutClient(), client, now)
+                : write(write, context.proposer(), now);
+    }
+
+    private Result write(Write write, String member, long now) {
         ValueRows space = prepare(write, now);
         Row old = space.get(write.key(), now);
         String found = old == null ? null : old.value();

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.raftify.coordination.LockTable.Change;
+import io.raftify.node.ClusterClock;
 import io.raftify.node.NodeStoppedException;
 import io.raftify.node.OverloadedException;
 import io.raftify.test.RaftCluster;
-import io.raftify.test.RaftClusterNode;
 import io.raftify.test.RaftClusterTest;
 import java.time.Duration;
 import java.time.Instant;
@@ -39,6 +39,8 @@ import org.springframework.integration.support.leader.LockRegistryLeaderInitiato
         classes = {TestApplication.class, Examples.class},
         properties = {
             TestApplication.ALL_ADAPTERS,
+            TestApplication.SERVE_CLIENTS,
+            "raftify.client.timeout=20s",
             "raftify.determinism.check=fail",
             "raftify.proposal.timeout=20s",
             "raftify.coordination.metadata-store.retention=7d"
@@ -109,11 +111,11 @@ class CoordinationTests {
         List<String> owners = IntStream.rangeClosed(0, LockTable.MAX_WAITERS)
                 .mapToObj(Integer::toString)
                 .toList();
-        on(0, LockTable.class).apply(new Change(LockTable.Operation.ENQUEUE, owners, name, 600_000, 0), null);
+        onMember(LockTable.class).apply(new Change(LockTable.Operation.ENQUEUE, owners, name, 600_000, 0), null);
         assertThatThrownBy(() -> locks.acquire(name, MINUTE, MINUTE))
                 .isInstanceOf(OverloadedException.class)
                 .hasMessageContaining("1000 waiters");
-        on(0, LockTable.class).apply(Change.release(owners), null);
+        onMember(LockTable.class).apply(Change.release(owners), null);
 
         assertThatThrownBy(() -> locks.acquire("x".repeat(513), MINUTE, MINUTE)).hasMessageContaining("limit is 512");
         assertThatThrownBy(() -> locks.acquire(name, Duration.ZERO, MINUTE))
@@ -158,7 +160,7 @@ class CoordinationTests {
         RaftLockRegistry registry = on(0, RaftLockRegistry.class);
         FencedLock lock = registry.obtain(name);
         assertThat(lock.tryLock()).isTrue();
-        on(1, LockClient.class).releaseTicket(holder().ticket().owner());
+        onMember(LockClient.class).releaseTicket(holder().ticket().owner());
 
         assertThatThrownBy(() -> registry.renewLock(name)).isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(lock::tryLock).isInstanceOf(ConcurrentModificationException.class);
@@ -190,8 +192,8 @@ class CoordinationTests {
     @Test
     void schedulerLockRunsATaskOnceDespiteAWrongClock() {
         cluster.skew(cluster.leader(), Duration.ofHours(1));
-        List<Examples.Reports> reports = cluster.nodes().stream()
-                .map(node -> node.bean(Examples.Reports.class))
+        List<Examples.Reports> reports = callers().stream()
+                .map(caller -> caller.bean(Examples.Reports.class))
                 .toList();
         for (int run = 1; run <= 2; run++) {
             reports.forEach(Examples.Reports::sendReport);
@@ -224,16 +226,16 @@ class CoordinationTests {
             allowed += caller.get();
         }
         assertThat(allowed).isEqualTo(100);
-        cluster.advance(Duration.ofHours(23));
+        advance(Duration.ofHours(23));
         assertThat(Examples.allow(on(0, RaftProxyManager.class), name)).isFalse();
-        cluster.advance(Duration.ofMinutes(62));
+        advance(Duration.ofMinutes(62));
         assertThat(Examples.allow(on(0, RaftProxyManager.class), name)).isTrue();
     }
 
     @Test
     @Tag("slow")
     void leaseIsRenewedAcrossAFailover() throws Exception {
-        RaftLocks locks = cluster.follower().bean(RaftLocks.class);
+        RaftLocks locks = victim().bean(RaftLocks.class);
         try (Lease lease = locks.acquire(name, Duration.ofSeconds(10), MINUTE).orElseThrow()) {
             cluster.kill(cluster.leader());
             assertThat(cluster.awaitLeader().bean(RaftLocks.class).acquire(name, MINUTE, Duration.ofSeconds(9)))
@@ -244,17 +246,17 @@ class CoordinationTests {
 
     @Test
     @Tag("slow")
-    void stoppingMemberWithdrawsItsWaitersButNotItsHolders() throws Exception {
-        RaftClusterNode leaving = cluster.follower();
+    void stoppingCallerWithdrawsItsWaitersButNotItsHolders() throws Exception {
+        Caller leaving = victim();
         RaftLocks staying = cluster.leader().bean(RaftLocks.class);
         Lease first = staying.acquire(name, MINUTE, Duration.ZERO).orElseThrow();
         Lease working = leaving.bean(RaftLocks.class)
                 .acquire("working", MINUTE, Duration.ZERO)
                 .orElseThrow();
-        Future<Long> waiter = waitOn(cluster.nodes().indexOf(leaving));
+        Future<Long> waiter = waitOn(leaving);
         awaitWaiters(1);
 
-        cluster.stop(leaving);
+        leaving.stop();
         first.close();
 
         assertThatThrownBy(waiter::get).hasCauseInstanceOf(NodeStoppedException.class);
@@ -266,14 +268,14 @@ class CoordinationTests {
     @Test
     @Tag("slow")
     void partitionedLeaderInitiatorResignsFirstAndCanLeadAgain() {
-        RaftClusterNode victim = cluster.follower();
+        Caller victim = victim();
         LockRegistryLeaderInitiator first = initiator(victim);
-        LockRegistryLeaderInitiator second = initiator(cluster.leader());
+        LockRegistryLeaderInitiator second = initiator(Caller.of(cluster, cluster.leader()));
         try {
             first.start();
             await().atMost(MINUTE).until(() -> first.getContext().isLeader());
             second.start();
-            cluster.cut(victim);
+            victim.cut();
             await().pollInterval(Duration.ofMillis(5))
                     .atMost(MINUTE)
                     .until(() -> second.getContext().isLeader());
@@ -288,7 +290,7 @@ class CoordinationTests {
         }
     }
 
-    private LockRegistryLeaderInitiator initiator(RaftClusterNode node) {
+    private LockRegistryLeaderInitiator initiator(Caller node) {
         RaftLockRegistry registry = new RaftLockRegistry(node.bean(LockClient.class), Duration.ofSeconds(5));
         LockRegistryLeaderInitiator initiator =
                 new LockRegistryLeaderInitiator(registry, new DefaultCandidate(node.id(), name));
@@ -296,17 +298,44 @@ class CoordinationTests {
         return initiator;
     }
 
-    private <T> T on(int member, Class<T> type) {
-        return cluster.nodes().get(member % 3).bean(type);
+    /** The three applications that call the locks. */
+    List<Caller> callers() {
+        return cluster.nodes().stream().map(node -> Caller.of(cluster, node)).toList();
+    }
+
+    /** A caller that can fail without affecting the leader. */
+    Caller victim() {
+        return Caller.of(cluster, cluster.follower());
+    }
+
+    private <T> T on(int caller, Class<T> type) {
+        return callers().get(caller % 3).bean(type);
+    }
+
+    private <T> T onMember(Class<T> type) {
+        return cluster.nodes().get(0).bean(type);
+    }
+
+    /** A client learns of a jump in cluster time a little later. */
+    private void advance(Duration time) {
+        cluster.advance(time);
+        Instant now = onMember(ClusterClock.class).instant();
+        await().pollDelay(Duration.ZERO)
+                .atMost(MINUTE)
+                .until(() -> on(0, ClusterClock.class).instant().isAfter(now));
     }
 
     private Optional<Lease> tryAcquire(int member) throws InterruptedException {
         return on(member, RaftLocks.class).acquire(name, MINUTE, Duration.ZERO);
     }
 
-    private Future<Long> waitOn(int member) {
+    private Future<Long> waitOn(int caller) {
+        return waitOn(callers().get(caller % 3));
+    }
+
+    private Future<Long> waitOn(Caller caller) {
         return threads.submit(() -> {
-            try (Lease lease = on(member, RaftLocks.class)
+            try (Lease lease = caller.bean(RaftLocks.class)
                     .acquire(name, Duration.ofDays(1), MINUTE)
                     .orElseThrow()) {
                 return lease.token();
@@ -315,7 +344,7 @@ class CoordinationTests {
     }
 
     private LockTable.Holder holder() {
-        return on(0, LockTable.class).holders().stream()
+        return onMember(LockTable.class).holders().stream()
                 .filter(holder -> holder.ticket().name().equals(name))
                 .findFirst()
                 .orElseThrow();

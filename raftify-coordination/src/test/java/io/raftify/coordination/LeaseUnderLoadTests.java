@@ -41,7 +41,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 @RaftClusterTest(
         classes = {TestApplication.class, LeaseUnderLoadTests.Workload.class},
-        properties = {"raftify.proposal.max-pending=200", "raftify.determinism.check=off"},
+        properties = {TestApplication.SERVE_CLIENTS, "raftify.proposal.max-pending=200", "raftify.determinism.check=off"
+        },
         timeout = "60s")
 class LeaseUnderLoadTests {
 
@@ -94,7 +95,7 @@ class LeaseUnderLoadTests {
     @ParameterizedTest
     @ValueSource(strings = {"leader", "follower", "all"})
     void longQueryCostsNoLease(String where) throws Exception {
-        acquireOnEveryMember();
+        acquireEverywhere();
         switch (where) {
             case "leader" -> startQuery(cluster.leader());
             case "follower" -> startQuery(cluster.follower());
@@ -110,7 +111,7 @@ class LeaseUnderLoadTests {
 
     @Test
     void overloadCostsNoLeaseAndADeadHolderStillExpires() throws Exception {
-        acquireOnEveryMember();
+        acquireEverywhere();
         LockTable table = cluster.leader().bean(LockTable.class);
         table.apply(Change.acquire("dead", name, TTL.toMillis(), false), null);
         Future<Lease> heir = threads.submit(() -> acquire(cluster.leader(), name));
@@ -218,10 +219,14 @@ class LeaseUnderLoadTests {
         }
     }
 
-    private void acquireOnEveryMember() throws InterruptedException {
+    private void acquireEverywhere() throws InterruptedException {
         for (RaftClusterNode node : cluster.nodes()) {
             leases.add(acquire(node, name + node.id()));
         }
+        leases.add(cluster.client()
+                .bean(RaftLocks.class)
+                .acquire(name + "client", TTL, MINUTE)
+                .orElseThrow());
     }
 
     private static Lease acquire(RaftClusterNode node, String name) throws InterruptedException {

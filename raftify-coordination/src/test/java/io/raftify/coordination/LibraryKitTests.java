@@ -6,6 +6,7 @@ import io.github.bucket4j.distributed.proxy.AbstractProxyManagerBuilder;
 import io.github.bucket4j.tck.AbstractDistributedBucketTest;
 import io.github.bucket4j.tck.ProxyManagerSpec;
 import io.raftify.test.RaftCluster;
+import io.raftify.test.RaftClusterNode;
 import io.raftify.test.RaftClusterTest;
 import java.util.List;
 import java.util.UUID;
@@ -21,33 +22,39 @@ import org.springframework.context.ApplicationContext;
 @Tag("slow")
 @RaftClusterTest(
         classes = TestApplication.class,
-        properties = {"raftify.proposal.timeout=20s", "raftify.election.timeout=2s"},
+        properties = {
+            TestApplication.SERVE_CLIENTS,
+            "raftify.client.timeout=20s",
+            "raftify.proposal.timeout=20s",
+            "raftify.election.timeout=2s"
+        },
         timeout = "60s")
 class LibraryKitTests {
 
     private static final AtomicInteger TURN = new AtomicInteger();
 
+    private static volatile List<? extends ApplicationContext> callers = List.of();
+
     @BeforeAll
     static void awaitAdmission(RaftCluster cluster) {
         TestApplication.awaitAdmission(cluster);
+        use(cluster.nodes().stream().map(RaftClusterNode::context).toList());
     }
 
-    private static ApplicationContext nextMember(RaftCluster cluster) {
-        return cluster.nodes().get(TURN.getAndIncrement() % 3).context();
+    static void use(List<? extends ApplicationContext> applications) {
+        callers = applications;
+    }
+
+    private static ApplicationContext nextCaller() {
+        return callers.get(TURN.getAndIncrement() % callers.size());
     }
 
     @Nested
     class ShedLockKit extends AbstractExtensibleLockProviderIntegrationTest {
 
-        private final RaftCluster cluster;
-
-        ShedLockKit(RaftCluster cluster) {
-            this.cluster = cluster;
-        }
-
         @Override
         protected ExtensibleLockProvider getLockProvider() {
-            return configuration -> RaftLockProvider.create(nextMember(cluster)).lock(configuration);
+            return configuration -> RaftLockProvider.create(nextCaller()).lock(configuration);
         }
 
         @Override
@@ -65,25 +72,19 @@ class LibraryKitTests {
     class Bucket4jKit extends AbstractDistributedBucketTest {
 
         @BeforeAll
-        static void describe(RaftCluster cluster) {
-            specs = List.of(new ProxyManagerSpec<>(
-                            "raftify", () -> UUID.randomUUID().toString(), () -> new ManagerBuilder(cluster))
-                    .checkExpiration());
+        static void describe() {
+            specs = List.of(
+                    new ProxyManagerSpec<>("raftify", () -> UUID.randomUUID().toString(), ManagerBuilder::new)
+                            .checkExpiration());
         }
     }
 
     private static final class ManagerBuilder
             extends AbstractProxyManagerBuilder<String, RaftProxyManager, ManagerBuilder> {
 
-        private final RaftCluster cluster;
-
-        ManagerBuilder(RaftCluster cluster) {
-            this.cluster = cluster;
-        }
-
         @Override
         public RaftProxyManager build() {
-            return RaftProxyManager.create(nextMember(cluster), getClientSideConfig());
+            return RaftProxyManager.create(nextCaller(), getClientSideConfig());
         }
 
         @Override

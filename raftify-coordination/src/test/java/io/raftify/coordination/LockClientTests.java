@@ -2,25 +2,29 @@ package io.raftify.coordination;
 
 import static io.raftify.coordination.TestApplication.MINUTE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.raftify.annotation.CommandContext;
-import io.raftify.node.RaftNode;
+import io.raftify.coordination.LockTable.Change;
+import io.raftify.coordination.LockTable.Reply;
+import io.raftify.node.OutcomeUnknownException;
+import io.raftify.replication.events.Notices;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.mockito.Mockito;
 
 @Tag("extended")
 class LockClientTests {
 
     /** The leader's table as a follower sees it between heartbeats: commands return, but are not applied locally yet. */
-    private static final class LeadersTable extends LockTable {
+    private static class LeadersTable extends LockTable {
 
         private long index;
 
@@ -38,10 +42,12 @@ class LockClientTests {
         }
     }
 
+    private FutureTask<Reply> delayed = new FutureTask<>(() -> null);
+
     @Test
     void releaseWakesALocalWaiterWithoutWaitingForAHeartbeat() throws Exception {
         LeadersTable table = new LeadersTable();
-        LockClient client = new LockClient(table, new Claims(), Mockito.mock(RaftNode.class));
+        LockClient client = new LockClient(table, new Claims(), new Origin(false, () -> true, table::read));
         Duration day = Duration.ofDays(1);
         Lease first = client.acquire("lock", day, Duration.ZERO).orElseThrow();
         FutureTask<Lease> waiter =
@@ -52,6 +58,51 @@ class LockClientTests {
         first.close();
 
         assertThat(waiter.get(30, TimeUnit.SECONDS).token()).isGreaterThan(first.token());
+    }
+
+    @Test
+    void clientThatMissedNoticesLearnsOfItsGrantByRenewingAtOnce() throws Exception {
+        LeadersTable table = new LeadersTable();
+        Claims claims = new Claims();
+        Notices notices = new Notices();
+        LockNotices.subscribe(notices, claims);
+        LockClient client = new LockClient(table, claims, new Origin(true, () -> true, table::read));
+        table.apply(Change.acquire("1@other", "lock", 1_000, false), null);
+        FutureTask<Lease> waiter =
+                new FutureTask<>(() -> client.acquire("lock", MINUTE, MINUTE).orElseThrow());
+        new Thread(waiter).start();
+        await().atMost(MINUTE).until(() -> claims.stream().anyMatch(claim -> claim.isQueuedFor("lock")));
+        table.apply(Change.release(List.of("1@other")), null);
+
+        notices.listeners().values().forEach(Notices.Listener::missed);
+        client.renewDue();
+
+        assertThat(waiter.get(30, TimeUnit.SECONDS).valid()).isTrue();
+    }
+
+    @Test
+    void clientResolvesALostRequestSoThatItCannotFollowItsRelease() {
+        LeadersTable table = new LeadersTable() {
+            @Override
+            public synchronized Reply apply(Change change, @Nullable CommandContext context) {
+                if (change.operation() == LockTable.Operation.TRY) {
+                    delayed = new FutureTask<>(() -> super.apply(change, null));
+                    throw new OutcomeUnknownException("Injected.", "id", () -> {
+                        delayed.run();
+                        return delayed.get();
+                    });
+                }
+                return super.apply(change, null);
+            }
+        };
+        LockClient client = new LockClient(table, new Claims(), new Origin(true, () -> true, table::read));
+        assertThatThrownBy(() -> client.acquire("lock", MINUTE, Duration.ZERO))
+                .isInstanceOf(OutcomeUnknownException.class);
+
+        client.close();
+        delayed.run();
+
+        assertThat(table.size()).isZero();
     }
 
     @Test

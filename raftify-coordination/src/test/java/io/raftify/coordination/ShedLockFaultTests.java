@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftify.node.RaftException;
 import io.raftify.test.RaftCluster;
-import io.raftify.test.RaftClusterNode;
 import io.raftify.test.RaftClusterTest;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,6 +36,7 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
         classes = {TestApplication.class, ShedLockFaultTests.Schedulers.class},
         properties = {
             TestApplication.ALL_ADAPTERS,
+            TestApplication.SERVE_CLIENTS,
             "raftify.proposal.timeout=2s",
             "spring.lifecycle.timeout-per-shutdown-phase=5s"
         },
@@ -91,9 +91,9 @@ class ShedLockFaultTests {
 
     @Test
     void releaseIsRetriedAfterAPartition() {
-        RaftClusterNode holder = cluster.follower();
+        Caller holder = victim();
         SimpleLock lock = awaitLock(holder);
-        cluster.cut(holder);
+        holder.cut();
         lock.unlock();
         assertThat(tryLock(other(holder))).isEmpty();
 
@@ -103,9 +103,9 @@ class ShedLockFaultTests {
 
     @Test
     void extensionOutlastsAPartition() throws Exception {
-        RaftClusterNode holder = cluster.follower();
+        Caller holder = victim();
         SimpleLock lock = awaitLock(holder);
-        cluster.cut(holder);
+        holder.cut();
         CompletableFuture<Optional<SimpleLock>> extension = CompletableFuture.supplyAsync(
                 () -> lock.extend(HOUR.multipliedBy(3), Duration.ZERO), job -> new Thread(job).start());
         for (int i = 0; i < 2; i++) {
@@ -123,9 +123,9 @@ class ShedLockFaultTests {
 
     @Test
     void jobFinishesAndReleasesBeforeItsBeansAndTheMemberStop() throws Exception {
-        RaftClusterNode holder = cluster.follower();
+        Caller holder = victim();
         CompletableFuture<String> job = startJob(holder, "threadPerJob", Duration.ofSeconds(2));
-        cluster.stop(holder);
+        holder.stop();
 
         assertThat(job.get(1, TimeUnit.MINUTES)).isEqualTo("finished");
         assertThat(tryLock(other(holder))).isPresent();
@@ -133,16 +133,16 @@ class ShedLockFaultTests {
 
     @Test
     void jobThatOutlastsTheShutdownPhaseStillReleases() throws Exception {
-        RaftClusterNode holder = cluster.follower();
+        Caller holder = victim();
         CompletableFuture<String> job = startJob(holder, "pool", HOUR);
-        cluster.stop(holder);
+        holder.stop();
 
         assertThat(job.get(1, TimeUnit.MINUTES)).isEqualTo("aborted");
         assertThat(tryLock(other(holder))).isPresent();
     }
 
     /** The job works for the given time, unless it loses its database or is interrupted; it then takes a second to clean up. */
-    private CompletableFuture<String> startJob(RaftClusterNode node, String scheduler, Duration work) throws Exception {
+    private CompletableFuture<String> startJob(Caller node, String scheduler, Duration work) throws Exception {
         CountDownLatch closed = node.bean(Database.class).closed;
         CompletableFuture<Boolean> started = new CompletableFuture<>();
         CompletableFuture<String> outcome = new CompletableFuture<>();
@@ -173,17 +173,26 @@ class ShedLockFaultTests {
         }
     }
 
-    private RaftClusterNode other(RaftClusterNode holder) {
-        return cluster.nodes().get((cluster.nodes().indexOf(holder) + 1) % 3);
+    /** A caller that can fail without affecting the leader. */
+    Caller victim() {
+        return Caller.of(cluster, cluster.follower());
     }
 
-    private SimpleLock awaitLock(RaftClusterNode node) {
+    private Caller other(Caller holder) {
+        return cluster.nodes().stream()
+                .filter(node -> !node.id().equals(holder.id()))
+                .map(node -> Caller.of(cluster, node))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private SimpleLock awaitLock(Caller node) {
         return await().atMost(MINUTE)
                 .until(() -> tryLock(node), Optional::isPresent)
                 .orElseThrow();
     }
 
-    private Optional<SimpleLock> tryLock(RaftClusterNode node) {
+    private Optional<SimpleLock> tryLock(Caller node) {
         return await().atMost(MINUTE)
                 .pollDelay(Duration.ZERO)
                 .ignoreExceptionsInstanceOf(RaftException.class)

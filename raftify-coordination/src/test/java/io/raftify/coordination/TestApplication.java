@@ -3,6 +3,7 @@ package io.raftify.coordination;
 import static org.awaitility.Awaitility.await;
 
 import io.raftify.autoconfigure.RaftifyAutoConfiguration;
+import io.raftify.clientmode.RaftifyClientAutoConfiguration;
 import io.raftify.node.RaftException;
 import io.raftify.test.RaftCluster;
 import io.raftify.test.RaftClusterNode;
@@ -16,11 +17,14 @@ import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 @ImportAutoConfiguration({
     AopAutoConfiguration.class,
     RaftifyAutoConfiguration.class,
+    RaftifyClientAutoConfiguration.class,
     RaftifyCoordinationAutoConfiguration.class
 })
 class TestApplication {
 
     static final Duration MINUTE = Duration.ofMinutes(1);
+
+    static final String SERVE_CLIENTS = "raftify.service.coordination=true";
 
     static final String ALL_ADAPTERS = """
             raftify.coordination.lock-registry.enabled=true

@@ -8,6 +8,7 @@ import io.raftify.coordination.ValueTable.Operation;
 import io.raftify.coordination.ValueTable.Space;
 import io.raftify.coordination.ValueTable.Write;
 import io.raftify.node.OverloadedException;
+import java.lang.reflect.Method;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -51,6 +52,33 @@ class ValueTableTests {
         new RaftMetadataStore(table, Duration.ofDays(1)).put("extra", "value");
         assertThat(Stream.of("key0", "key1", "key2", "extra").map(store::get))
                 .containsExactly("newer", null, "value", "value");
+    }
+
+    @Test
+    void clientReservesABucketAgainstOthersOnTheSameMember() {
+        level = 3;
+        assertThat(swap("n1", Operation.SWAP, null, "a")).isTrue();
+        assertThat(swap("n1", Operation.SWAP_OR_RESERVE, "far stale", "b")).isFalse();
+
+        assertThat(swap("n1", Operation.SWAP, "a", "c")).isFalse();
+        assertThat(swap("n1", Operation.SWAP_OR_RESERVE, "near a", "c")).isFalse();
+        assertThat(swap("n2", Operation.SWAP_OR_RESERVE, "far a", "b")).isTrue();
+        assertThat(swap("n1", Operation.SWAP, "b", "c")).isTrue();
+    }
+
+    @Test
+    void belowLevel3TheMemberRemovesTheIdOfAClient() throws Exception {
+        Write write = new Write(Space.BUCKETS, Operation.SWAP_OR_RESERVE, "key", "client a", "b", 1_000);
+        ClientAccess access = new ClientAccess(new LockTable((owner, status) -> {}), () -> level);
+        Method apply = ValueTable.class.getMethod("apply", Write.class, CommandContext.class);
+        @Nullable Object[] arguments = {write, null};
+
+        level = 3;
+        assertThat(access.accept(apply, arguments)).isNull();
+        assertThat(arguments[0]).isEqualTo(write);
+        level = 2;
+        assertThat(access.accept(apply, arguments)).isNull();
+        assertThat(arguments[0]).isEqualTo(new Write(Space.BUCKETS, Operation.SWAP_OR_RESERVE, "key", "a", "b", 1_000));
     }
 
     @Test

@@ -15,7 +15,11 @@ class WallsTests {
         noClasses()
                 .that()
                 .doNotBelongToAnyOf(
-                        RaftifyCoordinationAutoConfiguration.class, CoordinationState.class, RaftLocksEndpoint.class)
+                        RaftifyCoordinationAutoConfiguration.class,
+                        CoordinationState.class,
+                        RaftLocksEndpoint.class,
+                        ClientAccess.class,
+                        LockNotices.class)
                 .should()
                 .dependOnClassesThat()
                 .haveNameMatching("io\\.raftify\\.(?!annotation|node|coordination|replication\\.StoredMap$).*")
