@@ -6,7 +6,6 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.raftify.client.wire.Answers;
 import io.raftify.client.wire.CallRequest;
@@ -97,6 +96,6 @@ class BeanService implements RaftServiceGrpc.AsyncService, BindableService {
 
     /** What the caller is told of a request that has no answer. */
     Status status(Exception failed) {
-        return failed instanceof StatusRuntimeException known ? known.getStatus() : Failures.status(failed);
+        return Failures.status(failed);
     }
 }

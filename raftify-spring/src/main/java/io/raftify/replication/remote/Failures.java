@@ -1,6 +1,7 @@
 package io.raftify.replication.remote;
 
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.raftify.client.wire.Answer;
 import io.raftify.client.wire.Failure;
 import io.raftify.client.wire.Invocation;
@@ -13,6 +14,7 @@ import io.raftify.node.ReadUnavailableException;
 import io.raftify.replication.RemoteCommandException;
 import io.raftify.replication.UnsupportedArgumentException;
 import io.raftify.replication.outcome.BusinessExceptions;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Maps exceptions to the statuses that {@code raft_service.proto} describes. */
@@ -26,6 +28,9 @@ public final class Failures {
     private Failures() {}
 
     public static Status status(Throwable failure) {
+        if (failure instanceof StatusRuntimeException known) {
+            return known.getStatus();
+        }
         if (failure instanceof RemoteCommandException thrown) {
             return thrown(thrown.originalType(), thrown.originalMessage());
         }
@@ -59,7 +64,7 @@ public final class Failures {
     }
 
     public static Answer answer(long id, Status status) {
-        return answer(id, status, "", String.valueOf(status.getDescription()));
+        return answer(id, status, "", Objects.requireNonNullElse(status.getDescription(), ""));
     }
 
     public static Answer answer(long id, RaftException failure) {

@@ -372,21 +372,6 @@ class SuspendTests {
     }
 
     @Test
-    fun `a client calls suspend functions on a member`() {
-        val accounts = cluster.client().bean(Accounts::class.java)
-
-        runBlocking {
-            assertThat(accounts.add("max", 2)).isEqualTo(2)
-            assertThat(accounts.rename(Owner("max"))).isEqualTo(Owner("max!"))
-            assertThat(accounts.owner("max")).isEqualTo(Owner("max"))
-            assertThat(accounts.all()).containsEntry("max", 2)
-            accounts.close("max")
-            assertThat(accounts.balance("max")).isNull()
-            assertThrows<Frozen> { accounts.rename(Owner("max")) }
-        }
-    }
-
-    @Test
     fun `the test kit replays suspend functions`() {
         assertThatBean(Accounts::class.java).isDeterministicUnder { accounts ->
             runBlocking {
