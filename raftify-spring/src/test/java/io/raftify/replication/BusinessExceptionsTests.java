@@ -1,6 +1,5 @@
 package io.raftify.replication;
 
-import static io.raftify.replication.ReplicationTestSupport.context;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -19,12 +18,17 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.springframework.http.HttpStatus;
+import org.springframework.http.HttpStatusCode;
+import org.springframework.http.ProblemDetail;
+import org.springframework.web.ErrorResponseException;
+import java.net.URI;
 import org.springframework.web.server.ResponseStatusException;
 
 /** A business exception comes back as it was thrown. */
-class BusinessExceptionsTests {
+class BusinessExceptionsTests extends CallSuite {
 
     @Test
+    @MemberOnly
     void theCallerGetsTheVeryExceptionThatItsBeanThrew() {
         withShop(shop -> {
             SoldOut thrown = catchThrowableOfType(SoldOut.class, () -> shop.sell("pen"));
@@ -37,6 +41,7 @@ class BusinessExceptionsTests {
     }
 
     @Test
+    @MemberOnly
     void theCallerOfAPromiseGetsItToo() {
         withShop(shop -> {
             CompletableFuture<Throwable> failure = shop.sellLater("pen").handle((value, thrown) -> thrown);
@@ -57,6 +62,7 @@ class BusinessExceptionsTests {
     }
 
     @Test
+    @MemberOnly
     void itsTraceLeadsFromWhereItWasThrownToWhereTheCommandWasCalled() {
         withShop(shop -> {
             Throwable thrown = catchThrowable(() -> shop.sell("pen"));
@@ -69,6 +75,7 @@ class BusinessExceptionsTests {
     }
 
     @Test
+    @MemberOnly
     void anExceptionThatIsThrownAgainAndAgainDoesNotGrow() {
         withShop(shop -> {
             Throwable first = catchThrowable(() -> shop.close(true));
@@ -96,6 +103,7 @@ class BusinessExceptionsTests {
     }
 
     @Test
+    @MemberOnly
     void toldAgainAnOverlongMessageIsCut() {
         withShop(shop -> {
             String sku = "x".repeat(100_000);
@@ -104,6 +112,39 @@ class BusinessExceptionsTests {
             assertThat(catchThrowable(() -> shop.order("k1", sku)).getMessage())
                     .hasSize(8_193)
                     .endsWith("x…");
+        });
+    }
+
+    @Test
+    void fromFormatLevel3AnHttpStatusIsRebuiltForARetry() {
+        context(Shop.class).run(context -> {
+            node(context).setFormatLevel(3);
+            Shop shop = context.getBean(Shop.class);
+
+            for (int call = 0; call < 2; call++) {
+                ResponseStatusException conflict =
+                        catchThrowableOfType(ResponseStatusException.class, () -> shop.orderOrConflict("k1", "pen"));
+                assertThat(conflict.getStatusCode()).isEqualTo(HttpStatus.CONFLICT);
+                assertThat(conflict.getBody().getDetail()).isEqualTo("pen");
+                ErrorResponseException problem =
+                        catchThrowableOfType(ErrorResponseException.class, () -> shop.limit("k1", false));
+                assertThat(problem.getStatusCode().value()).isEqualTo(499);
+                assertThat(problem.getBody()).isEqualTo(Shop.limited(false).getBody());
+                assertThat(problem.getHeaders().get("Retry-After")).containsExactly("7");
+                assertThat(problem.getDetailMessageCode()).isEqualTo("shop.limited");
+                assertThat(problem.getDetailMessageArguments()).containsExactly("pen", 3);
+            }
+        });
+    }
+
+    @Test
+    void aProblemDetailThatWouldChangeIsNotRebuilt() {
+        context(Shop.class).run(context -> {
+            node(context).setFormatLevel(3);
+            Shop shop = context.getBean(Shop.class);
+
+            assertThat(catchThrowable(() -> shop.limit("k1", true))).hasMessageContaining("499");
+            assertThat(catchThrowable(() -> shop.limit("k1", true))).isExactlyInstanceOf(RemoteCommandException.class);
         });
     }
 
@@ -137,7 +178,7 @@ class BusinessExceptionsTests {
                 .toList();
     }
 
-    private static void withShop(Checked<Shop> test) {
+    void withShop(Checked<Shop> test) {
         context(Shop.class).run(context -> test.accept(context.getBean(Shop.class)));
     }
 
@@ -209,6 +250,22 @@ class BusinessExceptionsTests {
         @ReplicatedCommand("shop.order-or-conflict")
         public void orderOrConflict(@IdempotencyKey String key, String sku) {
             conflict(sku);
+        }
+
+        @ReplicatedCommand("shop.limit")
+        public void limit(@IdempotencyKey String key, boolean withList) {
+            throw limited(withList);
+        }
+
+        static ErrorResponseException limited(boolean withList) {
+            ProblemDetail body = ProblemDetail.forStatus(499);
+            body.setType(URI.create("urn:limited"));
+            body.setDetail("too many");
+            body.setProperty("left", withList ? List.of(3L) : 3L);
+            ErrorResponseException limited = new ErrorResponseException(
+                    HttpStatusCode.valueOf(499), body, null, "shop.limited", new Object[] {"pen", 3});
+            limited.getHeaders().add("Retry-After", "7");
+            return limited;
         }
 
         @ReplicatedCommand("shop.fail-an-assertion")

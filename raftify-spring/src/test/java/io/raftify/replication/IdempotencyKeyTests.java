@@ -1,6 +1,5 @@
 package io.raftify.replication;
 
-import static io.raftify.replication.ReplicationTestSupport.context;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -21,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** A call that is repeated from outside, as a new call with the key of the first. */
-class IdempotencyKeyTests {
+class IdempotencyKeyTests extends CallSuite {
 
     private static final UUID ORDER = UUID.fromString("00000000-0000-0000-0000-000000000007");
 

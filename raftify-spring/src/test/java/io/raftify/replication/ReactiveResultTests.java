@@ -1,7 +1,6 @@
 package io.raftify.replication;
 
 import static io.raftify.replication.ReplicationTestSupport.commands;
-import static io.raftify.replication.ReplicationTestSupport.context;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -24,7 +23,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 import tools.jackson.databind.json.JsonMapper;
 
-class ReactiveResultTests {
+class ReactiveResultTests extends CallSuite {
 
     private static final Duration DEADLINE = Duration.ofSeconds(60);
 
@@ -41,7 +40,7 @@ class ReactiveResultTests {
             assertThat(deposit.block(DEADLINE)).isEqualTo(2);
             assertThat(deposit.block(DEADLINE)).isEqualTo(4);
             assertThat(balance.block(DEADLINE)).isEqualTo(4);
-            assertThat(commands(context.getBean(SingleMemberNode.class))).hasSize(2);
+            assertThat(commands(node(context))).hasSize(2);
         });
     }
 
@@ -72,9 +71,10 @@ class ReactiveResultTests {
     }
 
     @Test
+    @MemberOnly
     void rejectionIsAnErrorSignal() {
         runner.run(context -> {
-            context.getBean(SingleMemberNode.class)
+            node(context)
                     .answerWith(CompletableFuture.failedFuture(new OverloadedException("busy")));
             Mono<Integer> deposit = context.getBean(Account.class).deposit(1);
 
@@ -111,7 +111,7 @@ class ReactiveResultTests {
         runner.run(context -> {
             assertThat(context.getBean(Bank.class).depositTwice(3).block(DEADLINE))
                     .isEqualTo(6);
-            assertThat(commands(context.getBean(SingleMemberNode.class))).hasSize(1);
+            assertThat(commands(node(context))).hasSize(1);
         });
     }
 
@@ -130,6 +130,7 @@ class ReactiveResultTests {
     }
 
     @Test
+    @MemberOnly
     void remoteCallsGetTheValueAndKeepTheirKey() {
         runner.run(context -> {
             JsonCalls calls = new JsonCalls(context.getBean(ReplicatedBeans.class), context, new JsonMapper());
@@ -142,6 +143,7 @@ class ReactiveResultTests {
     }
 
     @Test
+    @MemberOnly
     void fluxIsRejectedAtStartup() {
         context(Streaming.class)
                 .run(context -> assertThat(context).getFailure().hasMessageContaining("a Mono, for example of a list"));

@@ -2,7 +2,6 @@ package io.raftify.replication;
 
 import static io.raftify.replication.ReplicationTestSupport.commands;
 import static io.raftify.replication.ReplicationTestSupport.committed;
-import static io.raftify.replication.ReplicationTestSupport.context;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
@@ -49,7 +48,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-class ReplicatedCallsTests {
+class ReplicatedCallsTests extends CallSuite {
 
     private final ApplicationContextRunner runner = context(Stock.class, Orders.class);
 
@@ -57,7 +56,7 @@ class ReplicatedCallsTests {
     void aCommandGoesThroughTheLogAndItsValueComesBack() {
         runner.run(context -> {
             Stock stock = context.getBean(Stock.class);
-            SingleMemberNode node = context.getBean(SingleMemberNode.class);
+            SingleMemberNode node = node(context);
 
             assertThat(stock.put("a", 3)).isEqualTo(3);
             assertThat(stock.put("a", 4)).isEqualTo(7);
@@ -72,19 +71,21 @@ class ReplicatedCallsTests {
     }
 
     @Test
+    @MemberOnly
     void anApplicationMayWriteItsCommandsInItsOwnWay() {
         CommandCodec own = mock(CommandCodec.class, delegatesTo(new CborCommandCodec(new CborFormat())));
         doReturn("own").when(own).id();
         runner.withBean(CommandCodec.class, () -> own).run(context -> {
             assertThat(context.getBean(Stock.class).put("a", 3)).isEqualTo(3);
 
-            assertThat(commands(context.getBean(SingleMemberNode.class)))
+            assertThat(commands(node(context)))
                     .singleElement()
                     .satisfies(command -> assertThat(command.getCodec()).isEqualTo("own"));
         });
     }
 
     @Test
+    @MemberOnly
     void aCommandRunsOnTheApplyThreadAndAQueryOnItsCallers() {
         runner.run(context -> {
             Stock stock = context.getBean(Stock.class);
@@ -188,7 +189,7 @@ class ReplicatedCallsTests {
     void anArgumentThatCannotBeReadBackIsRefusedBeforeItIsInTheLog() {
         runner.run(context -> {
             Stock stock = context.getBean(Stock.class);
-            SingleMemberNode node = context.getBean(SingleMemberNode.class);
+            SingleMemberNode node = node(context);
             Fickle fickle = new Fickle(1);
             fickle.spoil();
 
@@ -206,7 +207,7 @@ class ReplicatedCallsTests {
     void commandsAndQueriesCalledByACommandRunInlineAsPartOfIt() {
         runner.run(context -> {
             Orders orders = context.getBean(Orders.class);
-            SingleMemberNode node = context.getBean(SingleMemberNode.class);
+            SingleMemberNode node = node(context);
 
             orders.order("a", 2);
 
@@ -224,7 +225,7 @@ class ReplicatedCallsTests {
             assertThatIllegalStateException()
                     .isThrownBy(orders::sneakyQuery)
                     .withMessageContaining("was called inside a query");
-            assertThat(commands(context.getBean(SingleMemberNode.class))).isEmpty();
+            assertThat(commands(node(context))).isEmpty();
         });
     }
 
@@ -250,7 +251,7 @@ class ReplicatedCallsTests {
                     assertThat(counter).isNotInstanceOf(JdkCounter.class);
                     assertThat(counter.increment(2)).isEqualTo(2);
                     assertThat(counter.value()).isEqualTo(2);
-                    assertThat(commands(context.getBean(SingleMemberNode.class)))
+                    assertThat(commands(node(context)))
                             .hasSize(1);
                 });
     }
@@ -262,7 +263,7 @@ class ReplicatedCallsTests {
 
             assertThat(counter).isInstanceOf(JdkCounter.class);
             assertThat(counter.increment(2)).isEqualTo(2);
-            assertThat(commands(context.getBean(SingleMemberNode.class))).hasSize(1);
+            assertThat(commands(node(context))).hasSize(1);
         });
     }
 
@@ -274,14 +275,15 @@ class ReplicatedCallsTests {
             ledger.append(new Entry("a", 1));
 
             assertThat(ledger.last()).isEqualTo(new Entry("a", 1));
-            assertThat(commands(context.getBean(SingleMemberNode.class))).hasSize(1);
+            assertThat(commands(node(context))).hasSize(1);
         });
     }
 
     @Test
+    @MemberOnly
     void aRejectionReachesTheCallerAsItIsWithTheCallersOwnStack() {
         runner.run(context -> {
-            context.getBean(SingleMemberNode.class)
+            node(context)
                     .answerWith(CompletableFuture.failedFuture(new OverloadedException("too much")));
 
             assertThatExceptionOfType(OverloadedException.class)
@@ -292,10 +294,11 @@ class ReplicatedCallsTests {
     }
 
     @Test
+    @MemberOnly
     void anInterruptedCallerWaitsNoLongerAndStaysInterruptedAndTheMemberSaysWhatMayBecomeOfTheCommand() {
         runner.run(context -> {
             Stock stock = context.getBean(Stock.class);
-            context.getBean(SingleMemberNode.class).answerWith(new CompletableFuture<>() {
+            node(context).answerWith(new CompletableFuture<>() {
                 @Override
                 public boolean cancel(boolean mayInterruptIfRunning) {
                     completeExceptionally(new OutcomeUnknownException("", "0-1-7", () -> null));
@@ -329,13 +332,14 @@ class ReplicatedCallsTests {
     }
 
     @Test
+    @MemberOnly
     void aMemberThatNeverAnswersDoesNotHoldItsCallerForEver() {
         ReplicationSettings impatient = new ReplicationSettings("n1", Duration.ofSeconds(1), Duration.ofMillis(50));
         runner.withAllowBeanDefinitionOverriding(true)
                 .withBean("settings", ReplicationSettings.class, () -> impatient)
                 .run(context -> {
                     context.getBean(Stock.class).put("a", 1);
-                    context.getBean(SingleMemberNode.class).answerWith(new CompletableFuture<>());
+                    node(context).answerWith(new CompletableFuture<>());
 
                     assertThatExceptionOfType(OutcomeUnknownException.class)
                             .isThrownBy(() -> context.getBean(Stock.class).put("a", 1))
@@ -345,6 +349,7 @@ class ReplicatedCallsTests {
     }
 
     @Test
+    @MemberOnly
     void withoutAMemberCallsAreRefusedAndNothingRunsLocally() {
         new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(AopAutoConfiguration.class))
@@ -376,6 +381,7 @@ class ReplicatedCallsTests {
     }
 
     @Test
+    @MemberOnly
     void anUnknownCommandStopsTheMemberAndNamesTheCommand() {
         runner.run(context -> {
             ReplicatedStateMachine machine = context.getBean(ReplicatedStateMachine.class);
@@ -395,6 +401,7 @@ class ReplicatedCallsTests {
     }
 
     @Test
+    @MemberOnly
     void anEntryThatIsNoCommandStopsTheMember() {
         runner.run(context -> {
             ReplicatedStateMachine machine = context.getBean(ReplicatedStateMachine.class);
@@ -405,6 +412,7 @@ class ReplicatedCallsTests {
     }
 
     @Test
+    @MemberOnly
     void anErrorInACommandStopsTheMemberAndItsStateIsReadNoMore() {
         runner.run(context -> {
             Stock stock = context.getBean(Stock.class);
@@ -412,13 +420,14 @@ class ReplicatedCallsTests {
 
             assertThatExceptionOfType(ProposalRejectedException.class).isThrownBy(() -> stock.fail("error"));
 
-            assertThat(context.getBean(SingleMemberNode.class).status().failure())
+            assertThat(node(context).status().failure())
                     .isNotNull();
             assertThatExceptionOfType(ReadUnavailableException.class).isThrownBy(stock::queryThread);
         });
     }
 
     @Test
+    @MemberOnly
     void listenersLearnTheFateOfEveryCommand() {
         ReplicationSettings impatient = new ReplicationSettings("n1", Duration.ofSeconds(1), Duration.ofSeconds(1));
         runner.withUserConfiguration(Listening.class)
@@ -430,7 +439,7 @@ class ReplicatedCallsTests {
 
                     stock.put("a", 1);
                     assertThatExceptionOfType(OutOfStockException.class).isThrownBy(() -> stock.take("b", 1));
-                    SingleMemberNode node = context.getBean(SingleMemberNode.class);
+                    SingleMemberNode node = node(context);
                     node.answerWith(CompletableFuture.failedFuture(new OverloadedException("too much")));
                     assertThatExceptionOfType(OverloadedException.class).isThrownBy(() -> stock.put("a", 1));
                     node.answerWith(CompletableFuture.failedFuture(new OutcomeUnknownException("who knows")));
@@ -448,6 +457,7 @@ class ReplicatedCallsTests {
     }
 
     @Test
+    @MemberOnly
     void aQueryNeverSeesHalfACommandThatSpansTwoBeans() {
         runner.run(context -> {
             Orders orders = context.getBean(Orders.class);

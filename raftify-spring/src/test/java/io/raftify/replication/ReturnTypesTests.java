@@ -1,7 +1,6 @@
 package io.raftify.replication;
 
 import static io.raftify.replication.ReplicationTestSupport.commands;
-import static io.raftify.replication.ReplicationTestSupport.context;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
@@ -33,7 +32,7 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** Commands and queries whose callers get a promise in hand instead of waiting. */
-class ReturnTypesTests {
+class ReturnTypesTests extends CallSuite {
 
     private static final Duration SOON = Duration.ofSeconds(30);
 
@@ -58,7 +57,7 @@ class ReturnTypesTests {
             assertThat(held).succeedsWithin(SOON).isEqualTo(3);
             assertThat(behind).succeedsWithin(SOON).isEqualTo(7);
             assertThat(account.balance()).isEqualTo(7);
-            assertThat(commands(context.getBean(SingleMemberNode.class))).hasSize(2);
+            assertThat(commands(node(context))).hasSize(2);
         });
     }
 
@@ -124,16 +123,17 @@ class ReturnTypesTests {
 
             assertThat(seenBy(account.note(new Note() {}))).isInstanceOf(ProposalRejectedException.class);
             assertThat(account.note(new Note())).succeedsWithin(SOON);
-            assertThat(commands(context.getBean(SingleMemberNode.class))).hasSize(1);
+            assertThat(commands(node(context))).hasSize(1);
         });
     }
 
     @Test
+    @MemberOnly
     void aRejectionAndAnUnknownOutcomeComeBackInThePromise() {
         runner.run(context -> {
             Account account = context.getBean(Account.class);
             account.deposit(1).get(30, TimeUnit.SECONDS);
-            SingleMemberNode node = context.getBean(SingleMemberNode.class);
+            SingleMemberNode node = node(context);
 
             node.answerWith(CompletableFuture.failedFuture(new OverloadedException("too much")));
             assertThat(seenBy(account.deposit(1))).isInstanceOf(OverloadedException.class);
@@ -184,7 +184,7 @@ class ReturnTypesTests {
             assertThat(bank.depositTwice(3)).succeedsWithin(SOON).isEqualTo(6);
 
             assertThat(context.getBean(Account.class).balance()).isEqualTo(6);
-            assertThat(commands(context.getBean(SingleMemberNode.class))).hasSize(1);
+            assertThat(commands(node(context))).hasSize(1);
         });
     }
 
@@ -203,10 +203,11 @@ class ReturnTypesTests {
     }
 
     @Test
+    @MemberOnly
     void aQueryThatCannotBeAnsweredFailsItsPromise() {
         runner.run(context -> {
             Account account = context.getBean(Account.class);
-            context.getBean(SingleMemberNode.class)
+            node(context)
                     .failReads(CompletableFuture.failedFuture(new ReadUnavailableException("no quorum")));
 
             assertThat(seenBy(account.balanceFuture()))

@@ -2,6 +2,7 @@ package io.raftify.replication;
 
 import static io.raftify.replication.ReplicationTestSupport.context;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.core.ResolvableType;
 import org.springframework.test.util.AopTestUtils;
@@ -63,6 +65,8 @@ class ValuePositionsTests {
                 @ReplicatedState int unused;
                 @ReplicatedCommand("argument") public void argument(#T value) { out = value; }
                 @ReplicatedCommand("result") public #T result() { return (#T) in; }
+                @ReplicatedQuery public #T echo(#T value) { return value; }
+                @ReplicatedCommand("fail") public void fail() { throw (Thrown) thrown(); }
                 public Exception thrown() { Thrown thrown = new Thrown(); thrown.value = (#T) in; return thrown; }
             }
             public static class Heap#N {
@@ -127,10 +131,7 @@ class ValuePositionsTests {
 
     @TestFactory
     Stream<DynamicTest> everyValueComesBackOrIsRejectedByName(@TempDir Path directory) throws IOException {
-        List<Supported> types = Stream.concat(
-                        SupportedValues.all().stream(),
-                        SupportedValues.scalars().stream().map(ValuePositionsTests::asKeys))
-                .toList();
+        List<Supported> types = types();
         URLClassLoader beans = compile(types, directory);
         return IntStream.range(0, types.size())
                 .mapToObj(i -> dynamicTest(types.get(i).toString(), () -> {
@@ -141,10 +142,29 @@ class ValuePositionsTests {
                                 beans.loadClass("generated.Beans$" + position + i),
                                 (context, bean) -> cells.state(position, context, bean));
                     }
-                    // Surefire cuts a message off at an unpaired surrogate.
-                    cells.wrong.replaceAll(cell -> cell.replaceAll("\\p{Cs}", "?"));
-                    assertThat(cells.wrong).as("%s", types.get(i)).isEmpty();
+                    cells.assertRight();
                 }));
+    }
+
+    @TestFactory
+    @Tag("slow")
+    Stream<DynamicTest> everyValueReachesAClientOrIsRejectedByName(@TempDir Path directory) throws IOException {
+        List<Supported> types = types();
+        URLClassLoader beans = compile(types, directory);
+        return IntStream.range(0, types.size())
+                .mapToObj(i -> dynamicTest(types.get(i).toString(), () -> {
+                    Cells cells = new Cells(types.get(i));
+                    Class<?> bean = beans.loadClass("generated.Beans$Calls" + i);
+                    cells.run(LoopbackMember.client(bean), bean, cells::callsOfAClient);
+                    cells.assertRight();
+                }));
+    }
+
+    private static List<Supported> types() {
+        return Stream.concat(
+                        SupportedValues.all().stream(),
+                        SupportedValues.scalars().stream().map(ValuePositionsTests::asKeys))
+                .toList();
     }
 
     private static Supported asKeys(Supported scalar) {
@@ -200,8 +220,18 @@ class ValuePositionsTests {
             this.type = type;
         }
 
+        void assertRight() {
+            // Surefire cuts a message off at an unpaired surrogate.
+            wrong.replaceAll(cell -> cell.replaceAll("\\p{Cs}", "?"));
+            assertThat(wrong).as("%s", type).isEmpty();
+        }
+
         void run(Class<?> bean, Scenario scenario) {
-            context(bean).withClassLoader(bean.getClassLoader()).run(context -> {
+            run(context(bean), bean, scenario);
+        }
+
+        void run(ApplicationContextRunner runner, Class<?> bean, Scenario scenario) {
+            runner.withClassLoader(bean.getClassLoader()).run(context -> {
                 Throwable failure = context.getStartupFailure();
                 if (failure == null) {
                     scenario.run(context, context.getBean(bean));
@@ -231,9 +261,7 @@ class ValuePositionsTests {
                             || type.type().getGenerics().length > 0);
         }
 
-        void calls(ApplicationContext context, Object bean) {
-            Object target = AopTestUtils.getUltimateTargetObject(bean);
-            JsonCalls json = new JsonCalls(context.getBean(ReplicatedBeans.class), context, APPLICATION);
+        private void argumentAndResult(Object bean, Object target) {
             check("argument", value -> {
                 ReflectionTestUtils.invokeMethod(bean, "argument", value);
                 return one(ReflectionTestUtils.getField(target, "out"));
@@ -242,6 +270,27 @@ class ValuePositionsTests {
                 ReflectionTestUtils.setField(target, "in", value);
                 return one(ReflectionTestUtils.invokeMethod(bean, "result"));
             });
+        }
+
+        void callsOfAClient(ApplicationContext client, Object bean) {
+            Object target = AopTestUtils.getUltimateTargetObject(
+                    CallSuite.member(client).getBean(ClassUtils.getUserClass(bean)));
+            argumentAndResult(bean, target);
+            check("query", value -> one(ReflectionTestUtils.invokeMethod(bean, "echo", value)));
+            check("exception field", value -> {
+                ReflectionTestUtils.setField(target, "in", value);
+                Throwable thrown = catchThrowable(() -> ReflectionTestUtils.invokeMethod(bean, "fail"));
+                if (thrown instanceof RemoteCommandException notRebuilt) {
+                    throw notRebuilt;
+                }
+                return one(ReflectionTestUtils.getField(thrown, "value"));
+            });
+        }
+
+        void calls(ApplicationContext context, Object bean) {
+            Object target = AopTestUtils.getUltimateTargetObject(bean);
+            JsonCalls json = new JsonCalls(context.getBean(ReplicatedBeans.class), context, APPLICATION);
+            argumentAndResult(bean, target);
             check("exception field", value -> {
                 ReflectionTestUtils.setField(target, "in", value);
                 Exception thrown = Objects.requireNonNull(ReflectionTestUtils.invokeMethod(target, "thrown"));

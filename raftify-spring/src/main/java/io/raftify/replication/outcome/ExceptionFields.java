@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
@@ -58,6 +59,29 @@ public final class ExceptionFields {
      */
     private record Own(Map<String, Field> fields, boolean complete, boolean newer) {}
 
+    /** A serializable form of a library's type. {@code write} throws for a value that it cannot represent. */
+    record StandIn<T, S>(Class<T> type, Class<S> written, Function<T, S> write, Function<S, T> read) {
+
+        Object replace(Object value) {
+            return write.apply(type.cast(value));
+        }
+
+        Object restore(Object value) {
+            return read.apply(written.cast(value));
+        }
+    }
+
+    private static @Nullable StandIn<?, ?> standIn(Field field) {
+        return field.getDeclaringClass().getName().equals("org.springframework.web.ErrorResponseException")
+                ? HttpFields.standIn(field.getType())
+                : null;
+    }
+
+    private static ResolvableType writtenType(Field field) {
+        StandIn<?, ?> standIn = standIn(field);
+        return standIn == null ? ResolvableType.forField(field) : ResolvableType.forClass(standIn.written());
+    }
+
     private static Own find(Class<?> type) {
         Map<String, Field> fields = new LinkedHashMap<>();
         boolean complete = true;
@@ -66,7 +90,7 @@ public final class ExceptionFields {
                 if (Modifier.isStatic(field.getModifiers())) {
                     continue;
                 }
-                ResolvableType declared = ResolvableType.forField(field);
+                ResolvableType declared = writtenType(field);
                 boolean usable = !field.isSynthetic() && field.trySetAccessible();
                 if (!Modifier.isTransient(field.getModifiers())) {
                     complete &= usable
@@ -76,10 +100,11 @@ public final class ExceptionFields {
             }
         }
         boolean newer = complete
-                && fields.values().stream()
-                        .map(ResolvableType::forField)
-                        .anyMatch(each -> isNewer(each, new HashSet<>())
-                                || WITHOUT_FINAL_FIELDS.problemWith(each).isPresent());
+                && (fields.values().stream().anyMatch(field -> standIn(field) != null)
+                        || fields.values().stream()
+                                .map(ResolvableType::forField)
+                                .anyMatch(each -> isNewer(each, new HashSet<>())
+                                        || WITHOUT_FINAL_FIELDS.problemWith(each).isPresent()));
         return new Own(complete ? fields : Map.of(), complete, newer);
     }
 
@@ -115,9 +140,12 @@ public final class ExceptionFields {
         int size = 0;
         for (Field field : OF.get(thrown.getClass()).fields().values()) {
             try {
-                ResolvableType type = ResolvableType.forField(field);
-                byte[] value = FORMAT.writer(type).writeValueAsBytes(field.get(thrown));
-                ValueChecks.requireRoundTrip(field.get(thrown), FORMAT.reader(type), value);
+                ResolvableType type = writtenType(field);
+                StandIn<?, ?> standIn = standIn(field);
+                Object held = field.get(thrown);
+                Object given = standIn == null || held == null ? held : standIn.replace(held);
+                byte[] value = FORMAT.writer(type).writeValueAsBytes(given);
+                ValueChecks.requireRoundTrip(given, FORMAT.reader(type), value);
                 size += value.length;
                 written.put(field.getName(), ByteString.copyFrom(value));
             } catch (IllegalAccessException | RuntimeException | StackOverflowError unwritable) {
@@ -214,7 +242,9 @@ public final class ExceptionFields {
         byte[] value = written.toByteArray();
         try {
             CborFormat.check(value);
-            field.set(into, CONVERSIONS.to(ResolvableType.forField(field)).read(value));
+            StandIn<?, ?> standIn = standIn(field);
+            Object read = CONVERSIONS.to(writtenType(field)).read(value);
+            field.set(into, standIn == null || read == null ? read : standIn.restore(read));
             return true;
         } catch (IllegalAccessException | RuntimeException ofAnotherBuild) {
             return false;
