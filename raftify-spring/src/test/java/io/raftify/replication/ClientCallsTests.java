@@ -60,7 +60,8 @@ class ClientCallsTests {
             context(Account.class).run(context -> {
                 node(context).answerWith(CompletableFuture.failedFuture(new ProposalTooLargeException("too large")));
 
-                assertThatThrownBy(() -> context.getBean(Account.class).deposit(1).block(DEADLINE))
+                assertThatThrownBy(
+                                () -> context.getBean(Account.class).deposit(1).block(DEADLINE))
                         .isInstanceOf(ProposalTooLargeException.class);
             });
         }

@@ -9,7 +9,6 @@ import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.node.OverloadedException;
-import io.raftify.testnode.SingleMemberNode;
 import io.reactivex.rxjava3.core.Completable;
 import io.reactivex.rxjava3.core.Single;
 import java.io.IOException;
@@ -74,8 +73,7 @@ class ReactiveResultTests extends CallSuite {
     @MemberOnly
     void rejectionIsAnErrorSignal() {
         runner.run(context -> {
-            node(context)
-                    .answerWith(CompletableFuture.failedFuture(new OverloadedException("busy")));
+            node(context).answerWith(CompletableFuture.failedFuture(new OverloadedException("busy")));
             Mono<Integer> deposit = context.getBean(Account.class).deposit(1);
 
             assertThatThrownBy(() -> deposit.block(DEADLINE)).isInstanceOf(OverloadedException.class);

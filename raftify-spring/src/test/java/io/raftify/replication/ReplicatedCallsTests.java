@@ -251,8 +251,7 @@ class ReplicatedCallsTests extends CallSuite {
                     assertThat(counter).isNotInstanceOf(JdkCounter.class);
                     assertThat(counter.increment(2)).isEqualTo(2);
                     assertThat(counter.value()).isEqualTo(2);
-                    assertThat(commands(node(context)))
-                            .hasSize(1);
+                    assertThat(commands(node(context))).hasSize(1);
                 });
     }
 
@@ -283,8 +282,7 @@ class ReplicatedCallsTests extends CallSuite {
     @MemberOnly
     void aRejectionReachesTheCallerAsItIsWithTheCallersOwnStack() {
         runner.run(context -> {
-            node(context)
-                    .answerWith(CompletableFuture.failedFuture(new OverloadedException("too much")));
+            node(context).answerWith(CompletableFuture.failedFuture(new OverloadedException("too much")));
 
             assertThatExceptionOfType(OverloadedException.class)
                     .isThrownBy(() -> context.getBean(Stock.class).put("a", 1))
@@ -420,8 +418,7 @@ class ReplicatedCallsTests extends CallSuite {
 
             assertThatExceptionOfType(ProposalRejectedException.class).isThrownBy(() -> stock.fail("error"));
 
-            assertThat(node(context).status().failure())
-                    .isNotNull();
+            assertThat(node(context).status().failure()).isNotNull();
             assertThatExceptionOfType(ReadUnavailableException.class).isThrownBy(stock::queryThread);
         });
     }

@@ -207,8 +207,7 @@ class ReturnTypesTests extends CallSuite {
     void aQueryThatCannotBeAnsweredFailsItsPromise() {
         runner.run(context -> {
             Account account = context.getBean(Account.class);
-            node(context)
-                    .failReads(CompletableFuture.failedFuture(new ReadUnavailableException("no quorum")));
+            node(context).failReads(CompletableFuture.failedFuture(new ReadUnavailableException("no quorum")));
 
             assertThat(seenBy(account.balanceFuture()))
                     .isInstanceOf(ReadUnavailableException.class)

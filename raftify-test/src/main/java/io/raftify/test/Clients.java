@@ -1,11 +1,16 @@
 package io.raftify.test;
 
+import io.raftify.node.ClusterClock;
+import io.raftify.node.ReadUnavailableException;
 import io.raftify.test.network.InProcessNetwork;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /** The clients of one {@link RaftCluster}. */
 final class Clients {
@@ -40,6 +45,29 @@ final class Clients {
     void heal() {
         partitioned.clear();
         started.forEach(client -> client.loseResponses(0, 0));
+    }
+
+    /** A client learns cluster time from the members' next report. */
+    void awaitTimeOf(RaftClusterNode leader, Duration timeout) {
+        List<RaftClusterClient> reached = started.stream()
+                .filter(client -> client.running() && network.reaches(client.id(), leader.id()))
+                .toList();
+        if (!reached.isEmpty()) {
+            Instant goal = leader.bean(ClusterClock.class).instant();
+            InParallel.forEach(
+                    reached,
+                    client -> Patience.await("client " + client + " to see " + goal, timeout, () -> lag(client, goal)));
+        }
+    }
+
+    private static @Nullable String lag(RaftClusterClient client, Instant goal) {
+        try {
+            Instant seen = client.bean(ClusterClock.class).instant();
+            return seen.isBefore(goal) ? seen.toString() : null;
+        } catch (ReadUnavailableException noReportYet) {
+            // Its clock starts with the first report, which is a later one.
+            return null;
+        }
     }
 
     AutoCloseable scope() {

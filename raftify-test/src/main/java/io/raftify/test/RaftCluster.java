@@ -200,9 +200,13 @@ public final class RaftCluster {
         time.skew(own(node).id(), skew);
     }
 
-    /** Lets time pass at once on all nodes; see {@link TestTime#advance}. */
+    /** Lets time pass at once on all nodes, and waits until the clients that reach the leader see it; see {@link TestTime#advance}. */
     public void advance(Duration duration) {
         time.advance(duration);
+        RaftClusterNode leader = newestLeader();
+        if (leader != null) {
+            clients.awaitTimeOf(leader, timeout);
+        }
     }
 
     /** Waits until the leader has run the timers and effects that are due; see {@link TestTime#awaitTimers()}. */

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -120,6 +121,26 @@ class BulkChangeClusterTests {
 
     private static BulkProgress importAll(Bank bank, Iterator<Account> accounts) {
         return BulkImport.send("accounts-2027", accounts, bank::load);
+    }
+
+    @Nested
+    @RaftClusterTest(classes = App.class, timeout = "120s", properties = "raftify.client.timeout=60s")
+    class OnAClient {
+
+        @Test
+        void jobsSurviveLostResponsesAndTheLossOfTheLeader(RaftCluster cluster) {
+            RaftClusterClient client = cluster.client();
+            Bank bank = client.bean(Bank.class);
+            client.loseResponses(0.1, 1);
+
+            assertThat(importAll(bank, accounts(() -> cluster.kill(cluster.leader()))))
+                    .isEqualTo(new BulkProgress("accounts-2027", State.DONE, ACCOUNTS));
+            bank.startRaise("raise-2027", null);
+            await().atMost(TIMEOUT).until(() -> bank.raiseProgress().state() == State.DONE);
+
+            assertThat(bank.balances()).containsExactly(1_100L);
+            assertThat(bank.raiseProgress().entries()).isEqualTo(ACCOUNTS);
+        }
     }
 
     @Test

@@ -7,10 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
+import io.raftify.node.ClusterClock;
 import io.raftify.node.RaftNode;
 import io.raftify.node.StorageType;
 import io.raftify.replication.ImportReplicatedBean;
 import java.time.Duration;
+import java.time.Instant;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -90,6 +92,16 @@ class ClientTests {
         assertThat(ofAMethod.context().getBeanNamesForType(Stock.class)).isEmpty();
         assertThat(ofAMethod.context().getEnvironment().getProperty("shop.name"))
                 .isNull();
+    }
+
+    @Test
+    void advancedTimeHasReachedTheClientsOnReturn(RaftCluster cluster) {
+        ClusterClock clock = shared.bean(ClusterClock.class);
+        Instant before = clock.instant();
+
+        cluster.advance(Duration.ofHours(2));
+
+        assertThat(clock.instant()).isAfter(before.plus(Duration.ofHours(1)));
     }
 
     @Test

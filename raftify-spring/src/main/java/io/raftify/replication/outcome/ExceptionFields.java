@@ -104,7 +104,9 @@ public final class ExceptionFields {
                         || fields.values().stream()
                                 .map(ResolvableType::forField)
                                 .anyMatch(each -> isNewer(each, new HashSet<>())
-                                        || WITHOUT_FINAL_FIELDS.problemWith(each).isPresent()));
+                                        || WITHOUT_FINAL_FIELDS
+                                                .problemWith(each)
+                                                .isPresent()));
         return new Own(complete ? fields : Map.of(), complete, newer);
     }
 

@@ -108,7 +108,12 @@ final class HttpFields {
                 given.forEach((name, value) -> properties.put(name, Scalar.of(value)));
             }
             return new Problem(
-                    body.getStatus(), body.getType(), body.getTitle(), body.getDetail(), body.getInstance(), properties);
+                    body.getStatus(),
+                    body.getType(),
+                    body.getTitle(),
+                    body.getDetail(),
+                    body.getInstance(),
+                    properties);
         }
 
         ProblemDetail restore() {
