@@ -12,6 +12,7 @@ import io.raftify.client.wire.Invocation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -88,7 +89,11 @@ public final class ClusterConnection implements AutoCloseable {
         boolean verbatim = !type.isEmpty() || (code == status.getCode() && code != Code.UNAVAILABLE);
         String message = verbatim && status.getDescription() != null ? status.getDescription() : failed.message();
         if (status.getCause() != null) {
-            message += " (" + status.getCause() + ")";
+            message += " (" + Objects.requireNonNullElse(status.getCause().getMessage(), status.getCause()) + ")";
+        }
+        if (failed.fate() == Fate.NOT_DONE && !rejected) {
+            message = "No member could be reached, so the call was not sent: " + message
+                    + ". Check that the members run, and the client's list of them.";
         }
         return Answer.newBuilder()
                 .setFailure(

@@ -2,6 +2,7 @@ package io.raftify.replication.client;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.raftify.annotation.ReadConsistency;
+import io.raftify.client.RetryKeys;
 import io.raftify.client.wire.Answer;
 import io.raftify.client.wire.Invocation;
 import io.raftify.client.wire.TypedArguments;
@@ -31,7 +32,6 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -39,10 +39,7 @@ import org.jspecify.annotations.Nullable;
 /** Sends a call to the cluster, and returns or throws what the method did there. Thread-safe. */
 final class RemoteCaller {
 
-    /** Members keep a key with this prefix for at least five minutes, and accept a call for two minutes after it was sent. */
-    private static final String SHORT_LIVED_PREFIX = "raftify-retry:";
-
-    private static final Duration SHORT_LIVED_RESEND = Duration.ofMinutes(2);
+    private static final Duration MIN_RESEND_PERIOD = Duration.ofMinutes(2);
 
     private final RemoteCluster cluster;
     private final Codecs codecs;
@@ -134,7 +131,7 @@ final class RemoteCaller {
                 throw ended(Outcome.REJECTED, new UnsupportedArgumentException(unwritable));
             }
             if (method.isCommand()) {
-                call.setKey((resendPeriod().equals(SHORT_LIVED_RESEND) ? SHORT_LIVED_PREFIX : "") + UUID.randomUUID());
+                call.setKey(RetryKeys.next(resendPeriod()));
             } else if (method.query() != null && method.query().consistency() != ReadConsistency.LINEARIZABLE) {
                 call.setMinIndex(Math.max(sessionIndex, cluster.seenIndex()));
             }
@@ -162,7 +159,7 @@ final class RemoteCaller {
         /** For how long after its start the command may be sent again. */
         private Duration resendPeriod() {
             Duration twice = timeout.multipliedBy(2);
-            return twice.compareTo(SHORT_LIVED_RESEND) > 0 ? twice : SHORT_LIVED_RESEND;
+            return twice.compareTo(MIN_RESEND_PERIOD) > 0 ? twice : MIN_RESEND_PERIOD;
         }
 
         CompletableFuture<Answer> send() {

@@ -217,7 +217,7 @@ public final class RemoteEvents {
             live = true;
             if (warned) {
                 warned = false;
-                log.info("The stream of events from the cluster is open again.");
+                log.info("The stream of events from the cluster is open.");
             }
             if (!reason.isEmpty() && !reason.equals(withheld)) {
                 log.error("Listeners receive a Resync in place of each event: {}", reason);
