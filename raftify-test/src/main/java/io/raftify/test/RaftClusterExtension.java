@@ -9,6 +9,9 @@ import java.lang.reflect.Modifier;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
@@ -94,13 +97,15 @@ final class RaftClusterExtension
 
     /** The annotation, and the class that it is for: nested classes share what belongs to the one around them. */
     private static Declared declared(ExtensionContext context) {
-        Class<?> testClass = context.getRequiredTestClass();
-        while (testClass != null) {
+        List<Class<?>> classes = new ArrayList<>(context.getEnclosingTestClasses());
+        classes.add(context.getRequiredTestClass());
+        Collections.reverse(classes);
+        // Not by getEnclosingClass: an inherited nested class runs in a subclass of the class that declares it.
+        for (Class<?> testClass : classes) {
             RaftClusterTest annotation = AnnotatedElementUtils.findMergedAnnotation(testClass, RaftClusterTest.class);
             if (annotation != null) {
                 return new Declared(testClass, annotation);
             }
-            testClass = testClass.getEnclosingClass();
         }
         throw new ExtensionConfigurationException(
                 context.getRequiredTestClass().getName() + " is not annotated with @RaftClusterTest.");
