@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -38,13 +39,19 @@ import org.springframework.core.task.VirtualThreadTaskExecutor;
 @RaftClusterTest(
         nodes = 1,
         classes = {SimpleMeterRegistry.class, TestApplication.class},
-        properties = {"raftify.coordination.lock-registry.enabled=true", "raftify.proposal.timeout=30s"},
+        properties = {
+            TestApplication.SERVE_CLIENTS,
+            "raftify.client.timeout=30s",
+            "raftify.coordination.lock-registry.enabled=true",
+            "raftify.proposal.timeout=30s"
+        },
         storage = "memory")
 @ExtendWith(OutputCaptureExtension.class)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class LeaseLossTests {
 
     private final RaftClusterNode node;
+    private final Caller caller;
     private final RaftLocks locks;
     private final RaftLockRegistry registry;
     private final MeterRegistry meters;
@@ -52,9 +59,15 @@ class LeaseLossTests {
 
     LeaseLossTests(RaftCluster cluster) {
         node = cluster.leader();
-        locks = node.bean(RaftLocks.class);
-        registry = node.bean(RaftLockRegistry.class);
-        meters = node.bean(MeterRegistry.class);
+        caller = caller(cluster);
+        locks = caller.bean(RaftLocks.class);
+        registry = caller.bean(RaftLockRegistry.class);
+        meters = caller.bean(MeterRegistry.class);
+    }
+
+    /** Called by the constructor. */
+    Caller caller(RaftCluster cluster) {
+        return Caller.of(cluster, cluster.leader());
     }
 
     @BeforeAll
@@ -64,7 +77,7 @@ class LeaseLossTests {
 
     @Test
     void locksOfOneRegistryAndKeyAreEqual() {
-        RaftLockRegistry other = new RaftLockRegistry(node.bean(LockClient.class), MINUTE);
+        RaftLockRegistry other = new RaftLockRegistry(caller.bean(LockClient.class), MINUTE);
 
         assertThat(registry.obtain(name))
                 .isEqualTo(registry.obtain(name))
@@ -106,7 +119,8 @@ class LeaseLossTests {
 
     @Test
     void lockLeftOnAPooledThreadEndsAtTheMaximumHoldTime() throws Exception {
-        FencedLock lock = new RaftLockRegistry(node.bean(LockClient.class), MINUTE, Duration.ofMillis(50)).obtain(name);
+        FencedLock lock =
+                new RaftLockRegistry(caller.bean(LockClient.class), MINUTE, Duration.ofMillis(50)).obtain(name);
         ExecutorService pool = Executors.newSingleThreadExecutor();
         try {
             assertThat(pool.submit(() -> lock.tryLock(1, TimeUnit.MINUTES)).get())
@@ -178,6 +192,7 @@ class LeaseLossTests {
     @Test
     @Tag("extended")
     void requestThatIsAppliedAfterItsReleaseIsReleasedAgain() throws Exception {
+        assumeFalse(caller.bean(Origin.class).client(), "A client resolves its request instead: see LockClientTests");
         String owner;
         try (Lease lease = locks.acquire(name, MINUTE, MINUTE).orElseThrow()) {
             assertThat(lease.valid()).isTrue();
@@ -230,7 +245,8 @@ class LeaseLossTests {
     }
 
     private double gauge(String meter) {
-        return meters.get("raftify.locks." + meter).gauge().value();
+        MeterRegistry source = meter.equals("entries") ? node.bean(MeterRegistry.class) : meters;
+        return source.get("raftify.locks." + meter).gauge().value();
     }
 
     private double requests(String outcome) {

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
         properties = {
             "raftify.coordination.lock-registry.enabled=true",
             "raftify.coordination.lock-registry.ttl=1d",
+            TestApplication.SERVE_CLIENTS,
             "raftify.proposal.timeout=10m",
             "raftify.cluster.no-majority-timeout=10m"
         },
@@ -60,7 +61,7 @@ class LockWaitTests {
     @Test
     void shortWaitsEndWithoutAQuorumAndLeaveNoTicket() {
         List<Callable<Object>> calls = new ArrayList<>();
-        for (RaftClusterNode node : cluster.nodes()) {
+        for (Caller node : callers()) {
             RaftLocks locks = node.bean(RaftLocks.class);
             calls.add(() -> lock(node).tryLock());
             calls.add(() -> lock(node).tryLock(100, TimeUnit.MILLISECONDS));
@@ -79,11 +80,11 @@ class LockWaitTests {
 
     @Test
     void waiterThatLosesTheQuorumReturnsAndLeavesNoTicket() throws Exception {
-        RaftClusterNode node = cluster.follower();
-        try (Lease lease = acquire(cluster.leader())) {
+        Caller node = onFollower();
+        try (Lease lease = acquire(onLeader())) {
             Future<Boolean> waiter = threads.submit(() -> lock(node).tryLock(3, TimeUnit.SECONDS));
             awaitTickets(2);
-            cluster.cut(node);
+            node.cut();
 
             assertThat(waiter.get(30, TimeUnit.SECONDS)).isFalse();
 
@@ -95,7 +96,7 @@ class LockWaitTests {
 
     @Test
     void zeroAndTinyWaitsAcquireAFreeLock() throws Exception {
-        for (RaftClusterNode node : cluster.nodes()) {
+        for (Caller node : callers()) {
             for (long nanos : List.of(-1L, 0L, 1L, 1_000_000L)) {
                 assertThat(lock(node).tryLock(nanos, TimeUnit.NANOSECONDS)).isTrue();
                 lock(node).unlock();
@@ -105,8 +106,8 @@ class LockWaitTests {
 
     @Test
     void manyThreadsQueueOnTheirMemberAndLetOthersIn() throws Exception {
-        RaftClusterNode busy = cluster.leader();
-        RaftClusterNode other = cluster.follower();
+        Caller busy = onLeader();
+        Caller other = onFollower();
         Lease first = acquire(other);
         AtomicInteger turns = new AtomicInteger();
         List<Future<Integer>> callers = new ArrayList<>();
@@ -116,11 +117,13 @@ class LockWaitTests {
         awaitTickets(1 + 32);
         assertThat(busy.bean(RaftLocks.class).acquire(name, MINUTE, Duration.ofMillis(50)))
                 .isEmpty();
-        assertThatThrownBy(() -> busy.bean(StateWatch.class)
-                        .until(() -> takeTurn(busy, turns), turn -> true, MINUTE)
-                        .join())
-                .as("a caller that must not wait")
-                .hasCauseInstanceOf(IllegalStateException.class);
+        if (!busy.bean(Origin.class).client()) {
+            assertThatThrownBy(() -> busy.bean(StateWatch.class)
+                            .until(() -> takeTurn(busy, turns), turn -> true, MINUTE)
+                            .join())
+                    .as("a caller that must not wait")
+                    .hasCauseInstanceOf(IllegalStateException.class);
+        }
         Future<Integer> latecomer = threads.submit(() -> takeTurn(other, turns));
         awaitTickets(2 + 32);
 
@@ -134,7 +137,19 @@ class LockWaitTests {
         awaitTickets(0);
     }
 
-    private int takeTurn(RaftClusterNode node, AtomicInteger turns) {
+    List<Caller> callers() {
+        return cluster.nodes().stream().map(node -> Caller.of(cluster, node)).toList();
+    }
+
+    Caller onLeader() {
+        return Caller.of(cluster, cluster.leader());
+    }
+
+    Caller onFollower() {
+        return Caller.of(cluster, cluster.follower());
+    }
+
+    private int takeTurn(Caller node, AtomicInteger turns) {
         Lock lock = lock(node);
         lock.lock();
         try {
@@ -144,11 +159,11 @@ class LockWaitTests {
         }
     }
 
-    private Lock lock(RaftClusterNode node) {
+    private Lock lock(Caller node) {
         return node.bean(RaftLockRegistry.class).obtain(name);
     }
 
-    private Lease acquire(RaftClusterNode node) throws InterruptedException {
+    private Lease acquire(Caller node) throws InterruptedException {
         return node.bean(RaftLocks.class).acquire(name, MINUTE, MINUTE).orElseThrow();
     }
 

@@ -1,0 +1,17 @@
+package io.raftify.coordination;
+
+import io.raftify.test.RaftCluster;
+import org.junit.jupiter.api.Tag;
+
+@Tag("slow")
+class ClientLeaseLossTests extends LeaseLossTests {
+
+    ClientLeaseLossTests(RaftCluster cluster) {
+        super(cluster);
+    }
+
+    @Override
+    Caller caller(RaftCluster cluster) {
+        return Caller.of(cluster.client());
+    }
+}
