@@ -21,6 +21,9 @@ public enum ReadConsistency {
      * clock, which comes after the call (Raft thesis, section 6.4.1). Is the process paused after that, however long, then
      * the query answers late, and with nothing older than what it would have answered in time.
      *
+     * <p>A leader keeps a lease only for ten election timeouts after the last such query. During that time, the failover
+     * after a crash takes a full election timeout.
+     *
      * <p>Unlike {@link #LINEARIZABLE}, it stands on assumptions about clocks:
      * <ul>
      *   <li>All members have the same {@code raftify.election.timeout}.

@@ -95,7 +95,7 @@ final class EngineSettings {
         options.setMaxBodySize(body);
         // Everything that waits goes into one transaction, up to this much.
         options.setMaxAppendBufferSize(1 << 20);
-        // Followers wait between one and two election timeouts (paper, section 9.3).
+        // The randomized timer (paper, section 9.3) is the fallback for Succession.
         options.setMaxElectionDelayMs(electionTimeout);
         options.setElectionHeartbeatFactor(Math.max(
                 2,

@@ -1,5 +1,6 @@
 package io.raftify.engine;
 
+import com.alipay.sofa.jraft.core.Elections;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
@@ -53,6 +54,7 @@ final class InboundCalls implements AutoCloseable {
     private final NodeImpl node;
     private final PeerRules rules;
     private final LeaderPromise promise;
+    private final Succession succession;
     private final AppendHandler appends;
     private final LongSupplier storedTerm;
     private final Map<String, ExecutorService> appendLanes = new ConcurrentHashMap<>();
@@ -70,12 +72,14 @@ final class InboundCalls implements AutoCloseable {
             NodeImpl node,
             PeerRules rules,
             LeaderPromise promise,
+            Succession succession,
             AppendHandler appends,
             LongSupplier storedTerm) {
         this.memberId = memberId;
         this.node = node;
         this.rules = rules;
         this.promise = promise;
+        this.succession = succession;
         this.appends = appends;
         this.storedTerm = storedTerm;
         this.votes = MemberThreads.pool(memberId + "-votes", 2, 256);
@@ -127,7 +131,7 @@ final class InboundCalls implements AutoCloseable {
         }
         PeerAnswer answer = new PeerAnswer(peer, responder, rules, storedTerm);
         try {
-            Message ready = dispatch(kind, request, new RpcRequestClosure(answer));
+            Message ready = dispatch(peer, kind, request, new RpcRequestClosure(answer));
             if (ready != null) {
                 answer.sendResponse(ready);
             }
@@ -143,13 +147,13 @@ final class InboundCalls implements AutoCloseable {
         }
     }
 
-    private @Nullable Message dispatch(MessageKind kind, Message request, RpcRequestClosure done) {
+    private @Nullable Message dispatch(String peer, MessageKind kind, Message request, RpcRequestClosure done) {
         if (request instanceof AppendEntriesRequest append) {
-            promise.heard(append.getTerm());
+            promise.heard(peer, append.getTerm(), LeaseWaiver.isOn(append));
             return appends.handle(node, append, done);
         }
         if (request instanceof RequestVoteRequest vote) {
-            return vote(kind, vote);
+            return vote.getPreVote() ? preVote(peer, vote) : vote(kind, vote);
         }
         if (request instanceof InstallSnapshotRequest install) {
             return node.handleInstallSnapshot(install, done);
@@ -175,15 +179,24 @@ final class InboundCalls implements AutoCloseable {
         return part;
     }
 
+    private Message preVote(String peer, RequestVoteRequest vote) {
+        // The engine's leader would grant it after one follower's silence, although the others still respond.
+        if (promise.refusal() != null || node.isLeader(false) || !succession.admits(peer, vote)) {
+            return notGranted(vote);
+        }
+        Elections.expireLeader(node); // The promise has decided, and may end before the engine's timeout.
+        return node.handlePreVoteRequest(vote);
+    }
+
     private Message vote(MessageKind kind, RequestVoteRequest vote) {
         boolean released = kind == MessageKind.VOTE_AFTER_HAND_OVER;
         if (!released && promise.refusal() != null) {
             return notGranted(vote);
         }
-        Message answer = vote.getPreVote() ? node.handlePreVoteRequest(vote) : node.handleRequestVoteRequest(vote);
+        Message answer = node.handleRequestVoteRequest(vote);
         // Once more: had a leader's append been taken meanwhile, but before the vote, this member would now break the
         // promise that lies in it. The vote stays on this member's disk, and nobody gets to know of it.
-        return !released && !vote.getPreVote() && promise.refusal() != null ? notGranted(vote) : answer;
+        return !released && promise.refusal() != null ? notGranted(vote) : answer;
     }
 
     /** With a term below the candidate's, which tells it nothing new. */

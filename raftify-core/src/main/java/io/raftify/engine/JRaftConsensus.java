@@ -64,6 +64,7 @@ final class JRaftConsensus implements Consensus {
     private final TermAndVote meta;
     private final LeaderLease lease;
     private final LeaderPromise promise;
+    private final SuccessionTimer successionTimer;
     private final EngineStateMachine stateMachine;
     private final MemberServices services;
     private final SnapshotHooks hooks = new SnapshotHooks();
@@ -104,13 +105,18 @@ final class JRaftConsensus implements Consensus {
                 () -> EngineNames.nodeIds(node.getCurrentConf().getPeers()),
                 settings.electionTimeout(),
                 meta::getTerm);
-        this.promise = new LeaderPromise(settings.electionTimeout(), meta::getTerm, parts.rules()::lostDisk);
-        this.services = new MemberServices(parts, meta, lease, promise);
+        this.promise = new LeaderPromise(
+                settings.electionTimeout(), meta::getTerm, parts.rules()::lostDisk, parts.transport()::appearsDown);
+        Succession succession =
+                new Succession(nodeId, settings.electionTimeout(), promise, meta::getTerm, new EngineCandidate(node));
+        this.successionTimer = new SuccessionTimer(nodeId, succession, settings.electionTimeout());
+        this.services = new MemberServices(parts, meta, lease, promise, succession);
         this.stateMachine = new EngineStateMachine(nodeId, parts.replica(), lease, services.log(), hooks);
         services.beforeSnapshots(() -> hooks.install(node, stateMachine::appliedIndex));
         this.senders = DefaultFixedThreadsExecutorGroupFactory.INSTANCE.newExecutorGroup(
                 SENDERS, "raftify-" + nodeId + "-append-answers", 32_768, true);
-        this.inbound = new InboundCalls(nodeId, node, parts.rules(), promise, throttled(appends), meta::getTerm);
+        this.inbound =
+                new InboundCalls(nodeId, node, parts.rules(), promise, succession, throttled(appends), meta::getTerm);
         this.question = ReadIndexRequest.newBuilder()
                 .setGroupId(node.getGroupId())
                 .setServerId(peerId.toString())
@@ -164,6 +170,8 @@ final class JRaftConsensus implements Consensus {
         }
         beganAsLearner = node.getCurrentConf().getLearners().contains(self);
         promise.begin();
+        parts.transport().onPeerDown(successionTimer::wake);
+        successionTimer.wake();
     }
 
     @Override
@@ -399,6 +407,7 @@ final class JRaftConsensus implements Consensus {
 
     @Override
     public boolean stop() {
+        successionTimer.close();
         // An engine that was never asked to start never says that it has stopped.
         boolean stopped = !initialised || isNodeStopped();
         inbound.close();

@@ -22,16 +22,23 @@ import java.util.function.Supplier;
  * <p>Void, whatever the clock says: in another term than the one in which this member leads, as it may have voted for
  * somebody; and in a term in which it told somebody to take over, for good, since that request may arrive at any time and
  * its election asks for no promises.
+ *
+ * <p>While nobody asks for the lease, appends carry a {@link LeaseWaiver}, and their responses never count.
  */
 final class LeaderLease {
+
+    /** Appends count toward the lease for this many election timeouts after it was last asked for. */
+    private static final int IN_USE_TIMEOUTS = 10;
 
     private final String self;
     private final Supplier<Set<String>> members;
     private final long length;
+    private final long inUseFor;
     private final LongSupplier storedTerm;
     private final LongSupplier monotonic;
     private final LongSupplier wall;
 
+    private volatile long inUseUntil;
     private long leadingTerm;
     private long handedOverTerm;
     private long answeredTerm;
@@ -69,6 +76,8 @@ final class LeaderLease {
         this.storedTerm = storedTerm;
         this.monotonic = monotonic;
         this.wall = wall;
+        this.inUseFor = electionTimeout.toNanos() * IN_USE_TIMEOUTS;
+        this.inUseUntil = monotonic.getAsLong();
     }
 
     /** An append about to be sent, until the peer has answered it. */
@@ -77,14 +86,23 @@ final class LeaderLease {
         private final String peer;
         private final long term;
         private final Moment at = now();
+        private final boolean waived = at.monotonicNanos - inUseUntil >= 0;
 
         private Sent(String peer, long term) {
             this.peer = peer;
             this.term = term;
         }
 
+        /** Whether the append may carry a {@link LeaseWaiver}. */
+        boolean waived() {
+            return waived;
+        }
+
         /** The peer has answered in this term: only in the leader's own has it taken the append. */
         void answered(long termOfPeer) {
+            if (waived) {
+                return;
+            }
             if (termOfPeer == term) {
                 taken(peer, term, at);
             }
@@ -134,6 +152,7 @@ final class LeaderLease {
     private synchronized boolean holds(Set<String> others) {
         // First the clock, then whether the term still is the same: a vote in between must be seen.
         Moment now = now();
+        inUseUntil = now.monotonicNanos + inUseFor;
         long term = leadingTerm;
         if (term == 0 || term == handedOverTerm || (term != answeredTerm && !others.isEmpty())) {
             return false;

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Released by the leader itself, when it tells a member to take over: it has given up its lease before. The member so
  * told says so with its requests for votes.
  *
+ * <p>An append with a {@link LeaseWaiver} binds this member only while that leader does not appear to be down. It never shortens the
+ * promise for an append without one (decision 50).
+ *
  * <p>A promise is not on stable storage. So a member that comes back, with its disk or without, keeps the one it may have
  * given just before, for an election timeout from its start.
  */
@@ -24,25 +28,37 @@ final class LeaderPromise {
     private final long length;
     private final LongSupplier storedTerm;
     private final BooleanSupplier lostDisk;
+    private final Predicate<String> down;
     private final LongSupplier monotonic;
     private final long started;
 
     private boolean given;
     private long since;
     private volatile long handedOverTerm = -1;
+    private volatile @Nullable Contact lastContact;
+
+    /** The arrival of an append, by the monotonic clock. */
+    record Contact(String leader, long term, long nanos) {}
 
     /**
      * @param storedTerm the term on stable storage
      * @param lostDisk whether this member has found out that it had another disk before
+     * @param down whether a peer appears to be down; may be wrong
      */
-    LeaderPromise(Duration electionTimeout, LongSupplier storedTerm, BooleanSupplier lostDisk) {
-        this(electionTimeout, storedTerm, lostDisk, System::nanoTime);
+    LeaderPromise(Duration electionTimeout, LongSupplier storedTerm, BooleanSupplier lostDisk, Predicate<String> down) {
+        this(electionTimeout, storedTerm, lostDisk, down, System::nanoTime);
     }
 
-    LeaderPromise(Duration electionTimeout, LongSupplier storedTerm, BooleanSupplier lostDisk, LongSupplier monotonic) {
+    LeaderPromise(
+            Duration electionTimeout,
+            LongSupplier storedTerm,
+            BooleanSupplier lostDisk,
+            Predicate<String> down,
+            LongSupplier monotonic) {
         this.length = electionTimeout.toNanos();
         this.storedTerm = storedTerm;
         this.lostDisk = lostDisk;
+        this.down = down;
         this.monotonic = monotonic;
         this.started = monotonic.getAsLong();
     }
@@ -56,10 +72,19 @@ final class LeaderPromise {
     }
 
     /** An append of a leader has come. To be called before it is answered. */
-    void heard(long term) {
+    void heard(String leader, long term, boolean leaseWaived) {
         if (term >= storedTerm.getAsLong()) {
-            promise(monotonic.getAsLong());
+            long now = monotonic.getAsLong();
+            if (!leaseWaived) {
+                promise(now);
+            }
+            lastContact = new Contact(leader, term, now);
         }
+    }
+
+    /** Null if no leader was heard since this member started. */
+    @Nullable Contact lastContact() {
+        return lastContact;
     }
 
     private synchronized void promise(long from) {
@@ -80,17 +105,24 @@ final class LeaderPromise {
     }
 
     /** Why this member helps nobody into leadership just now; null if it may. */
-    synchronized @Nullable String refusal() {
+    @Nullable String refusal() {
+        long remaining = remainingNanos();
+        return remaining > 0
+                ? "a leader was heard, or may have been before this member started, "
+                        + TimeUnit.NANOSECONDS.toMillis(length - remaining) + " ms ago"
+                : null;
+    }
+
+    /** How long the promise lasts if nothing changes; zero or less if it has ended. */
+    synchronized long remainingNanos() {
         if (!given && lostDisk.getAsBoolean()) {
             promise(started);
         }
-        if (!given) {
-            return null;
-        }
-        long elapsed = monotonic.getAsLong() - since;
-        return elapsed < length
-                ? "a leader was heard, or may have been before this member started, "
-                        + TimeUnit.NANOSECONDS.toMillis(elapsed) + " ms ago"
-                : null;
+        Contact contact = lastContact;
+        long now = monotonic.getAsLong();
+        long forLease = given ? length - (now - since) : 0;
+        return contact == null || down.test(contact.leader())
+                ? forLease
+                : Math.max(forLease, length - (now - contact.nanos()));
     }
 }

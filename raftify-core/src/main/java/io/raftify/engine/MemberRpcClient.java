@@ -104,6 +104,11 @@ final class MemberRpcClient implements RpcClient {
         if (refusal != null) {
             throw failed(refusal);
         }
+        if (request instanceof RequestVoteRequest vote
+                && vote.getPreVote()
+                && !current.succession().asks()) {
+            throw failed("no votes are asked for: another candidate goes first");
+        }
         if (request instanceof RequestVoteRequest vote && !vote.getPreVote()) {
             String promised = current.promise().refusal();
             if (current.promise().askedByLeader(vote)) {
@@ -117,7 +122,10 @@ final class MemberRpcClient implements RpcClient {
             current.lease().handsOver(handOver.getTerm());
         }
         MessageKind sentAs = kind;
-        UnaryOperator<Object> reading = reading(current, endpoint.getIp(), request);
+        LeaderLease.Sent sent = request instanceof AppendEntriesRequest append
+                ? current.lease().sending(endpoint.getIp(), append.getTerm())
+                : null;
+        UnaryOperator<Object> reading = reading(current, sent, request);
         InvokeCallback given = isHeartbeat(request) ? oneAtATime(callback) : callback;
         MemberTransport.Callback onAnswer = (answer, failure) -> complete(sentAs, reading, given, answer, failure);
         Duration timeout = Duration.ofMillis(timeoutMs);
@@ -125,8 +133,11 @@ final class MemberRpcClient implements RpcClient {
             timeout = installs.next(endpoint.getIp(), timeout, current.tables().storedBytes());
             onAnswer = installs.watching(endpoint.getIp(), timeout, onAnswer);
         }
-        current.transport()
-                .call(endpoint.getIp(), sentAs.number(), ((Message) request).toByteString(), timeout, onAnswer);
+        ByteString payload = ((Message) request).toByteString();
+        if (sent != null && sent.waived()) {
+            payload = LeaseWaiver.addTo(payload);
+        }
+        current.transport().call(endpoint.getIp(), sentAs.number(), payload, timeout, onAnswer);
     }
 
     private InvokeCallback oneAtATime(InvokeCallback callback) {
@@ -164,9 +175,9 @@ final class MemberRpcClient implements RpcClient {
     }
 
     /** What becomes of an answer before the engine sees it. To be asked for before the request is sent. */
-    private static UnaryOperator<Object> reading(MemberServices services, String peer, Object request) {
-        if (request instanceof AppendEntriesRequest append) {
-            LeaderLease.Sent sent = services.lease().sending(peer, append.getTerm());
+    private static UnaryOperator<Object> reading(
+            MemberServices services, LeaderLease.@Nullable Sent sent, Object request) {
+        if (sent != null) {
             return answer -> {
                 if (answer instanceof AppendEntriesResponse taken) {
                     sent.answered(taken.getTerm());

@@ -25,15 +25,22 @@ final class MemberServices implements JRaftServiceFactory {
     private final RaftMetaStorage meta;
     private final LeaderLease lease;
     private final LeaderPromise promise;
+    private final Succession succession;
     private @Nullable EngineLog log;
     private Runnable beforeSnapshots = () -> {};
     private volatile @Nullable VerifiedSnapshots snapshots;
 
-    MemberServices(Consensus.Parts parts, RaftMetaStorage meta, LeaderLease lease, LeaderPromise promise) {
+    MemberServices(
+            Consensus.Parts parts,
+            RaftMetaStorage meta,
+            LeaderLease lease,
+            LeaderPromise promise,
+            Succession succession) {
         this.parts = parts;
         this.meta = meta;
         this.lease = lease;
         this.promise = promise;
+        this.succession = succession;
     }
 
     MemberTransport transport() {
@@ -66,6 +73,10 @@ final class MemberServices implements JRaftServiceFactory {
 
     LeaderPromise promise() {
         return promise;
+    }
+
+    Succession succession() {
+        return succession;
     }
 
     @Nullable Path missingSnapshot() {

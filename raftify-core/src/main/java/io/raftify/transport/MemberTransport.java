@@ -78,6 +78,17 @@ public interface MemberTransport extends AutoCloseable {
         return CompletableFuture.completedFuture(false);
     }
 
+    /**
+     * Whether the peer has no stream to this member and the last attempt to connect to it failed, as after its process has ended. Only a
+     * hint: a firewall or proxy can do the same to a running peer. Does not block.
+     */
+    default boolean appearsDown(String peer) {
+        return false;
+    }
+
+    /** Sets the action to run, perhaps repeatedly, when a peer {@link #appearsDown}. It must not block. */
+    default void onPeerDown(Runnable action) {}
+
     /** Where this member looks for the peer, and why it last failed to reach it (null while connected). */
     PeerConnection connection(String peer);
 

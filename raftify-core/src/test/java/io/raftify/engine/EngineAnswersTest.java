@@ -48,7 +48,8 @@ class EngineAnswersTest {
                 new Consensus.Parts(null, null, peers, null, new IdleReplica(), new OpenRules()),
                 null,
                 new LeaderLease("n1", () -> Set.of("n1", "n2", "n3"), Duration.ofMinutes(1), () -> 5),
-                new LeaderPromise(Duration.ofMinutes(1), () -> 5, () -> false)));
+                new LeaderPromise(Duration.ofMinutes(1), () -> 5, () -> false, any -> false),
+                IdleCandidate.succession()));
         client.init(options);
     }
 

@@ -63,7 +63,8 @@ class FuzzedCallsTest {
                 new Consensus.Parts(null, null, peer, null, new IdleReplica(), new OpenRules()),
                 null,
                 new LeaderLease("n1", () -> Set.of("n1", "n2"), Duration.ofSeconds(1), () -> 0),
-                new LeaderPromise(Duration.ofSeconds(1), () -> 0, () -> false)));
+                new LeaderPromise(Duration.ofSeconds(1), () -> 0, () -> false, any -> false),
+                IdleCandidate.succession()));
         MemberRpcClient client = new MemberRpcClient();
         client.init(options);
         List<byte[]> answers = new ArrayList<>();
@@ -127,7 +128,8 @@ class FuzzedCallsTest {
                 "n1",
                 notStarted,
                 new OpenRules(),
-                new LeaderPromise(Duration.ofSeconds(1), () -> 0, () -> false),
+                new LeaderPromise(Duration.ofSeconds(1), () -> 0, () -> false, any -> false),
+                IdleCandidate.succession(),
                 NodeImpl::handleAppendEntriesRequest,
                 () -> Long.MAX_VALUE)) {
             Fuzz.target("calls", calls).oneOf(4).run(bytes -> {

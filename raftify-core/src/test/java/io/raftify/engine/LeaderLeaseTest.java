@@ -18,6 +18,12 @@ class LeaderLeaseTest {
     private Set<String> others = Set.of();
 
     private LeaderLease lease(String... others) {
+        LeaderLease lease = unused(others);
+        assertThat(lease.holds()).isFalse();
+        return lease;
+    }
+
+    private LeaderLease unused(String... others) {
         this.others = Set.of(others);
         return new LeaderLease(
                 "n1",
@@ -45,6 +51,24 @@ class LeaderLeaseTest {
         assertThat(lease.holds()).isFalse();
         lease.sending("n3", TERM).answered(TERM);
         assertThat(lease.holds()).isTrue();
+    }
+
+    @Test
+    void appendsCountOnlyIfTheyWereSentWhileTheLeaseWasInUse() {
+        LeaderLease lease = unused("n2", "n3");
+        lease.leads(TERM);
+        LeaderLease.Sent waived = lease.sending("n2", TERM);
+        assertThat(waived.waived()).isTrue();
+        assertThat(lease.holds()).isFalse();
+        waived.answered(TERM);
+        assertThat(lease.holds()).isFalse();
+
+        lease.sending("n2", TERM).answered(TERM);
+        assertThat(lease.holds()).isTrue();
+        millis += 9_999;
+        assertThat(lease.sending("n2", TERM).waived()).isFalse();
+        millis += 1;
+        assertThat(lease.sending("n2", TERM).waived()).isTrue();
     }
 
     @Test

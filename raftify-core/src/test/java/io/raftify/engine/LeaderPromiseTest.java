@@ -15,16 +15,20 @@ class LeaderPromiseTest {
 
     private LeaderPromise promise() {
         return new LeaderPromise(
-                Duration.ofSeconds(1), () -> storedTerm, () -> lostDisk, () -> TimeUnit.MILLISECONDS.toNanos(millis));
+                Duration.ofSeconds(1),
+                () -> storedTerm,
+                () -> lostDisk,
+                any -> false,
+                () -> TimeUnit.MILLISECONDS.toNanos(millis));
     }
 
     @Test
     void it_lasts_for_an_election_timeout_after_the_leader_was_heard_last() {
         LeaderPromise promise = promise();
         assertThat(promise.refusal()).isNull();
-        promise.heard(5);
+        promise.heard("n2", 5, false);
         millis += 600;
-        promise.heard(6);
+        promise.heard("n2", 6, false);
         millis += 999;
         assertThat(promise.refusal()).contains("999 ms ago");
         millis += 1;
@@ -34,9 +38,9 @@ class LeaderPromiseTest {
     @Test
     void nothing_is_promised_to_a_leader_of_an_earlier_term() {
         LeaderPromise promise = promise();
-        promise.heard(4);
+        promise.heard("n2", 4, false);
         assertThat(promise.refusal()).isNull();
-        promise.heard(5);
+        promise.heard("n2", 5, false);
         assertThat(promise.refusal()).isNotNull();
     }
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 class OutgoingVotesTest {
 
     private final Granting peer = new Granting();
-    private final LeaderPromise promise = new LeaderPromise(Duration.ofMinutes(1), () -> 5, () -> false);
+    private final LeaderPromise promise = new LeaderPromise(Duration.ofMinutes(1), () -> 5, () -> false, any -> false);
     private final MemberRpcClient client = new MemberRpcClient();
 
     @BeforeEach
@@ -35,21 +35,25 @@ class OutgoingVotesTest {
         LeaderLease lease = new LeaderLease("n1", () -> Set.of("n1", "n2"), Duration.ofMinutes(1), () -> 5);
         NodeOptions options = new NodeOptions();
         options.setServiceFactory(new MemberServices(
-                new Consensus.Parts(null, null, peer, null, new IdleReplica(), new OpenRules()), null, lease, promise));
+                new Consensus.Parts(null, null, peer, null, new IdleReplica(), new OpenRules()),
+                null,
+                lease,
+                promise,
+                IdleCandidate.succession()));
         client.init(options);
     }
 
     @Test
     void a_member_whose_leader_is_heard_again_begins_no_election_with_answers_from_before() throws Exception {
         assertThat(ask(6, true).getGranted()).isTrue();
-        peer.beforeAnswering = () -> promise.heard(5);
+        peer.beforeAnswering = () -> promise.heard("n2", 5, false);
         assertThat(ask(6, true).getGranted()).isFalse();
     }
 
     @Test
     void votes_are_asked_for_while_a_leader_is_heard_only_if_that_one_wants_it() throws Exception {
         assertThat(ask(6, false).getGranted()).isTrue();
-        promise.heard(5);
+        promise.heard("n2", 5, false);
         assertThatThrownBy(() -> ask(6, false))
                 .isInstanceOf(RemotingException.class)
                 .hasMessageContaining("a leader was heard");

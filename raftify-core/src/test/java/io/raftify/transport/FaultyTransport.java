@@ -36,6 +36,7 @@ public final class FaultyTransport implements MemberTransport {
     private final Map<Integer, LongAdder> calls = new ConcurrentHashMap<>();
     private final ScheduledThreadPoolExecutor timer;
     private final Map<Integer, Integer> timeoutDivisors = new ConcurrentHashMap<>();
+    private volatile Runnable onPeerDown = () -> {};
     private volatile boolean closed;
 
     /** @param seed of what is dropped; print it */
@@ -55,6 +56,13 @@ public final class FaultyTransport implements MemberTransport {
     public void cut(String peer) {
         cutOutgoing(peer);
         cutIncoming(peer);
+    }
+
+    /** As behind a firewall that resets connections and rejects new ones: the peer appears to be down, and calls fail at once. */
+    public void reject(String peer) {
+        wire(peer).rejected = true;
+        breakStream(peer);
+        onPeerDown.run();
     }
 
     /** Calls to the peer and answers to its calls are lost. */
@@ -121,6 +129,7 @@ public final class FaultyTransport implements MemberTransport {
         wire.duplicateProbability = 0;
         wire.reorderProbability = 0;
         wire.lost = kind -> false;
+        wire.rejected = false;
         wire.outgoingCut = false;
         wire.incomingCut = false;
         wire.delayNanos = 0;
@@ -151,7 +160,9 @@ public final class FaultyTransport implements MemberTransport {
             @Override
             public void receive(String peer, int kind, ByteString payload, Responder responder) {
                 Wire wire = wire(peer);
-                if (!wire.incomingCut) {
+                if (wire.rejected) {
+                    responder.refuse("a firewall rejected the call");
+                } else if (!wire.incomingCut) {
                     handler.receive(peer, kind, payload, new FaultyResponder(wire, responder));
                 }
             }
@@ -188,6 +199,10 @@ public final class FaultyTransport implements MemberTransport {
         Wire wire = wire(peer);
         Flight flight = new Flight(wire, callback);
         wire.flights.add(flight);
+        if (wire.rejected) {
+            flight.failAfter(Duration.ZERO, new CallFailure(CallFailure.Kind.NOT_SENT, peer + " is not connected"));
+            return;
+        }
         flight.timeoutAfter(timeout.dividedBy(timeoutDivisors.getOrDefault(kind, 1)), peer);
         if (wire.lost.test(kind)) {
             return;
@@ -221,6 +236,17 @@ public final class FaultyTransport implements MemberTransport {
     }
 
     @Override
+    public boolean appearsDown(String peer) {
+        return wire(peer).rejected || real.appearsDown(peer);
+    }
+
+    @Override
+    public void onPeerDown(Runnable action) {
+        onPeerDown = action;
+        real.onPeerDown(action);
+    }
+
+    @Override
     public PeerConnection connection(String peer) {
         return real.connection(peer);
     }
@@ -245,6 +271,7 @@ public final class FaultyTransport implements MemberTransport {
     private final class Wire {
 
         private final Set<Flight> flights = ConcurrentHashMap.newKeySet();
+        private volatile boolean rejected;
         private volatile boolean outgoingCut;
         private volatile boolean incomingCut;
         private volatile long delayNanos;
@@ -344,7 +371,10 @@ public final class FaultyTransport implements MemberTransport {
         }
 
         void timeoutAfter(Duration timeout, String peer) {
-            CallFailure failure = new CallFailure(CallFailure.Kind.TIMED_OUT, peer + " did not answer in time");
+            failAfter(timeout, new CallFailure(CallFailure.Kind.TIMED_OUT, peer + " did not answer in time"));
+        }
+
+        void failAfter(Duration timeout, CallFailure failure) {
             try {
                 running = timer.schedule(() -> end(null, failure), timeout.toNanos(), TimeUnit.NANOSECONDS);
             } catch (RejectedExecutionException closing) {

@@ -264,6 +264,10 @@ public final class Calls {
 
         private int attempts;
         private long notBefore = System.nanoTime();
+
+        /** The member to which {@link #notBefore} applies; a new leader gets the entry without a pause. */
+        private @Nullable String failedAt;
+
         private String lastReason = "it was not tried yet";
         private boolean over;
 
@@ -311,6 +315,9 @@ public final class Calls {
                 if (leader == null) {
                     lastReason = "no leader is known";
                     return;
+                }
+                if (!leader.equals(failedAt)) {
+                    notBefore = begun;
                 }
                 // Also while a former leader has it: that one may be cut off, and its answer never come.
                 if (over || leader.equals(sentTo) || System.nanoTime() - notBefore < 0) {
@@ -420,6 +427,7 @@ public final class Calls {
                 sentTo = null;
             }
             lastReason = reason;
+            failedAt = leader;
             // Half of it random, so that callers who failed together do not come back together.
             long pause = Math.min(LONGEST_PAUSE_MILLIS, SHORTEST_PAUSE_MILLIS << Math.min(attempts - 1, 5)) / 2;
             notBefore = System.nanoTime()

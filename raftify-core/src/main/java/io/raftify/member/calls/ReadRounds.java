@@ -1,20 +1,23 @@
 package io.raftify.member.calls;
 
+import io.raftify.member.common.KnownLeader;
 import io.raftify.member.consensus.Consensus;
 import java.time.Duration;
 import java.util.LinkedHashSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Asks for a read index on behalf of all reads that wait for one. Only one question is under way at a time; a read that comes
  * meanwhile shares the next one, since the answer to a question says nothing of what was acknowledged after it was asked.
  * So reads cost at most one round at a time, however many there are; on the leader, those of other members among them.
  *
- * <p>A question that nobody answers within an election timeout has failed, and the next one is asked.
+ * <p>A question that nobody answers within an election timeout, or before the leader changes, has failed, and the next one is asked.
  */
 final class ReadRounds {
 
@@ -36,6 +39,7 @@ final class ReadRounds {
     private final Consumer<Consensus.ReadIndex> question;
     private final Executor asking;
     private final Pending pending;
+    private final KnownLeader leader;
     private final Duration patience;
 
     private Set<Waiter> next = new LinkedHashSet<>();
@@ -45,10 +49,16 @@ final class ReadRounds {
      * @param question asks the leader, or a quorum if this is the leader; may block while the engine stores a term
      * @param asking runs it
      */
-    ReadRounds(Consumer<Consensus.ReadIndex> question, Executor asking, Pending pending, Duration patience) {
+    ReadRounds(
+            Consumer<Consensus.ReadIndex> question,
+            Executor asking,
+            Pending pending,
+            KnownLeader leader,
+            Duration patience) {
         this.question = question;
         this.asking = asking;
         this.pending = pending;
+        this.leader = leader;
         this.patience = patience;
     }
 
@@ -108,6 +118,7 @@ final class ReadRounds {
 
         private final Set<Waiter> waiters;
         private final long askedAt = System.nanoTime();
+        private final @Nullable String asked = leader.get();
         private final AtomicBoolean over = new AtomicBoolean();
 
         Round(Set<Waiter> waiters) {
@@ -138,6 +149,8 @@ final class ReadRounds {
                 goOn();
             } else if (now - askedAt > patience.toNanos()) {
                 failed("no answer within " + patience.toMillis() + " ms");
+            } else if (!Objects.equals(asked, leader.get())) {
+                failed("the leader has changed");
             }
         }
 

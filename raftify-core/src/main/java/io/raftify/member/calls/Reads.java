@@ -72,8 +72,8 @@ public final class Reads {
         this.pending = pending;
         this.gate = new PendingGate(settings.maxPendingProposals(), Long.MAX_VALUE);
         this.electionTimeout = settings.electionTimeout();
-        this.rounds = new ReadRounds(answer -> ask(false, answer), asking, pending, electionTimeout);
-        this.leaseRounds = new ReadRounds(answer -> ask(true, answer), asking, pending, electionTimeout);
+        this.rounds = new ReadRounds(answer -> ask(false, answer), asking, pending, leaderKnown, electionTimeout);
+        this.leaseRounds = new ReadRounds(answer -> ask(true, answer), asking, pending, leaderKnown, electionTimeout);
     }
 
     ReadRounds rounds() {

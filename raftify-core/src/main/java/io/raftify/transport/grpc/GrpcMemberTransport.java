@@ -38,7 +38,8 @@ public final class GrpcMemberTransport implements MemberTransport {
     /** Beside that of the server, so that no stranger can use up the lines about peers. */
     private final RefusalLog refusals = new RefusalLog(System::nanoTime);
 
-    private @Nullable PeerServer server;
+    private volatile @Nullable PeerServer server;
+    private volatile Runnable onPeerDown = () -> {};
     private boolean closed;
 
     /** Does nothing yet but make ready; {@link #start} binds the port and connects. */
@@ -80,7 +81,7 @@ public final class GrpcMemberTransport implements MemberTransport {
         }
         addresses.forEach((peer, address) -> {
             if (!links.containsKey(peer)) {
-                PeerLink link = new PeerLink(self, peer, address, refusals);
+                PeerLink link = new PeerLink(self, peer, address, refusals, () -> reportIfDown(peer));
                 links.put(peer, link);
                 if (server != null) {
                     link.start();
@@ -109,7 +110,7 @@ public final class GrpcMemberTransport implements MemberTransport {
         InetSocketAddress address;
         try {
             address = self.addresses().toListenOn();
-            server = new PeerServer(self, address, links, handler);
+            server = new PeerServer(self, address, links, handler, this::reportIfDown);
         } catch (RuntimeException e) {
             closeAndWait();
             throw e;
@@ -126,10 +127,7 @@ public final class GrpcMemberTransport implements MemberTransport {
 
     @Override
     public void awaitCallers(CompletableFuture<?> enough) {
-        PeerServer listening;
-        synchronized (this) {
-            listening = server;
-        }
+        PeerServer listening = server;
         if (listening != null) {
             listening.awaitCallers(enough);
         }
@@ -166,6 +164,24 @@ public final class GrpcMemberTransport implements MemberTransport {
                 : link.failsToConnect()
                         .thenCompose(
                                 failed -> failed ? link.failsToConnect() : CompletableFuture.completedFuture(false));
+    }
+
+    @Override
+    public boolean appearsDown(String peer) {
+        PeerLink link = links.get(peer);
+        PeerServer listening = server;
+        return link != null && link.isUnreachable() && listening != null && !listening.hasStreamFrom(peer);
+    }
+
+    @Override
+    public void onPeerDown(Runnable action) {
+        onPeerDown = action;
+    }
+
+    private void reportIfDown(String peer) {
+        if (appearsDown(peer)) {
+            onPeerDown.run();
+        }
     }
 
     @Override

@@ -33,10 +33,12 @@ final class PeerLink {
     private final String peer;
     private final PeerAddress address;
     private final RefusalLog refusals;
+    private final Runnable onUnreachable;
     private final EventLoop loop;
 
     private final AtomicLong waitingBytes = new AtomicLong();
     private volatile PeerConnection connection;
+    private volatile boolean unreachable;
 
     private final SoleProcess sole;
     private @Nullable OutgoingStream stream;
@@ -45,14 +47,16 @@ final class PeerLink {
     /** Completes with whether the current or next connection attempt failed. */
     private CompletableFuture<Boolean> attempt = new CompletableFuture<>();
 
+    private long greetedAt;
     private boolean saidWaiting;
     private boolean closed;
 
-    PeerLink(LocalMember member, String peer, PeerAddress address, RefusalLog refusals) {
+    PeerLink(LocalMember member, String peer, PeerAddress address, RefusalLog refusals, Runnable onUnreachable) {
         this.member = member;
         this.peer = peer;
         this.address = address;
         this.refusals = refusals;
+        this.onUnreachable = onUnreachable;
         this.loop = member.threads().nextLoop();
         this.connection = new PeerConnection(address.toString(), false, "not tried yet");
         this.sole = new SoleProcess(peer, address);
@@ -68,6 +72,11 @@ final class PeerLink {
 
     PeerConnection connection() {
         return connection;
+    }
+
+    /** Whether the last attempt to connect found nobody. A broken stream alone is no such attempt. */
+    boolean isUnreachable() {
+        return unreachable;
     }
 
     void call(OutgoingCall call) {
@@ -184,6 +193,8 @@ final class PeerLink {
     void greeted(long incarnation) {
         sole.answers(incarnation);
         saidWaiting = false;
+        unreachable = false;
+        greetedAt = System.nanoTime();
         connection = new PeerConnection(address.toString(), true, null);
         endAttempt(false);
         log.info("{} is connected to {} at {}", member.nodeId(), peer, address);
@@ -201,15 +212,22 @@ final class PeerLink {
             saidWaiting = true;
         }
         sole.gone();
-        failed(why);
+        // The next attempt shows whether the peer is down. A stream that keeps breaking must not cause a busy loop.
+        boolean lasted =
+                TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - greetedAt) > TransportLimits.SHORTEST_PAUSE_MILLIS;
+        failed(why, lasted && !why.refusal());
     }
 
     private void notReached(DialFailure why) {
         sole.doesNotAnswer();
-        failed(why);
+        unreachable = !closed && !why.refusal();
+        failed(why, false);
+        if (unreachable) {
+            onUnreachable.run();
+        }
     }
 
-    private void failed(DialFailure why) {
+    private void failed(DialFailure why, boolean redialAtOnce) {
         if (closed) {
             return;
         }
@@ -225,7 +243,7 @@ final class PeerLink {
         // by chance, so that members do not keep in step
         long delay = ThreadLocalRandom.current()
                 .nextLong(TransportLimits.SHORTEST_PAUSE_MILLIS, TransportLimits.LONGEST_PAUSE_MILLIS);
-        nextDial = loop.schedule(this::dial, delay, TimeUnit.MILLISECONDS);
+        nextDial = loop.schedule(this::dial, redialAtOnce ? 0 : delay, TimeUnit.MILLISECONDS);
         endAttempt(true);
     }
 

@@ -50,6 +50,7 @@ final class PeerServer implements ServerCallHandler<Frame, Frame> {
     private final LocalMember member;
     private final Map<String, PeerLink> links;
     private final InboundHandler handler;
+    private final Consumer<String> onStreamEnded;
     private final RefusalLog refusals = new RefusalLog(System::nanoTime);
     private final PendingConnections pending;
     private final Server server;
@@ -58,10 +59,16 @@ final class PeerServer implements ServerCallHandler<Frame, Frame> {
     private final Map<String, InboundStream> streams = new ConcurrentHashMap<>();
 
     /** Listens when it returns. */
-    PeerServer(LocalMember member, InetSocketAddress address, Map<String, PeerLink> links, InboundHandler handler) {
+    PeerServer(
+            LocalMember member,
+            InetSocketAddress address,
+            Map<String, PeerLink> links,
+            InboundHandler handler,
+            Consumer<String> onStreamEnded) {
         this.member = member;
         this.links = links;
         this.handler = handler;
+        this.onStreamEnded = onStreamEnded;
         this.pending = new PendingConnections(member.nodeId(), member.tls(), refusals, System::nanoTime);
         TransportThreads threads = member.threads();
         if (member.tls() != null) {
@@ -173,7 +180,13 @@ final class PeerServer implements ServerCallHandler<Frame, Frame> {
     }
 
     void ended(String peer, InboundStream stream) {
-        streams.remove(peer, stream);
+        if (streams.remove(peer, stream)) {
+            onStreamEnded.accept(peer);
+        }
+    }
+
+    boolean hasStreamFrom(String peer) {
+        return streams.containsKey(peer);
     }
 
     void refused(Remote remote, String who, Status why) {

@@ -2,6 +2,7 @@ package io.raftify.member.calls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftify.member.common.KnownLeader;
 import io.raftify.member.common.MemberThreads;
 import io.raftify.member.consensus.Consensus;
 import java.time.Duration;
@@ -24,6 +25,7 @@ class ReadRoundsTest {
     private final ExecutorService asking = MemberThreads.lane("test-reads");
     private final ScheduledThreadPoolExecutor clock = MemberThreads.clock("test");
     private final BlockingQueue<Consensus.ReadIndex> questions = new LinkedBlockingQueue<>();
+    private final KnownLeader leader = new KnownLeader();
 
     @AfterEach
     void stopThreads() {
@@ -32,7 +34,7 @@ class ReadRoundsTest {
     }
 
     private ReadRounds rounds(long patienceMillis) {
-        return new ReadRounds(questions::add, asking, new Pending(clock), Duration.ofMillis(patienceMillis));
+        return new ReadRounds(questions::add, asking, new Pending(clock), leader, Duration.ofMillis(patienceMillis));
     }
 
     @Test
@@ -86,6 +88,16 @@ class ReadRoundsTest {
         assertThat(another.end).as("the late answer says nothing of it").isNotDone();
         second.confirmed(8);
         assertThat(another.end.get(10, TimeUnit.SECONDS)).isEqualTo("8");
+    }
+
+    @Test
+    void aQuestionToAFormerLeaderIsGivenUpAtOnce() throws Exception {
+        leader.set("n2");
+        Read read = new Read();
+        rounds(60_000).join(read);
+        next();
+        leader.set("n3");
+        assertThat(read.end.get(10, TimeUnit.SECONDS)).isEqualTo("the leader has changed");
     }
 
     @Test

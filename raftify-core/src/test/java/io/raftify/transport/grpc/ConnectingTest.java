@@ -76,6 +76,21 @@ class ConnectingTest extends MembersTest {
     }
 
     @Test
+    void aPeerAppearsDownOnlyOnceItsOwnStreamHasEndedToo() {
+        Map<String, PeerAddress> wrongPort = Map.of("n1", peers.get("n1"), "n2", peers.get("n3"));
+        GrpcMemberTransport n1 = start(transport(settings("n1", wrongPort).build(), InetAddress::getAllByName), ECHO);
+        GrpcMemberTransport n2 = member("n2", ECHO);
+        awaitConnected(n2, "n1");
+        awaitError(n1, "n2", "Connection refused");
+        assertThat(n1.appearsDown("n2")).isFalse();
+
+        AtomicInteger reports = new AtomicInteger();
+        n1.onPeerDown(reports::incrementAndGet);
+        n2.close();
+        await().atMost(SOON).until(() -> reports.get() > 0 && n1.appearsDown("n2"));
+    }
+
+    @Test
     void aNameIsLookedUpAnewForEveryConnection() throws Exception {
         Map<String, PeerAddress> named = Map.of(
                 "n1",

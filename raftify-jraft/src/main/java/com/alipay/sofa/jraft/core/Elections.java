@@ -8,8 +8,8 @@ import java.lang.invoke.MethodType;
 /** What a member needs of the engine's elections, and the engine keeps to itself. */
 public final class Elections {
 
-    private static final MethodHandle HEARD_LEADER_AT =
-            method("updateLastLeaderTimestamp", MethodType.methodType(void.class, long.class));
+    private static final MethodHandle HEARD_LEADER_LONG_AGO = MethodHandles.insertArguments(
+            method("updateLastLeaderTimestamp", MethodType.methodType(void.class, long.class)), 1, Long.MIN_VALUE / 2);
     private static final MethodHandle TIMED_OUT = method("handleElectionTimeout", MethodType.methodType(void.class));
 
     private Elections() {}
@@ -42,9 +42,25 @@ public final class Elections {
      * heard one then.
      */
     public static void standAtOnce(NodeImpl node) {
+        expireLeader(node);
+        run(TIMED_OUT, node);
+    }
+
+    /** Like {@link #standAtOnce}, for a follower that has lost the leader of this term. Does nothing in another term. */
+    public static void standInTerm(NodeImpl node, long term) {
+        if (node.getCurrentTerm() == term) {
+            standAtOnce(node);
+        }
+    }
+
+    /** Makes the engine treat its leader as timed out until it hears from it again, so that it grants pre-votes. */
+    public static void expireLeader(NodeImpl node) {
+        run(HEARD_LEADER_LONG_AGO, node);
+    }
+
+    private static void run(MethodHandle method, NodeImpl node) {
         try {
-            HEARD_LEADER_AT.invokeExact(node, Long.MIN_VALUE / 2);
-            TIMED_OUT.invokeExact(node);
+            method.invokeExact(node);
         } catch (RuntimeException | Error thrown) {
             throw thrown;
         } catch (Throwable impossible) {

@@ -1,0 +1,36 @@
+package io.raftify.engine;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/** One of three voters, which only records when it is told to stand. */
+final class IdleCandidate implements Succession.Candidate {
+
+    static final long LAST_INDEX = 100;
+
+    final List<Long> stoodIn = new ArrayList<>();
+
+    /** For a member that has never lost a leader. */
+    static Succession succession() {
+        Duration timeout = Duration.ofMinutes(1);
+        LeaderPromise promise = new LeaderPromise(timeout, () -> 0, () -> false, peer -> false);
+        return new Succession("n1", timeout, promise, () -> 0, new IdleCandidate());
+    }
+
+    @Override
+    public Set<String> voters() {
+        return Set.of("n1", "n2", "n3");
+    }
+
+    @Override
+    public long lastIndex() {
+        return LAST_INDEX;
+    }
+
+    @Override
+    public void stand(long term) {
+        stoodIn.add(term);
+    }
+}
