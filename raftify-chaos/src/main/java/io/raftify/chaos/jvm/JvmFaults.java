@@ -25,6 +25,8 @@ public final class JvmFaults {
         List<Fault> all = new ArrayList<>(List.of(
                 leaderCutOff(),
                 Fault.of("member cut off", random -> isolate("member", any(random))),
+                leaderRejected(),
+                Fault.of("link rejected", this::linkRejected),
                 Fault.of("groups", this::groups),
                 Fault.of("bridge", this::bridge),
                 Fault.of("deaf", random -> oneWay(any(random), "hears nobody", FaultDirection.INCOMING)),
@@ -51,6 +53,26 @@ public final class JvmFaults {
 
     Fault leaderCutOff() {
         return Fault.of("leader cut off", random -> isolate("leader", cluster.leaderOrAny()));
+    }
+
+    /** The leader runs on behind a firewall that makes it appear to be down. */
+    Fault leaderRejected() {
+        return Fault.of("leader rejected", random -> {
+            String leader = cluster.leaderOrAny();
+            others(leader).forEach(other -> reject(leader, other));
+            return network("a firewall rejects leader " + leader);
+        });
+    }
+
+    private Fault.Ongoing linkRejected(RandomGenerator random) {
+        List<String> members = shuffled(random);
+        reject(members.get(0), members.get(1));
+        return network("a firewall rejects connections between " + members.subList(0, 2));
+    }
+
+    private void reject(String one, String other) {
+        with(one, member -> member.network().reject(other));
+        with(other, member -> member.network().reject(one));
     }
 
     private enum FaultDirection {

@@ -213,6 +213,19 @@ public final class Namespaces implements Hosts {
         inSwitch("ip", "link", "set", port(member), "up");
     }
 
+    /** The member's firewall answers every segment for it with a reset, so that its peers see what they see after its crash. */
+    void reject(String member) {
+        inHost(
+                member,
+                "nft",
+                "add table ip firewall; add chain ip firewall incoming { type filter hook input priority 0; };"
+                        + " add rule ip firewall incoming iifname eth0 meta l4proto tcp reject with tcp reset");
+    }
+
+    void accept(String member) {
+        inHost(member, "nft", "flush ruleset");
+    }
+
     /** Aborts every connection that this member has to others. */
     void abortConnections(String member) {
         inHost(member, "ss", "-tK", "dst", NETWORK + "0/24");
@@ -227,6 +240,7 @@ public final class Namespaces implements Hosts {
     public void heal() {
         healCuts();
         members().forEach(this::plugIn);
+        members().forEach(this::accept);
     }
 
     @Override

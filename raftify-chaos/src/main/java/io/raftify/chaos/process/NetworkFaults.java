@@ -29,6 +29,7 @@ public final class NetworkFaults {
                 Fault.of("mute leader", random -> mute(cluster.leaderOrAny())),
                 Fault.of("deaf member", random -> deaf(any(random))),
                 Fault.of("mute member", random -> mute(any(random))),
+                Fault.of("leader rejected", random -> rejected(cluster.leaderOrAny())),
                 Fault.of("cable out", random -> unplugged(any(random))),
                 Fault.of("loss", this::loss),
                 Fault.of("narrow line", this::narrow),
@@ -96,6 +97,11 @@ public final class NetworkFaults {
     private Fault.Ongoing mute(String name) {
         hosts.cutOneWay(List.of(name), others(name));
         return cuts(name + " is heard by nobody");
+    }
+
+    private Fault.Ongoing rejected(String name) {
+        hosts.reject(name);
+        return Fault.ongoing("a firewall rejects " + name, () -> hosts.accept(name));
     }
 
     private Fault.Ongoing unplugged(String name) {

@@ -38,7 +38,8 @@ final class Clients {
     Clients(Subject subject, Duration deadline, long round) {
         this.subject = subject;
         this.deadline = deadline;
-        this.workload = new Workload(round);
+        // Only a leader whose lease is not in use is replaced before the election timeout.
+        this.workload = new Workload(round, round % 3 == 2 ? 1_000 : 0);
     }
 
     void start(int count, int callsPerSecond, SplittableRandom random) {

@@ -18,11 +18,18 @@ public final class Workload {
 
     private final String suffix;
     private final AtomicLong ids;
+    private final long firstLeaseId;
 
     /** @param round makes ids and objects its own: a command of an earlier round that comes late touches nothing here */
     public Workload(long round) {
+        this(round, 0);
+    }
+
+    /** @param callsWithoutLeases how many calls come before the first lease read */
+    Workload(long round, int callsWithoutLeases) {
         this.suffix = "@" + round;
         this.ids = new AtomicLong(Math.floorMod(round, 1L << 30) * 1_000_000);
+        this.firstLeaseId = ids.get() + callsWithoutLeases;
     }
 
     private String key(ObjectKind kind, int number) {
@@ -55,7 +62,8 @@ public final class Workload {
         ObjectKind kind = ObjectKind.values()[random.nextInt(ObjectKind.values().length)];
         String key = key(kind, random.nextInt(OBJECTS_OF_A_KIND));
         if (random.nextInt(100) < 45) {
-            return new Numbered(id, random.nextInt(3) == 0 ? Action.leaseRead(kind, key) : Action.read(kind, key));
+            boolean byLease = random.nextInt(3) == 0 && id >= firstLeaseId;
+            return new Numbered(id, byLease ? Action.leaseRead(kind, key) : Action.read(kind, key));
         }
         String value = Long.toString(id);
         return new Numbered(

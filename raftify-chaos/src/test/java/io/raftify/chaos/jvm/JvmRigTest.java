@@ -16,6 +16,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rig (a). The ordinary build plays a few rounds; {@code -Dchaos.rounds} and {@code -Dchaos.seed} say which and how many. */
 @Tag("slow")
@@ -64,6 +66,19 @@ class JvmRigTest {
         try (JvmCluster cluster = new JvmCluster(3, directory, 1, leaders)) {
             Fault everything = new JvmFaults(cluster).duplicates("doubles a third of all calls", kind -> true);
             Round.Outcome outcome = new Round(1, plan(List.of(everything)), LENGTH).play(cluster, leaders);
+            assertThat(outcome.offences()).isEmpty();
+        }
+    }
+
+    /** In round 1 leases are in use from the start, and in round 2 they come into use between faults. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2})
+    void readsStayLinearizableWhileAFirewallRejectsTheLeader(long seed, @TempDir Path directory) {
+        Leaders leaders = new Leaders();
+        try (JvmCluster cluster = new JvmCluster(3, directory, seed, leaders)) {
+            Fault firewall = new JvmFaults(cluster).leaderRejected();
+            Round.Outcome outcome = new Round(seed, plan(List.of(firewall)), LENGTH).play(cluster, leaders);
+            System.out.println("firewall " + outcome);
             assertThat(outcome.offences()).isEmpty();
         }
     }
