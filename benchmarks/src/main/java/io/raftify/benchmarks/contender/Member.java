@@ -19,6 +19,11 @@ public interface Member extends AutoCloseable {
     /** A linearizable read on this member. */
     CompletableFuture<?> read() throws Exception;
 
+    /** A read that the leader may confirm by its lease. */
+    default CompletableFuture<?> leaseRead() {
+        throw new UnsupportedOperationException("it has no lease read");
+    }
+
     /** What this member knows now. */
     CompletableFuture<?> localRead() throws Exception;
 

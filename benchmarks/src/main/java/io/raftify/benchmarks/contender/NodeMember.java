@@ -77,6 +77,11 @@ final class NodeMember implements Member {
     }
 
     @Override
+    public CompletableFuture<?> leaseRead() {
+        return node.leaseReadIndex(TIMEOUT).thenApply(index -> register.count());
+    }
+
+    @Override
     public CompletableFuture<?> localRead() {
         return CompletableFuture.completedFuture(register.count());
     }

@@ -17,10 +17,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -87,6 +89,8 @@ public final class MemberMain {
             return measure(measure);
         } else if (request instanceof Request.WriteOnce write) {
             return writeOnce(write.patience());
+        } else if (request instanceof Request.LongestCall calls) {
+            return longestCall(calls);
         } else if (request instanceof Request.Cpu) {
             return cpuNanos();
         }
@@ -123,6 +127,25 @@ public final class MemberMain {
             }
         }
         return false;
+    }
+
+    private long longestCall(Request.LongestCall request) throws Exception {
+        Member member = members.values().iterator().next();
+        FutureTask<Long> reads =
+                new FutureTask<>(() -> longest(request.leases() ? member::leaseRead : member::read, request.time()));
+        new Thread(reads).start();
+        return Math.max(longest(() -> member.write(new byte[WRITTEN]), request.time()), reads.get());
+    }
+
+    private static long longest(Callable<Future<?>> call, Duration time) throws Exception {
+        long end = System.nanoTime() + time.toNanos();
+        long longest = 0;
+        for (long begin = System.nanoTime(); begin - end < 0; begin = System.nanoTime()) {
+            call.call().get();
+            longest = Math.max(longest, System.nanoTime() - begin);
+            Thread.sleep(1); // Leaves processor time for the members.
+        }
+        return longest;
     }
 
     private Measurement measure(Request.Measure request) throws InterruptedException, ExecutionException {

@@ -20,6 +20,9 @@ public sealed interface Request extends Serializable {
     /** One write on any member of the process; answered with whether it was acknowledged in that time. */
     record WriteOnce(Duration patience) implements Request {}
 
+    /** Writes and reads for this long, one call of each kind at a time; answered with the longest call, in nanoseconds. */
+    record LongestCall(Duration time, boolean leases) implements Request {}
+
     /** Answered with the processor time this process has taken so far, in nanoseconds. */
     record Cpu() implements Request {}
 
