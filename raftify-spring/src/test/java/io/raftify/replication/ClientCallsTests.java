@@ -9,6 +9,7 @@ import io.raftify.replication.CallSuite.OnClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
@@ -49,7 +50,24 @@ class ClientCallsTests {
 
     @Nested
     @OnClient
-    class Futures extends ReturnTypesTests {}
+    class Futures extends ReturnTypesTests {
+
+        /** Unlike the member's case, this one does not rely on the order of two futures. */
+        @Test
+        void theCallerDoesNotWaitForTheCommand() {
+            context(ReturnTypesTests.Account.class).run(context -> {
+                ReturnTypesTests.Account account = context.getBean(ReturnTypesTests.Account.class);
+                ReturnTypesTests.Account.hold = new CountDownLatch(1);
+
+                CompletableFuture<Integer> held = account.depositWhenLetGo(3);
+
+                assertThat(held).isNotDone();
+                ReturnTypesTests.Account.hold.countDown();
+                assertThat(held).succeedsWithin(DEADLINE).isEqualTo(3);
+                assertThat(account.depositStage(4)).succeedsWithin(DEADLINE).isEqualTo(7);
+            });
+        }
+    }
 
     @Nested
     @OnClient
@@ -57,11 +75,12 @@ class ClientCallsTests {
 
         @Test
         void aPermanentRejectionIsAnErrorSignal() {
-            context(Account.class).run(context -> {
+            context(ReactiveResultTests.Account.class).run(context -> {
                 node(context).answerWith(CompletableFuture.failedFuture(new ProposalTooLargeException("too large")));
 
-                assertThatThrownBy(
-                                () -> context.getBean(Account.class).deposit(1).block(DEADLINE))
+                assertThatThrownBy(() -> context.getBean(ReactiveResultTests.Account.class)
+                                .deposit(1)
+                                .block(DEADLINE))
                         .isInstanceOf(ProposalTooLargeException.class);
             });
         }

@@ -44,6 +44,7 @@ class ReturnTypesTests extends CallSuite {
     }
 
     @Test
+    @MemberOnly
     void theCallerOfAFutureDoesNotWaitForTheCommand() {
         runner.run(context -> {
             Account account = context.getBean(Account.class);
