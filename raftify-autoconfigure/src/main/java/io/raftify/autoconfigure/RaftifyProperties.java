@@ -51,7 +51,7 @@ record RaftifyProperties(
             @DefaultValue("1s") Duration noMajorityTimeout) {}
 
     /**
-     * @param timeout Time without a leader, and up to twice as long, after which a follower begins an election.
+     * @param timeout Time without a leader after which a follower begins an election.
      * @param heartbeatInterval How often an idle leader says that it is there. Default is a tenth of the election
      *     timeout.
      */

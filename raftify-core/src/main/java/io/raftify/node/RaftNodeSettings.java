@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param peers the address of every member, this one included, by node id
  * @param join whether a member with an empty data directory asks a cluster to add it, instead of beginning one with all its peers; it needs
  *     to list itself and at least one member. Default false
- * @param electionTimeout a follower that hears nothing from a leader for this long, and up to twice as long, begins an
- *     election. Default 1 s
+ * @param electionTimeout a follower that hears nothing from a leader for this long begins an election, or sooner if the
+ *     leader's process has ended. Default 1 s
  * @param heartbeatInterval how often a leader with nothing to send says that it is there. Default a tenth of the
  *     election timeout
  * @param noMajorityTimeout how long callers wait while this member reaches no majority of the members and knows no leader;
