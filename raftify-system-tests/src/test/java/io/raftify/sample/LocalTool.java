@@ -42,7 +42,7 @@ public final class LocalTool implements AutoCloseable {
                 .start();
     }
 
-    static String findOrSkip(String name) {
+    public static String findOrSkip(String name) {
         return Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
                 .map(directory -> new File(directory, name))
                 .filter(File::canExecute)

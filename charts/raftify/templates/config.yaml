@@ -1,0 +1,19 @@
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ quote .Release.Name }}
+data:
+  {{- range splitList " " (include "raftify.roles" .) }}
+  {{ . }}.yml: |
+    {{- include "raftify.settings" (list $ .) | nindent 4 }}
+  {{- end }}
+  {{- /* These files are in no checksum, so that growing, shrinking and the end of a restore restart no member. */}}
+  {{- range $i := until (int .Values.members.replicas) }}
+  {{ $.Release.Name }}-{{ $i }}.yml: |
+    raftify.node-id: {{ $.Release.Name }}-{{ $i }}
+    raftify.cluster.peers: {{ include "raftify.addresses" (list $ 7400) }}
+    raftify.cluster.join: {{ ge $i (int $.Values.members.founders) }}
+    {{- with $.Values.backup.restore }}
+    raftify.backup.restore: {{ quote . }}
+    {{- end }}
+  {{- end }}
