@@ -23,6 +23,7 @@ class OtherBuildsTests {
 
     private static final int JAVA = Runtime.version().feature();
     private static final String APPLICATION = CountingApplication.class.getName();
+    private static final String AOT = "-Dspring.aot.enabled=true";
 
     private static final Path COMPILERS = Path.of("target", "compilers").toAbsolutePath();
 
@@ -33,6 +34,39 @@ class OtherBuildsTests {
 
     @Test
     void withAContextThatWasPreparedAheadOfTime() throws Exception {
+        String classPath = processAheadOfTime();
+
+        String said = java(classPath, run(AOT, APPLICATION));
+
+        assertThat(said).contains("counted 100 on a ").doesNotContain("Spring AOT fixed");
+    }
+
+    @Test
+    void memberThatWasPreparedAheadOfTimeReportsPropertiesThatItWouldIgnore() throws Exception {
+        String classPath = processAheadOfTime();
+
+        assertThat(failure(classPath, client())).contains("'raftify.client.members' is in use, but was unset");
+        assertThat(failure(classPath, "--raftify.service.coordination=true"))
+                .contains("'raftify.service.coordination' is in use, but was unset", "process-aot");
+        assertThat(java(classPath, run(AOT, APPLICATION, "--raftify.service.enabled=true")))
+                .contains("'raftify.service.enabled' is in use, but was unset", "counted 100 on a ");
+    }
+
+    @Test
+    void clientThatWasPreparedAheadOfTimeStartsOnlyAsAClient() throws Exception {
+        String classPath = processAheadOfTime(client());
+
+        assertThat(failure(classPath)).contains("'raftify.client.members' is unset or off, but was in use");
+        assertThat(java(classPath, run(AOT, "-Dspring.context.exit=onRefresh", APPLICATION, client())))
+                .doesNotContain("Spring AOT fixed");
+    }
+
+    private String client() {
+        return "--raftify.client.members=127.0.0.1:" + port;
+    }
+
+    /** Returns the class path with the generated code. */
+    private String processAheadOfTime(String... properties) throws Exception {
         Path sources = directory.resolve("sources");
         Path classes = Files.createDirectories(directory.resolve("classes"));
         List<String> process = new ArrayList<>(List.of(
@@ -44,12 +78,19 @@ class OtherBuildsTests {
                 "io.raftify",
                 "counting"));
         process.addAll(settings());
+        process.addAll(List.of(properties));
         java(classPath(), process);
         javac(classes, classPath(), sources);
+        return classPath(classes.toString());
+    }
 
-        String said = java(classPath(classes.toString()), run("-Dspring.aot.enabled=true", APPLICATION));
-
-        assertThat(said).contains("counted 100 on a ");
+    /** The output of a start with the generated code, which must fail. */
+    private String failure(String classPath, String... properties) throws Exception {
+        Processes.Exited exited = Processes.run(
+                Processes.java(List.of("-Xmx512m", AOT), classPath, CountingApplication.class, run(properties)),
+                Duration.ofMinutes(3));
+        assertThat(exited.code()).as(exited.output()).isNotZero();
+        return exited.output();
     }
 
     /** An AOT cache where Java has one, else an archive for class data sharing. */
