@@ -1,19 +1,25 @@
 # The jar comes from the build: ./mvnw -pl sample-app -am -DskipTests package
-FROM eclipse-temurin:17-jre AS jar
+FROM eclipse-temurin:25-jre AS jar
 WORKDIR /jar
 COPY target/sample-app.jar application.jar
 RUN java -Djarmode=tools -jar application.jar extract --layers --destination layers
 
-FROM eclipse-temurin:17-jre
+FROM eclipse-temurin:25-jre
 WORKDIR /application
 COPY --from=jar /jar/layers/dependencies/ ./
 COPY --from=jar /jar/layers/spring-boot-loader/ ./
 COPY --from=jar /jar/layers/snapshot-dependencies/ ./
 COPY --from=jar /jar/layers/application/ ./
+# The training run exits before its member starts. See docs/startup.md.
+RUN java -XX:AOTCacheOutput=application.aot -Dspring.context.exit=onRefresh -jar application.jar \
+      --raftify.standalone=true --raftify.data-dir=/tmp/training \
+    && rm -rf /tmp/training
 RUN mkdir /data && chown 10001:10001 /data
 USER 10001:10001
 VOLUME /data
 # The sample answers its own machine only, which nobody else is on in a container.
 ENV SERVER_ADDRESS=0.0.0.0
+# A short warm-up at the cost of peak throughput. For the reverse, set the variable to an empty value.
+ENV JDK_JAVA_OPTIONS=-XX:TieredStopAtLevel=1
 EXPOSE 8080 9090
-ENTRYPOINT ["java", "-jar", "application.jar"]
+ENTRYPOINT ["java", "-XX:AOTCache=application.aot", "-jar", "application.jar"]
