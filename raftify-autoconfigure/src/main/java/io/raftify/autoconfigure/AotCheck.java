@@ -49,7 +49,8 @@ final class AotCheck implements BeanFactoryInitializationAotProcessor {
         }
         String problem = "The property '%s' is %s, but was %s when Spring AOT fixed the beans of this application."
                 .formatted(name, built ? "unset or off" : "in use", built ? "in use" : "unset or off");
-        String action = "Give process-aot the same setting and build again, or start without -Dspring.aot.enabled=true.";
+        String action =
+                "Give process-aot the same setting and build again, or start without -Dspring.aot.enabled=true.";
         if (FATAL.contains(name)) {
             throw new ConfigurationException(problem, action);
         }

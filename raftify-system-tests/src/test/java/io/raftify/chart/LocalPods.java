@@ -173,7 +173,8 @@ final class LocalPods implements AutoCloseable {
         } else if (volume.has("secret")) {
             certificates.fromSecret(volume.at("/secret/secretName").asString(), members(), directory);
         } else if (volume.has("configMap")) {
-            JsonNode files = release.get("ConfigMap", volume.at("/configMap/name").asString());
+            JsonNode files =
+                    release.get("ConfigMap", volume.at("/configMap/name").asString());
             for (Map.Entry<String, JsonNode> file : files.path("data").properties()) {
                 Files.writeString(
                         directory.resolve(file.getKey()),
