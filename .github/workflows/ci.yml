@@ -34,6 +34,9 @@ jobs:
         # As root, since some rigs need network namespaces and disks of their own. Each night plays other seeds.
         run: |
           sudo apt-get update -qq && sudo apt-get install -y -qq iproute2 nftables e2fsprogs gcc python3-grpcio python3-grpc-tools prometheus postgresql
+          "$CONDA/bin/conda" create -qy -p "$RUNNER_TEMP/tools" --override-channels -c conda-forge \
+            kubernetes-helm kubernetes-client kubernetes-server etcd seaweedfs
+          export PATH="$PATH:$RUNNER_TEMP/tools/bin"
           sudo --preserve-env=JAVA_HOME,PATH .ci/run -Pfull -T1 \
             -Dchaos.strict=true -Dchaos.operator.rounds=30 -Dchaos.clusters=2 \
             -Dchaos.simulated.rounds=40000 -Dchaos.seed="$(date +%Y%m%d)00000" -Draftify.test.seed="$(date +%Y%m%d)"
