@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,19 @@ public final class StateGate implements StateAccess {
 
     /** Closed while a replay is being verified. */
     private volatile CountDownLatch verified = new CountDownLatch(0);
+
+    private final LongSupplier clock;
+    private final CommandTurn turn;
+
+    public StateGate() {
+        this(System::nanoTime);
+    }
+
+    /** @param clock measures the turns of commands, not the timeouts of queries */
+    StateGate(LongSupplier clock) {
+        this.clock = clock;
+        this.turn = new CommandTurn(clock);
+    }
 
     public Inside inside() {
         return inside.get();
@@ -76,11 +90,18 @@ public final class StateGate implements StateAccess {
 
     /** Runs a command, or what replaces the state, alone. */
     public <T, E extends Throwable> T alone(Work<T, E> work) throws E {
-        lock.writeLock().lock();
+        long delay = 0;
+        if (!lock.writeLock().tryLock()) {
+            long since = clock.getAsLong();
+            lock.writeLock().lock();
+            delay = clock.getAsLong() - since;
+        }
         inside.set(Inside.COMMAND);
         try {
+            turn.commandStarted(delay);
             return work.run();
         } finally {
+            turn.commandEnded();
             // Not remove(): clearing and recreating the weak entry for each call is far slower.
             inside.set(Inside.NOTHING);
             lock.writeLock().unlock();
@@ -156,8 +177,16 @@ public final class StateGate implements StateAccess {
     private boolean enter(Freshness fresh, Duration timeout) {
         boolean stale = fresh.consistency() == ReadConsistency.LOCAL || fresh.consistency() == ReadConsistency.BOUNDED;
         long deadline = System.nanoTime() + timeout.toNanos();
+        boolean gaveWay = false;
         try {
             while (lock.readLock().tryLock(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+                // Checked under the lock, because the turn may have begun while this query was queued.
+                if (!gaveWay && turn.isActive() && lock.getReadHoldCount() == 1 && !isExclusive()) {
+                    lock.readLock().unlock();
+                    turn.awaitEnd((deadline - System.nanoTime()) / 2);
+                    gaveWay = true;
+                    continue;
+                }
                 if (!stale || verified.getCount() == 0) {
                     return true;
                 }
