@@ -19,6 +19,7 @@
     <!-- a few rounds of each rig in the ordinary build; see docs/fault-injection.md -->
     <chaos.jvm.rounds>2</chaos.jvm.rounds>
     <chaos.loopback.rounds>1</chaos.loopback.rounds>
+    <chaos.clients.rounds>1</chaos.clients.rounds>
     <chaos.network.rounds>1</chaos.network.rounds>
     <chaos.disks.rounds>1</chaos.disks.rounds>
     <chaos.clocks.rounds>1</chaos.clocks.rounds>
@@ -44,6 +45,11 @@
     <dependency>
       <groupId>io.raftify</groupId>
       <artifactId>raftify-spring-boot-starter</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-grpc-server</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>io.microraft</groupId>
@@ -92,6 +98,7 @@
           <systemPropertyVariables>
             <chaos.jvm.rounds>${chaos.jvm.rounds}</chaos.jvm.rounds>
             <chaos.loopback.rounds>${chaos.loopback.rounds}</chaos.loopback.rounds>
+            <chaos.clients.rounds>${chaos.clients.rounds}</chaos.clients.rounds>
             <chaos.network.rounds>${chaos.network.rounds}</chaos.network.rounds>
             <chaos.disks.rounds>${chaos.disks.rounds}</chaos.disks.rounds>
             <chaos.clocks.rounds>${chaos.clocks.rounds}</chaos.clocks.rounds>

@@ -7,7 +7,12 @@ public interface Hosts extends AutoCloseable {
 
     List<String> members();
 
-    /** The process of a member, not started yet. */
+    /** Applications in client mode. */
+    default List<String> clients() {
+        return List.of();
+    }
+
+    /** The process of a member or client, not started yet. */
     MemberProcess process(String member);
 
     /** Ends every fault of network and disk. */

@@ -23,7 +23,15 @@ final class KeyedChanges {
         this.objects = objects;
     }
 
-    CompletableFuture<String> change(long id, Action action) {
+    CompletableFuture<String> call(long id, Action action) {
+        return switch (action.verb()) {
+            case READ -> objects.read(action);
+            case LEASE_READ -> objects.leaseRead(action);
+            default -> change(id, action);
+        };
+    }
+
+    private CompletableFuture<String> change(long id, Action action) {
         if (id % KEYED_ONE_IN != 0) {
             return objects.change(id, action, null, null);
         }

@@ -1,7 +1,5 @@
 package io.raftify.chaos.process;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.raftify.chaos.history.Action;
 import io.raftify.chaos.process.Wire.Answer;
 import io.raftify.chaos.process.Wire.Gauges;
@@ -13,25 +11,14 @@ import io.raftify.node.NodeStatus;
 import io.raftify.node.RaftException;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeListener;
-import java.io.BufferedReader;
 import java.io.File;
-import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
-import java.net.StandardProtocolFamily;
-import java.net.UnixDomainSocketAddress;
-import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
-import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -63,11 +50,9 @@ public final class MemberMain implements SmartLifecycle {
     private final RaftNode node;
     private final SharedObjects objects;
     private final KeyedChanges changes;
-    private final Path socket;
+    private final RigSocket socket;
     private final AtomicReference<@Nullable String> indexOffence = new AtomicReference<>();
     private final Set<Long> led = new ConcurrentSkipListSet<>();
-    // Calls end on the member's threads, which must wait neither for the rig to read nor for a cold JVM's first JSON.
-    private final ExecutorService answers = Executors.newSingleThreadExecutor();
     // What is asked of the member itself must not wait behind what is asked of its node.
     private final ExecutorService looks = Executors.newSingleThreadExecutor();
     private volatile boolean running;
@@ -76,7 +61,7 @@ public final class MemberMain implements SmartLifecycle {
         this.node = node;
         this.objects = objects;
         this.changes = new KeyedChanges(objects);
-        this.socket = socket;
+        this.socket = new RigSocket(socket);
         String name = node.status().nodeId();
         node.addListener(new RaftNodeListener() {
             @Override
@@ -108,28 +93,8 @@ public final class MemberMain implements SmartLifecycle {
 
     @Override
     public void start() {
-        try {
-            Files.deleteIfExists(socket);
-            ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
-            server.bind(UnixDomainSocketAddress.of(socket));
-            new Thread(() -> accept(server), "chaos-socket").start();
-            running = true;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private void accept(ServerSocketChannel server) {
-        try {
-            while (true) {
-                SocketChannel channel = server.accept();
-                Thread connection = new Thread(() -> serve(channel), "chaos-connection");
-                connection.setDaemon(true);
-                connection.start();
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        socket.listen(this::handle);
+        running = true;
     }
 
     /** Only the end of the process ends it. */
@@ -139,17 +104,6 @@ public final class MemberMain implements SmartLifecycle {
     @Override
     public boolean isRunning() {
         return running;
-    }
-
-    private void serve(SocketChannel channel) {
-        try (BufferedReader in = new BufferedReader(new InputStreamReader(Channels.newInputStream(channel), UTF_8))) {
-            String line;
-            while ((line = in.readLine()) != null) {
-                handle(Wire.JSON.readValue(line, Request.class), channel);
-            }
-        } catch (IOException rigHasGone) {
-            System.out.println("The rig has gone: " + rigHasGone);
-        }
     }
 
     /** Compacts the cluster again and again for some seconds, beside snapshot queries. Faults may make either fail. */
@@ -188,18 +142,18 @@ public final class MemberMain implements SmartLifecycle {
     private void handle(Request request, SocketChannel channel) {
         long number = request.number();
         switch (request.kind()) {
-            case CALL -> answer(number, call(request, Objects.requireNonNull(request.action())), channel);
-            case RESET -> answer(number, whetherDone(objects.reset(request.id(), null)), channel);
-            case SNAPSHOT -> answer(number, whetherDone(node.snapshot()), channel);
-            case MAINTAIN -> answer(number, whetherDone(maintain()), channel);
-            case RECOVER -> answer(number, whetherDone(node.recover()), channel);
+            case CALL -> socket.answer(number, call(request, Objects.requireNonNull(request.action())), channel);
+            case RESET -> socket.answer(number, whetherDone(objects.reset(request.id(), null)), channel);
+            case SNAPSHOT -> socket.answer(number, whetherDone(node.snapshot()), channel);
+            case MAINTAIN -> socket.answer(number, whetherDone(maintain()), channel);
+            case RECOVER -> socket.answer(number, whetherDone(node.recover()), channel);
             case CHANGE ->
-                answer(
+                socket.answer(
                         number,
                         whetherDone(node.change(
                                 Objects.requireNonNull(request.change()), Duration.ofMillis(request.deadlineMillis()))),
                         channel);
-            default -> looks.execute(() -> send(channel, look(request)));
+            default -> looks.execute(() -> RigSocket.send(channel, look(request)));
         }
     }
 
@@ -210,34 +164,7 @@ public final class MemberMain implements SmartLifecycle {
 
     private CompletableFuture<Reply> call(Request request, Action action) {
         Duration deadline = Duration.ofMillis(request.deadlineMillis());
-        return WatchedCall.begin(node.status().nodeId(), action, deadline, () -> switch (action.verb()) {
-            case READ -> objects.read(action);
-            case LEASE_READ -> objects.leaseRead(action);
-            default -> changes.change(request.id(), action);
-        });
-    }
-
-    private void answer(long number, CompletableFuture<Reply> call, SocketChannel channel) {
-        var unused = call.handle((reply, offence) -> {
-            answers.execute(() -> send(channel, outcome(number, reply, offence)));
-            return null;
-        });
-    }
-
-    private static Answer outcome(long number, @Nullable Reply reply, @Nullable Throwable offence) {
-        return reply == null
-                ? new Answer(
-                        number,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        String.valueOf(offence instanceof CompletionException ? offence.getCause() : offence))
-                : new Answer(number, reply.fate(), reply.result(), reply.reason(), null, null, null, null, null, null);
+        return WatchedCall.begin(node.status().nodeId(), action, deadline, () -> changes.call(request.id(), action));
     }
 
     private Answer look(Request request) {
@@ -275,18 +202,5 @@ public final class MemberMain implements SmartLifecycle {
                 ManagementFactory.getThreadMXBean().getThreadCount(),
                 files == null ? -1 : files.length,
                 ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
-    }
-
-    private static void send(SocketChannel channel, Answer answer) {
-        ByteBuffer bytes = ByteBuffer.wrap((Wire.JSON.writeValueAsString(answer) + "\n").getBytes(UTF_8));
-        try {
-            synchronized (channel) {
-                while (bytes.hasRemaining()) {
-                    channel.write(bytes);
-                }
-            }
-        } catch (IOException rigHasGone) {
-            System.out.println("The rig has gone: " + rigHasGone);
-        }
     }
 }

@@ -24,7 +24,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One member: a process that can be killed, paused and started again on the same data. */
+/** One member or client: a process that can be killed, paused and started again on the same data. */
 final class MemberProcess {
 
     private static final Duration PATIENCE_FOR_SIGNALS = Duration.ofSeconds(30);
@@ -57,10 +57,14 @@ final class MemberProcess {
 
     /** The JVM of this rig, its class path, and a member's settings. */
     static List<String> java(List<String> jvmOptions, List<String> arguments) {
+        return java(jvmOptions, MemberMain.class, arguments);
+    }
+
+    static List<String> java(List<String> jvmOptions, Class<?> main, List<String> arguments) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(jvmOptions);
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), MemberMain.class.getName()));
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
         command.addAll(arguments);
         return command;
     }

@@ -2,6 +2,7 @@ package io.raftify.chaos.process;
 
 import io.raftify.chaos.history.Action;
 import io.raftify.chaos.history.Fate;
+import io.raftify.chaos.history.ObjectKind;
 import io.raftify.chaos.process.Wire.Answer;
 import io.raftify.chaos.process.Wire.Gauges;
 import io.raftify.chaos.process.Wire.Kind;
@@ -29,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongFunction;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Members in processes of their own, as the workload and the judge see them; what runs them is the hosts' matter. */
@@ -44,6 +46,7 @@ public final class ProcessCluster implements OperatorRound.Cluster, AutoCloseabl
 
     private final Hosts hosts;
     private final Map<String, MemberProcess> processes = new TreeMap<>();
+    private final Map<String, MemberProcess> clients = new TreeMap<>();
     private final Leaders leaders;
     private final Duration patience;
     private boolean diskLost;
@@ -63,7 +66,8 @@ public final class ProcessCluster implements OperatorRound.Cluster, AutoCloseabl
         this.patience = patience;
         this.leaders = leaders;
         hosts.members().forEach(name -> processes.put(name, hosts.process(name)));
-        processes.values().forEach(MemberProcess::start);
+        hosts.clients().forEach(name -> clients.put(name, hosts.process(name)));
+        all().forEach(MemberProcess::start);
         // Until then a new member waits for all others, and a fault of one would stop the rest.
         Await.until(
                 "every member has been in a term",
@@ -74,7 +78,28 @@ public final class ProcessCluster implements OperatorRound.Cluster, AutoCloseabl
     }
 
     MemberProcess process(String member) {
-        return Objects.requireNonNull(processes.get(member), member);
+        return Objects.requireNonNull(processes.getOrDefault(member, clients.get(member)), member);
+    }
+
+    private Stream<MemberProcess> all() {
+        return Stream.concat(processes.values().stream(), clients.values().stream());
+    }
+
+    @Override
+    public List<String> callers() {
+        return all().map(MemberProcess::name).toList();
+    }
+
+    /** Waits until each client has read through the cluster. */
+    private void awaitClients() {
+        Action read = Action.read(ObjectKind.REGISTER, "unused");
+        for (MemberProcess client : clients.values()) {
+            Await.until(client.name() + " reaches the cluster", patience, () -> {
+                client.start();
+                Reply reply = call(client.name(), 0, read, Loopback.DEADLINE).join();
+                return reply.fate() == Fate.RETURNED ? null : reply.reason() + "; see " + client.log();
+            });
+        }
     }
 
     @Override
@@ -195,6 +220,7 @@ public final class ProcessCluster implements OperatorRound.Cluster, AutoCloseabl
             }
             return "no member could; see their logs: " + logs();
         });
+        awaitClients();
     }
 
     String logs() {
@@ -282,7 +308,7 @@ public final class ProcessCluster implements OperatorRound.Cluster, AutoCloseabl
     @Override
     public void recover() {
         hosts.heal();
-        processes.values().forEach(MemberProcess::resume);
+        all().forEach(MemberProcess::resume);
         MemberFaults membership = new MemberFaults(this);
         Await.until("all members run and have applied the same", patience, () -> {
             List<String> missing = new ArrayList<>();
@@ -313,6 +339,7 @@ public final class ProcessCluster implements OperatorRound.Cluster, AutoCloseabl
                     ? null
                     : missing + ", applied " + applied + ", leading " + leading + "; logs " + logs();
         });
+        awaitClients();
     }
 
     /** What the operator of a member does whose data turned out to be damaged: he gives it an empty disk. */
@@ -329,9 +356,9 @@ public final class ProcessCluster implements OperatorRound.Cluster, AutoCloseabl
 
     @Override
     public void close() {
-        processes.values().forEach(MemberProcess::resume);
-        processes.values().forEach(MemberProcess::signalKill);
-        processes.values().forEach(MemberProcess::awaitEnd);
+        all().forEach(MemberProcess::resume);
+        all().forEach(MemberProcess::signalKill);
+        all().forEach(MemberProcess::awaitEnd);
         hosts.close();
     }
 }

@@ -1,9 +1,12 @@
 package io.raftify.chaos.process;
 
+import io.raftify.chaos.round.Await;
 import io.raftify.chaos.round.Fault;
 import io.raftify.chaos.round.MemberFaults;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /** What can happen to processes, wherever they run. */
@@ -29,6 +32,30 @@ public final class ProcessFaults {
         all.addAll(pauses());
         all.addAll(new MemberFaults(cluster).all());
         return List.copyOf(all);
+    }
+
+    /** Faults of clients and of the leader take turns with those of {@link #all()}. */
+    Fault withClients(List<String> clients) {
+        Function<RandomGenerator, String> one = random -> clients.get(random.nextInt(clients.size()));
+        return Fault.dealt(List.of(
+                Fault.of("client killed", random -> restarted(one.apply(random))),
+                Fault.of("client paused", random -> paused(List.of(one.apply(random)))),
+                Fault.of("leader killed", random -> restarted(cluster.leaderOrAny())),
+                leaderPaused(),
+                Fault.dealt(all())));
+    }
+
+    /** Lasts until the process is back. Otherwise, kills on a slow machine overlap until no call succeeds. */
+    private Fault.Ongoing restarted(String name) {
+        Fault.Ongoing killed = killed(List.of(name));
+        MemberProcess victim = cluster.process(name);
+        return Fault.ongoing(killed.description(), () -> {
+            killed.end();
+            Await.until(
+                    name + " has started",
+                    Duration.ofMinutes(5),
+                    () -> victim.reachable() || !victim.alive() ? null : "see " + victim.log());
+        });
     }
 
     List<Fault> pauses() {

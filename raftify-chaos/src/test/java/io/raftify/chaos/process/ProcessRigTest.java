@@ -20,6 +20,13 @@ class ProcessRigTest {
     }
 
     @Test
+    void callsThroughClientProcessesAreLinearizable() throws Exception {
+        Hosts hosts = new LoopbackWithClients(Files.createTempDirectory("chaos"));
+        new ProcessRounds(600, Duration.ofMillis(200), Duration.ofSeconds(3), Duration.ofSeconds(45))
+                .play("clients", hosts, cluster -> List.of(new ProcessFaults(cluster).withClients(hosts.clients())));
+    }
+
+    @Test
     void storedMapAndIndexSurviveKillsDuringCompaction() throws Exception {
         ProcessRounds.of(Duration.ofMillis(3000))
                 .play(

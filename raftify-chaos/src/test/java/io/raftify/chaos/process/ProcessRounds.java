@@ -1,5 +1,8 @@
 package io.raftify.chaos.process;
 
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.raftify.chaos.round.Await;
@@ -13,6 +16,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -39,8 +46,30 @@ record ProcessRounds(int callsPerSecond, Duration shortestFault, Duration longes
             beginWithTableFiles(cluster);
             Round.Plan plan = new Round.Plan(
                     faults.apply(cluster), 8, callsPerSecond, Loopback.DEADLINE, shortestFault, longestFault);
-            Rounds.of(rig).play(seed -> new Round(seed, plan, round).play(cluster, leaders));
+            Set<String> kinds = new TreeSet<>();
+            Rounds.of(rig).play(seed -> {
+                Round.Outcome outcome = new Round(seed, plan, round).play(cluster, leaders);
+                if (!hosts.clients().isEmpty()) {
+                    kinds.addAll(callsOfClients(hosts.clients(), outcome));
+                }
+                return outcome;
+            });
+            if (!kinds.isEmpty()) {
+                assertThat(kinds).contains("commands RETURNED", "queries RETURNED");
+            }
         }
+    }
+
+    /** Prints how many calls of each kind and outcome went through clients, and returns those kinds. */
+    private static Set<String> callsOfClients(List<String> clients, Round.Outcome outcome) {
+        Map<String, Long> counts = outcome.history().calls().stream()
+                .filter(call -> clients.contains(call.member()))
+                .collect(groupingBy(
+                        call -> (call.action().verb().isRead() ? "queries " : "commands ") + call.fate(),
+                        TreeMap::new,
+                        counting()));
+        System.out.println("seed " + outcome.seed() + ", through clients: " + counts);
+        return counts.keySet();
     }
 
     /** A short run may take no snapshot, and would then keep its stored map in the heap throughout. */
