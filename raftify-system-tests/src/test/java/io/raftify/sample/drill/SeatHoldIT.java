@@ -1,7 +1,8 @@
 package io.raftify.sample.drill;
 
+import static io.raftify.sample.drill.SeatMap.awaitSeat;
+import static io.raftify.sample.drill.SeatMap.click;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.raftify.sample.Browser;
 import io.raftify.sample.LocalTool;
@@ -59,29 +60,9 @@ class SeatHoldIT {
             buyer.screenshot("seat-expired");
 
             // The buyer's page has learned all this from its event stream.
-            assertThat(buyer.evaluate("performance.getEntriesByType('resource').map(each => each.name)")
-                            .values())
-                    .map(each -> each.asString())
-                    .filteredOn(url -> url.contains("/shows"))
+            assertThat(SeatMap.showRequests(buyer))
                     .isNotEmpty()
                     .allMatch(url -> url.endsWith("/holds/42") || url.endsWith("/events"));
         }
-    }
-
-    private static void click(Browser browser, int seat) throws Exception {
-        browser.evaluate("document.querySelector(arguments[0]).click()", selector(seat));
-    }
-
-    private static void awaitSeat(Browser browser, int seat, String state) {
-        await().atMost(TIMEOUT)
-                .pollInterval(Duration.ofMillis(300))
-                .untilAsserted(() -> assertThat(
-                                browser.evaluate("document.querySelector(arguments[0])?.title ?? ''", selector(seat))
-                                        .asString())
-                        .contains(state));
-    }
-
-    private static String selector(int seat) {
-        return "[data-seat='" + seat + "']";
     }
 }
