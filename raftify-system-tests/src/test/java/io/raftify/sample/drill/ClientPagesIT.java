@@ -36,7 +36,8 @@ class ClientPagesIT {
                 cluster.members().get(i).set("raftify.service.enabled=true");
                 cluster.members().get(i).set("spring.grpc.server.port=" + ports.get(i));
             }
-            String members = ports.stream().limit(3).map(port -> "127.0.0.1:" + port).collect(joining(","));
+            String members =
+                    ports.stream().limit(3).map(port -> "127.0.0.1:" + port).collect(joining(","));
             MemberProcess first = client("c1", ports.get(3), members);
             MemberProcess second = client("c2", ports.get(4), members);
             try {
