@@ -601,11 +601,10 @@
       </dependencyManagement>
     </profile>
     <profile>
-      <!-- Measurements take an hour and bring RocksDB, ZooKeeper and others along: never part of a build. -->
+      <!-- The benchmarks bring Aeron, ZooKeeper and other libraries that the product does not need. -->
       <id>benchmarks</id>
       <modules>
         <module>benchmarks</module>
-        <module>benchmarks/sofajraft</module>
       </modules>
     </profile>
   </profiles>
