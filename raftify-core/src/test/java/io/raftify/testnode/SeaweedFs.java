@@ -73,6 +73,7 @@ public final class SeaweedFs implements AutoCloseable {
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("weed.log").toFile())
                 .start();
+        Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
         try {
             // The filer needs no signature, and a stored file shows that the volume server is ready too.
             String probe = "http://127.0.0.1:" + ports.get(2) + "/buckets/" + BUCKET + "/probe";
