@@ -15,7 +15,7 @@ http:
 members:
   # Run `raftify remove` before you lower this.
   replicas: 3
-  # The first pods create the cluster. The others join it.
+  # The first pods create the cluster, and must be a majority at the installation. The others join it.
   founders: 3
   # Kubernetes does not let these two change after the installation.
   storage: 30Gi

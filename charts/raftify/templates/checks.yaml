@@ -9,6 +9,9 @@
 {{- if gt (int .members.founders) (int .members.replicas) }}
   {{- fail "members.founders exceeds members.replicas. Lower members.founders." }}
 {{- end }}
+{{- if and $.Release.IsInstall (le (mul 2 .members.founders) (int .members.replicas)) }}
+  {{- fail "members.founders is no majority of members.replicas, so a new cluster would elect no leader. Raise members.founders." }}
+{{- end }}
 {{- if gt (int .clients.minReplicas) (int .clients.maxReplicas) }}
   {{- fail "clients.minReplicas exceeds clients.maxReplicas. Raise clients.maxReplicas." }}
 {{- end }}

@@ -93,7 +93,7 @@ class ChartTests {
     void settingsRestartMembersButScalingAndRestoringDoNot() throws Exception {
         String backups = "--set=backup.location=s3://backups/shop,clients.enabled=true";
         Release before = Release.render(backups);
-        Release scaled = Release.render(backups, "--set=members.replicas=5,members.founders=1,backup.restore=a.zip");
+        Release scaled = Release.render(backups, "--is-upgrade", "--set=members.replicas=7,backup.restore=a.zip");
 
         assertThat(scaled.memberTemplate()).isEqualTo(before.memberTemplate());
         assertThat(scaled.clientTemplate()).isNotEqualTo(before.clientTemplate());
@@ -144,6 +144,7 @@ class ChartTests {
             members.replica=5                       | replica
             members.replicas=0                      | replicas
             members.replicas=2                      | members.founders exceeds members.replicas
+            members.replicas=6                      | members.founders is no majority
             members.storage=30GB                    | storage
             tls=false                               | cert-manager
             clients.minReplicas=11                  | clients.minReplicas exceeds

@@ -118,9 +118,9 @@ class OperationsTests {
 
     @Test
     void newClusterWithAJoiningPodAndAClientRunsFromSecrets() throws Exception {
-        pods.apply(Release.render("--set=tls=secret,clients.enabled=true,members.replicas=2,members.founders=1"));
+        pods.apply(Release.render("--set=tls=secret,clients.enabled=true,members.founders=2"));
 
-        assertVoters(2);
+        assertVoters(3);
         sell(CLIENTS);
     }
 
