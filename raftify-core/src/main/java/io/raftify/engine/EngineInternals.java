@@ -5,12 +5,17 @@ import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.storage.LogManager;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import org.jspecify.annotations.Nullable;
 
 /** Reads what a started engine does not expose. */
 final class EngineInternals {
 
     private static final VarHandle LOG_MANAGER = field("logManager", LogManager.class);
     private static final VarHandle BALLOT_BOX = field("ballotBox", BallotBox.class);
+    private static final VarHandle READ_LOCK = field("readLock", Lock.class);
 
     private EngineInternals() {}
 
@@ -23,6 +28,25 @@ final class EngineInternals {
     static long commitIndex(NodeImpl node) {
         BallotBox ballots = (BallotBox) BALLOT_BOX.get(node);
         return ballots == null ? 0 : ballots.getLastCommittedIndex();
+    }
+
+    /** The voters of the newest configuration; null if reading them would wait for the engine's lock. */
+    static @Nullable Set<String> votersIfUnlocked(NodeImpl node) {
+        Lock lock = (Lock) READ_LOCK.get(node);
+        try {
+            // Unlike tryLock(), this does not overtake a waiting writer.
+            if (!lock.tryLock(0, TimeUnit.NANOSECONDS)) {
+                return null;
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            return null;
+        }
+        try {
+            return EngineNames.nodeIds(node.getCurrentConf().getPeers());
+        } finally {
+            lock.unlock();
+        }
     }
 
     private static VarHandle field(String name, Class<?> type) {

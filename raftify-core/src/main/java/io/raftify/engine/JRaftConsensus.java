@@ -63,6 +63,7 @@ final class JRaftConsensus implements Consensus {
     private final NodeImpl node;
     private final TermAndVote meta;
     private final LeaderLease lease;
+    private final DirectReads directReads;
     private final LeaderPromise promise;
     private final SuccessionTimer successionTimer;
     private final EngineStateMachine stateMachine;
@@ -105,6 +106,7 @@ final class JRaftConsensus implements Consensus {
                 () -> EngineNames.nodeIds(node.getCurrentConf().getPeers()),
                 settings.electionTimeout(),
                 meta::getTerm);
+        this.directReads = new DirectReads(nodeId, node, lease);
         this.promise = new LeaderPromise(
                 settings.electionTimeout(), meta::getTerm, parts.rules()::lostDisk, parts.transport()::appearsDown);
         Succession succession =
@@ -281,6 +283,11 @@ final class JRaftConsensus implements Consensus {
                 }
             }
         });
+    }
+
+    @Override
+    public long leasedIndex() {
+        return directReads.leasedIndex();
     }
 
     @Override

@@ -149,7 +149,8 @@ final class LeaderLease {
         return holds(others);
     }
 
-    private synchronized boolean holds(Set<String> others) {
+    /** As {@link #holds()}, given the other voters. Never waits for the engine. */
+    synchronized boolean holds(Set<String> others) {
         // First the clock, then whether the term still is the same: a vote in between must be seen.
         Moment now = now();
         inUseUntil = now.monotonicNanos + inUseFor;

@@ -114,6 +114,11 @@ public final class Reads {
             responder.refuse("the member asked does not lead");
             return;
         }
+        long leased = byLease ? consensus.leasedIndex() : -1;
+        if (leased >= 0) {
+            responder.answer(ReadAnswer.newBuilder().setIndex(leased).build().toByteString());
+            return;
+        }
         (byLease ? leaseRounds : rounds).join(new ReadRounds.Waiter() {
             private boolean answered;
 
@@ -141,6 +146,10 @@ public final class Reads {
     }
 
     public CompletableFuture<Long> leaseReadIndex(Duration timeout) {
+        long leased = consensus.leasedIndex();
+        if (leased >= 0 && applied.known() >= leased && refusal() == null) {
+            return CompletableFuture.completedFuture(leased);
+        }
         return begin(new RoundRead(leaseRounds, timeout));
     }
 

@@ -123,6 +123,11 @@ public interface Consensus {
      */
     void confirm(boolean byLease, ReadIndex answer);
 
+    /** The commit index if this member holds the leader's lease; -1 if {@link #confirm} must decide. Does not block. */
+    default long leasedIndex() {
+        return -1;
+    }
+
     /**
      * Asks a peer to take over; while that is under way, this member's role is {@link Role#TRANSFERRING}.
      *
