@@ -21,6 +21,7 @@ import io.raftify.member.consensus.PeerRules;
 import io.raftify.transport.MemberTransport;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.LongSupplier;
@@ -98,8 +99,8 @@ final class InboundCalls implements AutoCloseable {
             responder.refuse(refusal);
             return;
         }
-        ExecutorService worker = switch (kind) {
-            case APPEND -> lane(peer);
+        Executor worker = switch (kind) {
+            case APPEND -> TermProbe.is(payload) ? Runnable::run : lane(peer);
             case VOTE, VOTE_AFTER_HAND_OVER, TIMEOUT_NOW -> votes;
             case INSTALL_SNAPSHOT -> installs;
             case GET_FILE -> files;
@@ -148,6 +149,9 @@ final class InboundCalls implements AutoCloseable {
     }
 
     private @Nullable Message dispatch(String peer, MessageKind kind, Message request, RpcRequestClosure done) {
+        if (request instanceof AppendEntriesRequest probe && TermProbe.is(probe)) {
+            return TermProbe.response(probe, storedTerm.getAsLong());
+        }
         if (request instanceof AppendEntriesRequest append) {
             promise.heard(peer, append.getTerm(), LeaseWaiver.isOn(append));
             return appends.handle(node, append, done);

@@ -106,7 +106,7 @@ final class JRaftConsensus implements Consensus {
                 () -> EngineNames.nodeIds(node.getCurrentConf().getPeers()),
                 settings.electionTimeout(),
                 meta::getTerm);
-        this.directReads = new DirectReads(nodeId, node, lease);
+        this.directReads = new DirectReads(parts, node, lease, meta::getTerm);
         this.promise = new LeaderPromise(
                 settings.electionTimeout(), meta::getTerm, parts.rules()::lostDisk, parts.transport()::appearsDown);
         Succession succession =
@@ -283,6 +283,11 @@ final class JRaftConsensus implements Consensus {
                 }
             }
         });
+    }
+
+    @Override
+    public boolean tryConfirm(ReadIndex answer) {
+        return directReads.tryConfirm(answer);
     }
 
     @Override

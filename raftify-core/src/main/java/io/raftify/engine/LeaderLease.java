@@ -129,6 +129,11 @@ final class LeaderLease {
         leadingTerm = term;
     }
 
+    /** The term last passed to {@link #leads}; 0 after {@link #leadsNoMore}. */
+    synchronized long leadingTerm() {
+        return leadingTerm;
+    }
+
     synchronized void leadsNoMore() {
         leadingTerm = 0;
     }

@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.storage.LogStorage;
 import io.raftify.member.peers.DiskIdentity;
 import io.raftify.node.StorageStatus;
 import io.raftify.storage.MemberStore;
+import io.raftify.storage.TermAndVote;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -20,6 +21,7 @@ public final class UnreliableStore implements MemberStore {
 
     private final MemberStore real;
     private final AtomicReference<@Nullable Stall> next = new AtomicReference<>();
+    private final AtomicReference<@Nullable Stall> nextMeta = new AtomicReference<>();
     private final Queue<Stall> stalls = new ConcurrentLinkedQueue<>();
     private final LogStorage log;
     private volatile boolean metaFails;
@@ -50,11 +52,20 @@ public final class UnreliableStore implements MemberStore {
         return stall;
     }
 
+    /** The next write of term or vote waits until it is let go. */
+    public Stall stallNextMeta() {
+        Stall stall = new Stall();
+        nextMeta.set(stall);
+        stalls.add(stall);
+        return stall;
+    }
+
     /** Writes go on, also those that wait, as fast as they can. A store that failed stays failed. */
     public void heal() {
         slowNanos = 0;
         slowMetaNanos = 0;
         next.set(null);
+        nextMeta.set(null);
         stalls.forEach(Stall::letGo);
         stalls.clear();
     }
@@ -111,6 +122,9 @@ public final class UnreliableStore implements MemberStore {
             long end = System.nanoTime() + slowMetaNanos;
             while (slowMetaNanos > 0 && System.nanoTime() - end < 0) {
                 LockSupport.parkNanos(end - System.nanoTime());
+            }
+            if (name.equals(TermAndVote.RECORD) && !passes(nextMeta.getAndSet(null))) {
+                return false;
             }
             if (metaFails) {
                 failure = "the test's disk failed";
@@ -172,7 +186,10 @@ public final class UnreliableStore implements MemberStore {
 
     private boolean mayAppend() {
         slowDown();
-        Stall stall = next.getAndSet(null);
+        return passes(next.getAndSet(null));
+    }
+
+    private boolean passes(@Nullable Stall stall) {
         if (stall != null) {
             stall.reached.countDown();
             try {

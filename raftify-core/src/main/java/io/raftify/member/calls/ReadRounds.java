@@ -10,6 +10,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,9 +35,15 @@ final class ReadRounds {
 
         /** There will be no answer; joining again does no harm. */
         void failed(String reason);
+
+        /** A follower must then learn that the index is committed, which only the engine's heartbeats tell it. */
+        default boolean isFollower() {
+            return false;
+        }
     }
 
     private final Consumer<Consensus.ReadIndex> question;
+    private final Predicate<Consensus.ReadIndex> direct;
     private final Executor asking;
     private final Pending pending;
     private final KnownLeader leader;
@@ -47,15 +54,18 @@ final class ReadRounds {
 
     /**
      * @param question asks the leader, or a quorum if this is the leader; may block while the engine stores a term
-     * @param asking runs it
+     * @param direct asks the same without blocking, or returns false
+     * @param asking runs {@code question}
      */
     ReadRounds(
             Consumer<Consensus.ReadIndex> question,
+            Predicate<Consensus.ReadIndex> direct,
             Executor asking,
             Pending pending,
             KnownLeader leader,
             Duration patience) {
         this.question = question;
+        this.direct = direct;
         this.asking = asking;
         this.pending = pending;
         this.leader = leader;
@@ -80,11 +90,35 @@ final class ReadRounds {
     }
 
     private void begin() {
+        if (askDirectly()) {
+            return;
+        }
         try {
             asking.execute(this::ask);
         } catch (RejectedExecutionException closing) {
             takeNext().forEach(waiter -> waiter.failed("this member is closing"));
         }
+    }
+
+    /** Returns false, with the waiters back in line, if the question needs a thread that may block. */
+    private boolean askDirectly() {
+        Round round = new Round(takeNext());
+        pending.add(round);
+        try {
+            if (round.waiters.stream().noneMatch(Waiter::isFollower) && direct.test(round)) {
+                return true;
+            }
+        } catch (RuntimeException shuttingDown) {
+            round.failed("this member is shutting down");
+        }
+        if (!round.over.compareAndSet(false, true)) {
+            return true;
+        }
+        pending.remove(round);
+        synchronized (this) {
+            next.addAll(round.waiters);
+        }
+        return false;
     }
 
     private void ask() {

@@ -72,16 +72,35 @@ public final class Reads {
         this.pending = pending;
         this.gate = new PendingGate(settings.maxPendingProposals(), Long.MAX_VALUE);
         this.electionTimeout = settings.electionTimeout();
-        this.rounds = new ReadRounds(answer -> ask(false, answer), asking, pending, leaderKnown, electionTimeout);
-        this.leaseRounds = new ReadRounds(answer -> ask(true, answer), asking, pending, leaderKnown, electionTimeout);
+        this.rounds = newRounds(false);
+        this.leaseRounds = newRounds(true);
+    }
+
+    private ReadRounds newRounds(boolean byLease) {
+        return new ReadRounds(
+                answer -> ask(leaderKnown.get(), byLease, answer),
+                answer -> askDirectly(byLease, answer),
+                asking,
+                pending,
+                leaderKnown,
+                electionTimeout);
     }
 
     ReadRounds rounds() {
         return rounds;
     }
 
-    private void ask(boolean byLease, Consensus.ReadIndex answer) {
+    private boolean askDirectly(boolean byLease, Consensus.ReadIndex answer) {
         String leader = leaderKnown.get();
+        if (self.equals(leader)) {
+            // Only the engine's heartbeats start a lease.
+            return !byLease && consensus.tryConfirm(answer);
+        }
+        ask(leader, byLease, answer);
+        return true;
+    }
+
+    private void ask(@Nullable String leader, boolean byLease, Consensus.ReadIndex answer) {
         if (leader == null) {
             answer.failed("no leader is known");
         } else if (leader.equals(self)) {
@@ -121,6 +140,11 @@ public final class Reads {
         }
         (byLease ? leaseRounds : rounds).join(new ReadRounds.Waiter() {
             private boolean answered;
+
+            @Override
+            public boolean isFollower() {
+                return true;
+            }
 
             @Override
             public synchronized void index(long index, long askedAt) {

@@ -123,6 +123,15 @@ public interface Consensus {
      */
     void confirm(boolean byLease, ReadIndex answer);
 
+    /**
+     * As {@link #confirm} by a quorum, but does not block, and does not send the commit index to followers.
+     *
+     * @return false if nothing was started
+     */
+    default boolean tryConfirm(ReadIndex answer) {
+        return false;
+    }
+
     /** The commit index if this member holds the leader's lease; -1 if {@link #confirm} must decide. Does not block. */
     default long leasedIndex() {
         return -1;

@@ -34,7 +34,13 @@ class ReadRoundsTest {
     }
 
     private ReadRounds rounds(long patienceMillis) {
-        return new ReadRounds(questions::add, asking, new Pending(clock), leader, Duration.ofMillis(patienceMillis));
+        return new ReadRounds(
+                questions::add,
+                declined -> false,
+                asking,
+                new Pending(clock),
+                leader,
+                Duration.ofMillis(patienceMillis));
     }
 
     @Test
