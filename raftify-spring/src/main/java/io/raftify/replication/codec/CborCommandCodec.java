@@ -81,6 +81,10 @@ public final class CborCommandCodec implements CommandCodec {
     @Override
     public @Nullable Object[] decodeCall(ReplicatedMethod method, byte[] payload) {
         List<Type> types = method.argumentTypes();
+        Object[] scalars = CborScalars.readArray(types, payload);
+        if (scalars != null) {
+            return scalars;
+        }
         @Nullable Object[] arguments = new @Nullable Object[types.size()];
         checkTags("The arguments", method, payload);
         int argument = 0;
@@ -142,6 +146,10 @@ public final class CborCommandCodec implements CommandCodec {
         if (method.resultType() == void.class) {
             return new byte[0];
         }
+        byte[] scalar = CborScalars.write(method.resultType(), result);
+        if (scalar != null) {
+            return scalar;
+        }
         try {
             return values(method.resultType()).writer().writeValueAsBytes(result);
         } catch (JacksonException failure) {
@@ -154,6 +162,10 @@ public final class CborCommandCodec implements CommandCodec {
     public @Nullable Object decodeResult(ReplicatedMethod method, byte[] payload) {
         if (method.resultType() == void.class) {
             return null;
+        }
+        Object scalar = CborScalars.read(method.resultType(), payload);
+        if (scalar != null) {
+            return scalar;
         }
         checkTags("The result", method, payload);
         try {
