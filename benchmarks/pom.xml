@@ -15,9 +15,8 @@
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <xchart.version>3.8.8</xchart.version>
     <jmh.version>1.37</jmh.version>
-    <jgroups-raft.version>1.1.4.Final</jgroups-raft.version>
+    <aeron.version>1.49.3</aeron.version>
     <zookeeper.version>3.9.3</zookeeper.version>
     <snappy.version>1.1.10.5</snappy.version>
   </properties>
@@ -66,22 +65,21 @@
       <version>${hdrhistogram.version}</version>
     </dependency>
     <dependency>
-      <groupId>org.knowm.xchart</groupId>
-      <artifactId>xchart</artifactId>
-      <version>${xchart.version}</version>
-    </dependency>
-    <dependency>
       <groupId>org.openjdk.jmh</groupId>
       <artifactId>jmh-core</artifactId>
       <version>${jmh.version}</version>
     </dependency>
 
-    <!-- What ours is measured against. SOFAJRaft as published has the class names of ours, so it lives in a module of
-         its own and runs on a class path of its own. -->
+    <!-- The other systems. The servers of etcd and PostgreSQL are installed separately. -->
     <dependency>
-      <groupId>org.jgroups</groupId>
-      <artifactId>jgroups-raft</artifactId>
-      <version>${jgroups-raft.version}</version>
+      <groupId>io.aeron</groupId>
+      <artifactId>aeron-all</artifactId>
+      <version>${aeron.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>org.apache.zookeeper</groupId>

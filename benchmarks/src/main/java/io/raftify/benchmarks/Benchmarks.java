@@ -1,7 +1,6 @@
 package io.raftify.benchmarks;
 
 import io.raftify.benchmarks.contender.Cell;
-import io.raftify.benchmarks.occasion.Idle;
 import io.raftify.benchmarks.process.Layout;
 import io.raftify.benchmarks.report.Fact;
 import io.raftify.benchmarks.report.Report;
@@ -66,9 +65,6 @@ public final class Benchmarks {
                     try (Rounds rounds = new Rounds(layout, options, fork, work, out)) {
                         // After every round: what ends an hour's run before its end must not take the hour along.
                         rounds.run(cells, series, () -> new Report(machine(options), series, facts).write(results));
-                        if (layout == Layout.PROCESSES && options.rest() && fork == 0) {
-                            Occasions.add(facts, out, "rest", () -> Idle.rest(rounds.clusters(), options.rounds()));
-                        }
                     }
                     delete(work);
                 }
@@ -77,15 +73,12 @@ public final class Benchmarks {
         if (options.springLayer()) {
             facts.addAll(SpringLayer.measure(options.quick()));
         }
-        if (options.occasions()) {
-            facts.addAll(Occasions.measure(options, work, out));
-        }
         Map<String, String> machine = machine(options);
         machine.put("took", (System.nanoTime() - begin) / 1_000_000_000 + " s");
         out.println();
         out.print(new Report(machine, series, facts).write(results));
         out.println();
-        out.println("Written to " + results + ": results.md, results.json, results.png");
+        out.println("Written to " + results + ": results.md, results.json");
         delete(work);
     }
 

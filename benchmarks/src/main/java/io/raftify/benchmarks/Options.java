@@ -19,9 +19,7 @@ record Options(
         Duration time,
         boolean quick,
         boolean load,
-        boolean rest,
         boolean springLayer,
-        boolean occasions,
         List<Contender> contenders,
         List<Cell> cells,
         Path module) {
@@ -35,7 +33,7 @@ record Options(
               --quick         a few cells, one round, half a second each: does everything run?
               --only A,B      only these contenders: %s
               --cells O:P:N   only these cells, with commas: operation, payload, number in flight; write:128:256
-              --skip X,Y      leaves out parts of the run: load, rest, spring, occasions
+              --skip X,Y      leaves out parts of the run: load, spring
             """.formatted(String.join(
             ", ", Arrays.stream(Contender.values()).map(Contender::id).toList()));
 
@@ -95,9 +93,7 @@ record Options(
                 Duration.ofMillis((long) (seconds * 1_000)),
                 quick,
                 !skipped.contains("load"),
-                !skipped.contains("rest"),
                 !skipped.contains("spring"),
-                !skipped.contains("occasions"),
                 contenders,
                 cells,
                 Path.of(System.getProperty("benchmarks.module", "benchmarks")).toAbsolutePath());

@@ -51,10 +51,6 @@ final class Rounds implements AutoCloseable {
         }
     }
 
-    List<Cluster> clusters() {
-        return clusters;
-    }
-
     /** What is done with what there is so far. */
     @FunctionalInterface
     interface AfterRound {

@@ -5,13 +5,8 @@ import java.util.Arrays;
 import java.util.List;
 import org.springframework.core.task.VirtualThreadTaskExecutor;
 
-/** Who is measured. Members are made in processes whose class path may have but one contender's libraries. */
+/** Who is measured. */
 public enum Contender {
-    FLOOR(
-            "floor",
-            "one append synced by each of three writers at once; one gRPC stream round trip",
-            "synced",
-            "what the machine gives: nothing of Raft in it"),
     BEAN(
             "raftify, annotated bean",
             "@ReplicatedCommand on a Spring bean, a thread per call",
@@ -55,26 +50,6 @@ public enum Contender {
             "as the annotated bean calls it, without Spring",
             "synced",
             "the caller is in the member's JVM; a call keeps its thread"),
-    NODE_WITHOUT_SNAPSHOTS(
-            "raftify, RaftNode, no snapshots",
-            "raftify.snapshot.entries=0 and bytes=0, as SOFAJRaft takes none within an hour",
-            "synced",
-            "the caller is in the member's JVM"),
-    NODE_IN_MEMORY(
-            "raftify, RaftNode, log in memory",
-            "raftify.storage.type=memory: what remains when the disk costs nothing",
-            "NONE: everything is lost with the process",
-            "no competitor, a part of the explanation"),
-    SOFAJRAFT(
-            "SOFAJRaft",
-            "as published: RocksDB log, Bolt RPC",
-            "synced, RocksDB (RaftOptions.sync, its default)",
-            "the caller is in the leader's JVM; followers do not take writes"),
-    JGROUPS_RAFT(
-            "jgroups-raft",
-            "TCP, FileBasedLog",
-            "log synced (log_use_fsync, not its default)",
-            "the caller is in the member's JVM; a read on the leader asks no majority"),
     ZOOKEEPER(
             "ZooKeeper",
             "three servers, one client",
@@ -136,7 +111,6 @@ public enum Contender {
     public Member member(int index, List<Integer> ports, Path directory) throws Exception {
         Seat seat = new Seat(index, ports, directory);
         return switch (this) {
-            case FLOOR -> new Floor(seat);
             case BEAN, BEAN_BASELINE -> new BeanMember(seat, Thread::new);
             case BEAN_ASYNC -> new BeanMember(seat, null);
             case BEAN_METERS -> new BeanMember(seat, Thread::new, BeanMember.Monitoring.METERS);
@@ -150,10 +124,6 @@ public enum Contender {
             case NODE, NODE_BASELINE -> new NodeMember(seat, NodeMember.Variant.AS_IT_SHIPS);
             case NODE_LMDB -> new NodeMember(seat, NodeMember.Variant.LMDB);
             case NODE_THREADS -> new NodeMember(seat, NodeMember.Variant.THREAD_PER_CALL);
-            case NODE_WITHOUT_SNAPSHOTS -> new NodeMember(seat, NodeMember.Variant.WITHOUT_SNAPSHOTS);
-            case NODE_IN_MEMORY -> new NodeMember(seat, NodeMember.Variant.IN_MEMORY);
-            case SOFAJRAFT -> new SofaJRaftMember(seat);
-            case JGROUPS_RAFT -> new JGroupsRaftMember(seat);
             case ZOOKEEPER -> new ZooKeeperMember(seat);
         };
     }

@@ -1,4 +1,4 @@
-/** What happens once and not thousands of times a second: start, restart, fail-over, snapshot. */
+/** Measures pauses: during a failover, and while large heap state is captured. */
 @NullMarked
 package io.raftify.benchmarks.occasion;
 

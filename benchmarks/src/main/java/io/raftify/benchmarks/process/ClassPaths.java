@@ -5,25 +5,17 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What each contender's processes may load. Our engine and the published one have classes of the same names. */
+/** What each contender's processes may load. */
 public final class ClassPaths {
-
-    private static final List<String> SHARED = List.of("HdrHistogram-", "jspecify-");
 
     private final Path module;
 
     /** @param module this module's directory, built */
     public ClassPaths(Path module) {
         this.module = module;
-    }
-
-    /** For processes of ours that are no contender's. */
-    public String ours() throws IOException {
-        return of(Contender.NODE);
     }
 
     /** Our libraries, with the raftify modules of another built checkout in place of this one's. */
@@ -48,16 +40,6 @@ public final class ClassPaths {
         if (contender.isBaseline()) {
             return classes + File.pathSeparator + baseline(libraries);
         }
-        if (contender != Contender.SOFAJRAFT) {
-            return classes + File.pathSeparator + libraries.resolve("*");
-        }
-        StringBuilder path = new StringBuilder(classes.toString());
-        try (Stream<Path> jars = Files.list(libraries)) {
-            jars.filter(jar -> SHARED.stream().anyMatch(jar.getFileName().toString()::startsWith))
-                    .forEach(jar -> path.append(File.pathSeparator).append(jar));
-        }
-        return path.append(File.pathSeparator)
-                .append(module.resolve("sofajraft/target/lib/*"))
-                .toString();
+        return classes + File.pathSeparator + libraries.resolve("*");
     }
 }

@@ -86,14 +86,14 @@ public final class Cluster implements AutoCloseable {
                 + " s; see the logs in " + directory);
     }
 
-    /** Measures one cell beside the member whose place it is; the floor's writers all write at once. */
+    /** Measures one cell beside the member whose place it is. */
     public Measurement measure(Cell cell, Duration warmUp, Duration time) {
         int leader = leader();
         int member = cell.operation().onLeader() ? leader : (leader + 1) % 3;
         List<Integer> measuring = new ArrayList<>(List.of(member));
         boolean spread = cell.operation() == Operation.LOCK_SPREAD;
         Cell share = spread ? new Cell(cell.operation(), 0, Math.max(1, cell.inFlight() / 3)) : cell;
-        if (spread || (contender == Contender.FLOOR && cell.operation() == Operation.WRITE)) {
+        if (spread) {
             measuring.addAll(List.of((member + 1) % 3, (member + 2) % 3));
         }
         long cpuBefore = cpuNanos();

@@ -19,16 +19,6 @@ final class Ratios {
 
     Ratios(Series series) {
         this.series = series;
-        Cell one = new Cell(Operation.WRITE, 128, 1);
-        for (Contender other : List.of(Contender.SOFAJRAFT, Contender.JGROUPS_RAFT, Contender.FLOOR)) {
-            compare("p50", each -> each.micros(50), one, Contender.NODE, other);
-        }
-        compare(
-                "p50",
-                each -> each.micros(50),
-                new Cell(Operation.READ_ON_LEADER, 0, 1),
-                Contender.NODE,
-                Contender.FLOOR);
         Cell many = new Cell(Operation.WRITE, 128, 256);
         for (Contender other :
                 List.of(Contender.BEAN_BASELINE, Contender.ZOOKEEPER, Contender.NODE, Contender.NODE_THREADS)) {
@@ -56,17 +46,12 @@ final class Ratios {
     }
 
     private void rate(Cell cell, Contender above, Contender below) {
-        compare("per second", Measurement::throughput, cell, above, below);
-    }
-
-    private void compare(
-            String unit, ToDoubleFunction<Measurement> figure, Cell cell, Contender above, Contender below) {
         add(
-                cell.text() + ": " + unit + ", " + above.text() + " ÷ " + below.text(),
+                cell.text() + ": per second, " + above.text() + " ÷ " + below.text(),
                 new Series.Row(Layout.PROCESSES, cell, above),
-                figure,
+                Measurement::throughput,
                 new Series.Row(Layout.PROCESSES, cell, below),
-                figure);
+                Measurement::throughput);
     }
 
     private void add(

@@ -17,7 +17,7 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Writes {@code results.json}, {@code results.md} and {@code results.png}. */
+/** Writes {@code results.json} and {@code results.md}. */
 public final class Report {
 
     private final Map<String, String> machine;
@@ -39,7 +39,6 @@ public final class Report {
         Files.write(
                 directory.resolve("results.json"),
                 JsonMapper.builder().build().writerWithDefaultPrettyPrinter().writeValueAsBytes(data()));
-        new Picture(series).write(directory.resolve("results.png"));
         return text;
     }
 

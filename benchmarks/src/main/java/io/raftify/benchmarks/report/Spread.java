@@ -23,6 +23,13 @@ public record Spread(double median, double least, double most) {
         return of(values).orElseThrow().ratio();
     }
 
+    /** Median, least and most of one or more values in the given format, such as {@code %,.0f}. */
+    public static String text(String format, double... values) {
+        Spread spread = of(values).orElseThrow();
+        return String.format(
+                Locale.ROOT, format + " (" + format + "–" + format + ")", spread.median, spread.least, spread.most);
+    }
+
     /** As in {@code 1.25 (1.10 to 1.40)}. */
     String ratio() {
         return String.format(Locale.ROOT, "%.2f (%.2f to %.2f)", median, least, most);

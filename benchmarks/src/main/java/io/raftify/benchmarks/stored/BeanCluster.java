@@ -13,20 +13,26 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import org.springframework.util.FileSystemUtils;
 
-/** Members with an {@link Accounts} bean, each in its own process. Callers run in the leader's process. */
+/** Members with one replicated bean, each in its own process. Callers run in the leader's process. */
 final class BeanCluster implements Target, AutoCloseable {
 
     private final String name;
-    private final Class<? extends Accounts> bean;
+    private final Class<?> bean;
+    private final String classPath;
     private final Settings settings;
     private final List<String> properties;
     private final List<String> addresses = new ArrayList<>();
     private final List<HostProcess> members = new ArrayList<>();
     private int entries;
 
-    BeanCluster(String name, Class<? extends Accounts> bean, Settings settings, String... properties) {
+    BeanCluster(String name, Class<?> bean, Settings settings, String... properties) {
+        this(name, bean, HostProcess.CLASS_PATH, settings, properties);
+    }
+
+    BeanCluster(String name, Class<?> bean, String classPath, Settings settings, String... properties) {
         this.name = name;
         this.bean = bean;
+        this.classPath = classPath;
         this.settings = settings;
         this.properties = List.of(properties);
     }
@@ -73,7 +79,7 @@ final class BeanCluster implements Target, AutoCloseable {
         for (int peer = 0; peer < addresses.size(); peer++) {
             arguments.add("--raftify.cluster.peers.n" + peer + "=" + addresses.get(peer));
         }
-        return new HostProcess(settings.jvmOptions(), arguments, Path.of(directory(index) + ".log"));
+        return new HostProcess(classPath, settings.jvmOptions(), arguments, Path.of(directory(index) + ".log"));
     }
 
     List<HostProcess> members() {

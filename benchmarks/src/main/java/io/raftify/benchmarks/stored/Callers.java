@@ -4,14 +4,20 @@ import io.raftify.benchmarks.contender.Measurement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongConsumer;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.jspecify.annotations.Nullable;
 
-/** Threads that each repeat a blocking call until stopped. */
+/** A closed loop of calls: threads that each repeat a blocking call until stopped, or a window of futures. */
 final class Callers {
 
     private final List<Thread> threads = new ArrayList<>();
@@ -26,6 +32,39 @@ final class Callers {
 
     static Callers start(int count, Runnable call) {
         return new Callers().launch(count, System::nanoTime, call);
+    }
+
+    static Measurement onRandomKeys(int count, int keys, Duration time, LongConsumer call) throws InterruptedException {
+        return start(count, () -> call.accept(ThreadLocalRandom.current().nextInt(keys)))
+                .stopAfter(time);
+    }
+
+    /** Keeps {@code count} calls in flight from the current thread. */
+    static Measurement withFutures(int count, int keys, Duration time, LongFunction<CompletableFuture<?>> call)
+            throws InterruptedException {
+        Callers callers = new Callers();
+        Semaphore window = new Semaphore(count);
+        while (System.nanoTime() - callers.started < time.toNanos()) {
+            acquire(window, 1);
+            long begin = System.nanoTime();
+            var unused = call.apply(ThreadLocalRandom.current().nextInt(keys)).whenComplete((result, failure) -> {
+                if (failure == null) {
+                    callers.latencies.recordValue(System.nanoTime() - begin);
+                } else {
+                    callers.failures.increment();
+                    callers.lastFailure = failure.toString();
+                }
+                window.release();
+            });
+        }
+        acquire(window, count);
+        return callers.stopAfter(Duration.ZERO);
+    }
+
+    private static void acquire(Semaphore window, int permits) throws InterruptedException {
+        if (!window.tryAcquire(permits, 1, TimeUnit.MINUTES)) {
+            throw new IllegalStateException("A call did not complete within a minute.");
+        }
     }
 
     /** Calls at a fixed rate. A call's latency counts from when it was due, so a stall also delays the calls that it holds up. */

@@ -2,19 +2,17 @@ package io.raftify.benchmarks.stored;
 
 import io.raftify.benchmarks.contender.Measurement;
 import io.raftify.benchmarks.process.Ports;
-import io.raftify.benchmarks.report.Spread;
 import io.raftify.benchmarks.stored.ClientLoads.Hold;
+import io.raftify.benchmarks.stored.Side.Load;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.FutureTask;
 import java.util.function.Supplier;
-import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
@@ -33,28 +31,6 @@ public final class ClientBenchmark {
               --jvm OPTION       for members and clients; repeatable, and -D sets a property
               --work DIR         parent of the run's directory (benchmarks/target/clients)
             """;
-
-    private interface Load {
-        Measurement run(Duration time) throws Exception;
-    }
-
-    private record Side(String label, Load load, Supplier<Duration> cpu, List<Measurement> rounds) {
-
-        Side(String label, Load load, Supplier<Duration> cpu) {
-            this(label, load, cpu, new ArrayList<>());
-        }
-
-        Measurement run(String round, Duration time) throws Exception {
-            Duration before = cpu.get();
-            Measurement result = load.run(time);
-            System.out.printf("%s, %s: %s%n", round, label, Results.describe(result));
-            return result.withCpu(cpu.get().minus(before).toNanos(), result.seconds());
-        }
-
-        String spread(ToDoubleFunction<Measurement> figure) {
-            return Spread.text(rounds.stream().mapToDouble(figure).toArray());
-        }
-    }
 
     private final Settings settings;
     private final List<String> addresses = List.of(Ports.nextAddress(), Ports.nextAddress(), Ports.nextAddress());
@@ -136,51 +112,47 @@ public final class ClientBenchmark {
             String kind = write ? " put" : " read";
             Load other = time -> {
                 EtcdClient leader = etcd.leader();
-                return ClientLoads.onRandomKeys(
-                        callers, keys, time, write ? id -> leader.put(id, id) : leader::balance);
+                return Callers.onRandomKeys(callers, keys, time, write ? id -> leader.put(id, id) : leader::balance);
             };
             Load bean = time -> cluster.profile(
                     "bean" + kind, () -> client.call(host -> ClientLoads.bean(host, write, callers, keys, time)));
             Load json = time -> cluster.profile(
                     "json" + kind, () -> client.call(host -> ClientLoads.json(members, write, callers, keys, time)));
             List<Side> group = List.of(
-                    new Side("etcd" + kind, other, theirs),
-                    new Side("bean" + kind, bean, ours),
-                    new Side("RaftClient" + kind, json, ours));
+                    new Side("etcd" + kind, withCpu(other, theirs)),
+                    new Side("bean" + kind, withCpu(bean, ours)),
+                    new Side("RaftClient" + kind, withCpu(json, ours)));
             groups.add(group);
             group.get(0).run("warm-up", settings.time());
             group.get(1).run("warm-up", settings.warmUp().dividedBy(4));
             group.get(2).run("warm-up", settings.warmUp().dividedBy(4));
         }
-        List<Side> sides = new ArrayList<>(groups.stream().flatMap(List::stream).toList());
-        for (int round = 1; round <= settings.rounds(); round++) {
-            for (Side side : sides) {
-                // Lets the previous system finish its background writes.
-                Thread.sleep(1_000);
-                side.rounds().add(side.run("round " + round, settings.time()));
-            }
-            Collections.reverse(sides);
-        }
+        // The pause lets the previous system finish its background writes.
+        Side.interleave(groups.stream().flatMap(List::stream).toList(), settings, Duration.ofSeconds(1));
         groups.forEach(this::report);
+    }
+
+    private static Load withCpu(Load load, Supplier<Duration> cpu) {
+        return time -> {
+            Duration before = cpu.get();
+            Measurement result = load.run(time);
+            return result.withCpu(cpu.get().minus(before).toNanos(), result.seconds());
+        };
     }
 
     /** The first side is etcd. */
     private void report(List<Side> group) {
         for (Side side : group) {
-            long failed =
-                    side.rounds().stream().mapToLong(Measurement::failures).sum();
             table.add(
                     "Thousand calls/s: " + side.label(),
-                    side.spread(round -> round.throughput() / 1e3) + ", " + failed + " failed");
-            table.add("CPU per call of members and callers, µs: " + side.label(), side.spread(Measurement::cpuMicros));
+                    side.spread("%.2f", round -> round.throughput() / 1e3) + ", " + side.failures() + " failed");
+            table.add(
+                    "CPU per call of members and callers, µs: " + side.label(),
+                    side.spread("%.0f", Measurement::cpuMicros));
         }
         Side etcd = group.get(0);
         for (Side side : group.subList(1, group.size())) {
-            double[] ratios = IntStream.range(0, settings.rounds())
-                    .mapToDouble(round -> side.rounds().get(round).throughput()
-                            / etcd.rounds().get(round).throughput())
-                    .toArray();
-            table.add("Throughput: " + side.label() + " / " + etcd.label(), Spread.text(ratios));
+            table.add("Throughput: " + side.label() + " / " + etcd.label(), side.over(etcd, Measurement::throughput));
         }
     }
 

@@ -9,7 +9,6 @@ import java.io.Serializable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongConsumer;
 
 /** The loads of {@link ClientBenchmark}, which run in a client's process. */
@@ -20,17 +19,10 @@ final class ClientLoads {
 
     private ClientLoads() {}
 
-    static Measurement onRandomKeys(int callers, int keys, Duration time, LongConsumer call)
-            throws InterruptedException {
-        return Callers.start(
-                        callers, () -> call.accept(ThreadLocalRandom.current().nextInt(keys)))
-                .stopAfter(time);
-    }
-
     static Measurement bean(Host host, boolean write, int callers, int keys, Duration time)
             throws InterruptedException {
         Accounts accounts = host.accounts();
-        return onRandomKeys(
+        return Callers.onRandomKeys(
                 callers, keys, time, write ? id -> accounts.put(id, Accounts.Account.changed(id)) : accounts::balance);
     }
 
@@ -45,8 +37,8 @@ final class ClientLoads {
                         "[" + id + ",{\"balance\":" + account.balance() + ",\"owner\":\"" + account.owner() + "\"}]");
             };
             // Connects and finds the leader, as etcd's client has before it is measured.
-            onRandomKeys(1, keys, Duration.ofMillis(200), read);
-            return onRandomKeys(callers, keys, time, write ? put : read);
+            Callers.onRandomKeys(1, keys, Duration.ofMillis(200), read);
+            return Callers.onRandomKeys(callers, keys, time, write ? put : read);
         }
     }
 

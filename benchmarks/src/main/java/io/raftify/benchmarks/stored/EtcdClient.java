@@ -11,9 +11,11 @@ import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
+import io.grpc.stub.StreamObserver;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** Four calls of etcd's v3 gRPC API, over one connection. Messages are built by field number. */
@@ -26,6 +28,7 @@ final class EtcdClient implements AutoCloseable {
 
     private static final int REQUEST_KEY = 1;
     private static final int PUT_VALUE = 2;
+    private static final int RANGE_END = 2;
     private static final int RANGE_ENTRIES = 2;
     private static final int ENTRY_MOD_REVISION = 3;
     private static final int ENTRY_VALUE = 5;
@@ -40,6 +43,8 @@ final class EtcdClient implements AutoCloseable {
     private static final int STATUS_HEADER = 1;
     private static final int STATUS_LEADER = 4;
     private static final int HEADER_MEMBER = 2;
+
+    private static final int PAGE = 10_000;
 
     private final ManagedChannel channel;
 
@@ -61,8 +66,7 @@ final class EtcdClient implements AutoCloseable {
 
     /** A linearizable read. */
     long balance(long id) {
-        UnknownFieldSet entry = message(call(RANGE, field(REQUEST_KEY, key(id))), RANGE_ENTRIES);
-        return bytes(entry, ENTRY_VALUE).asReadOnlyByteBuffer().getLong();
+        return balance(message(call(RANGE, field(REQUEST_KEY, key(id))), RANGE_ENTRIES));
     }
 
     /** Writes at most 128 keys, etcd's default limit for a transaction. */
@@ -74,33 +78,86 @@ final class EtcdClient implements AutoCloseable {
         call(TXN, transaction);
     }
 
+    /** The sum of the balances of the ids before {@code to}. */
+    long total(long to) {
+        long total = 0;
+        for (long from = 0; from < to; from += PAGE) {
+            UnknownFieldSet page = call(
+                    RANGE,
+                    field(REQUEST_KEY, key(from)).mergeLengthDelimitedField(RANGE_END, key(Math.min(to, from + PAGE))));
+            for (ByteString entry : page.getField(RANGE_ENTRIES).getLengthDelimitedList()) {
+                total += balance(parse(entry));
+            }
+        }
+        return total;
+    }
+
     /** A linearizable get and a compare-and-swap, repeated on conflict. Returns the new balance. */
     long deposit(long id) {
-        for (int attempt = 0; attempt < 1_000; attempt++) {
-            UnknownFieldSet entry = message(call(RANGE, field(REQUEST_KEY, key(id))), RANGE_ENTRIES);
-            long balance = bytes(entry, ENTRY_VALUE).asReadOnlyByteBuffer().getLong() + 1;
+        return depositLater(id).join();
+    }
+
+    CompletableFuture<Long> depositLater(long id) {
+        return depositLater(id, 1);
+    }
+
+    private CompletableFuture<Long> depositLater(long id, int attempt) {
+        if (attempt > 1_000) {
+            throw new IllegalStateException("1,000 conflicts in a row on key " + id + ". Use more entries.");
+        }
+        return send(RANGE, field(REQUEST_KEY, key(id))).thenCompose(range -> {
+            UnknownFieldSet entry = message(range, RANGE_ENTRIES);
+            long balance = balance(entry) + 1;
             ByteString unchanged = field(COMPARE_KEY, key(id))
                     .mergeVarintField(COMPARE_TARGET, TARGET_MOD_REVISION)
                     .addField(COMPARE_MOD_REVISION, entry.getField(ENTRY_MOD_REVISION))
                     .build()
                     .toByteString();
-            UnknownFieldSet reply = call(
-                    TXN,
-                    field(TXN_COMPARE, unchanged).mergeLengthDelimitedField(TXN_ON_SUCCESS, putOperation(id, balance)));
-            if (number(reply, TXN_SUCCEEDED) != 0) {
-                return balance;
-            }
-        }
-        throw new IllegalStateException("1,000 conflicts in a row on key " + id + ". Use more entries.");
+            return send(
+                            TXN,
+                            field(TXN_COMPARE, unchanged)
+                                    .mergeLengthDelimitedField(TXN_ON_SUCCESS, putOperation(id, balance)))
+                    .thenCompose(reply -> number(reply, TXN_SUCCEEDED) != 0
+                            ? CompletableFuture.completedFuture(balance)
+                            : depositLater(id, attempt + 1));
+        });
     }
 
     private UnknownFieldSet call(MethodDescriptor<Empty, Empty> method, UnknownFieldSet.Builder request) {
-        return ClientCalls.blockingUnaryCall(
-                        channel,
-                        method,
-                        CallOptions.DEFAULT.withDeadlineAfter(30, TimeUnit.SECONDS),
-                        Empty.newBuilder().setUnknownFields(request.build()).build())
+        return ClientCalls.blockingUnaryCall(channel, method, deadline(), wrap(request))
                 .getUnknownFields();
+    }
+
+    private CompletableFuture<UnknownFieldSet> send(
+            MethodDescriptor<Empty, Empty> method, UnknownFieldSet.Builder request) {
+        CompletableFuture<UnknownFieldSet> reply = new CompletableFuture<>();
+        ClientCalls.asyncUnaryCall(channel.newCall(method, deadline()), wrap(request), new StreamObserver<>() {
+            @Override
+            public void onNext(Empty message) {
+                reply.complete(message.getUnknownFields());
+            }
+
+            @Override
+            public void onError(Throwable failure) {
+                reply.completeExceptionally(failure);
+            }
+
+            @Override
+            public void onCompleted() {}
+        });
+        return reply;
+    }
+
+    private static CallOptions deadline() {
+        return CallOptions.DEFAULT.withDeadlineAfter(30, TimeUnit.SECONDS);
+    }
+
+    private static Empty wrap(UnknownFieldSet.Builder request) {
+        return Empty.newBuilder().setUnknownFields(request.build()).build();
+    }
+
+    private static long balance(UnknownFieldSet entry) {
+        return bytes(entry, ENTRY_VALUE).asReadOnlyByteBuffer().getLong();
     }
 
     private static ByteString putOperation(long id, long balance) {
@@ -133,8 +190,12 @@ final class EtcdClient implements AutoCloseable {
     }
 
     private static UnknownFieldSet message(UnknownFieldSet parent, int field) {
+        return parse(bytes(parent, field));
+    }
+
+    private static UnknownFieldSet parse(ByteString bytes) {
         try {
-            return UnknownFieldSet.parseFrom(bytes(parent, field));
+            return UnknownFieldSet.parseFrom(bytes);
         } catch (InvalidProtocolBufferException malformed) {
             throw new UncheckedIOException(malformed);
         }

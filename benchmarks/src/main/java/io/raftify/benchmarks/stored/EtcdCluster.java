@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 import org.springframework.util.FileSystemUtils;
 
 /** Three etcd processes on loopback with default durability. Callers run in this process and talk to the leader. */
-final class EtcdCluster implements Target, AutoCloseable {
+final class EtcdCluster implements Target, Peer, AutoCloseable {
 
     private final Settings settings;
     private final List<Process> processes = new ArrayList<>();
@@ -33,7 +33,8 @@ final class EtcdCluster implements Target, AutoCloseable {
                 .anyMatch(entry -> Files.isExecutable(Path.of(entry, "etcd")));
     }
 
-    void start() throws Exception {
+    @Override
+    public void start() throws Exception {
         List<String> peers = List.of(Ports.nextAddress(), Ports.nextAddress(), Ports.nextAddress());
         String cluster = IntStream.range(0, peers.size())
                 .mapToObj(i -> "n" + i + "=http://" + peers.get(i))
@@ -110,6 +111,26 @@ final class EtcdCluster implements Target, AutoCloseable {
                     }
                 })
                 .stopAfter(time);
+    }
+
+    @Override
+    public List<Job> jobs() {
+        return Job.commonAnd(Job.PUT_64);
+    }
+
+    @Override
+    public Measurement run(Job job, Duration time) throws Exception {
+        EtcdClient leader = leader();
+        int keys = settings.etcdEntries();
+        // Puts go to keys of their own, so that they leave the counters alone.
+        return job == Job.PUT_64
+                ? Callers.onRandomKeys(job.inFlight, keys, time, id -> leader.put(keys + id, id))
+                : job.run(keys, time, leader::deposit, leader::depositLater, leader::balance);
+    }
+
+    @Override
+    public long total() throws Exception {
+        return leader().total(settings.etcdEntries());
     }
 
     @Override

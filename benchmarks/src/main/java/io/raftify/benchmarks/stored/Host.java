@@ -108,6 +108,8 @@ public final class Host {
             }
             if (accounts != null) {
                 accounts.balance(0);
+            } else if (context.getBeanNamesForType(Counters.class).length > 0) {
+                bean(Counters.class).get(0);
             } else {
                 bean(Orders.class).size();
             }

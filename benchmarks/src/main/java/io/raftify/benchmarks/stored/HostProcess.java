@@ -11,12 +11,32 @@ import java.util.concurrent.TimeUnit;
 /** The parent's side of a {@link Host}. */
 final class HostProcess {
 
+    static final String CLASS_PATH = System.getProperty("java.class.path");
+
     private final Process process;
     private final Path log;
     private final ObjectOutputStream tasks;
     private final ObjectInputStream replies;
 
     HostProcess(List<String> jvmOptions, List<String> arguments, Path log) throws IOException {
+        this(CLASS_PATH, jvmOptions, arguments, log);
+    }
+
+    HostProcess(String classPath, List<String> jvmOptions, List<String> arguments, Path log) throws IOException {
+        this.log = log;
+        process = launch(Host.class, classPath, jvmOptions, arguments, log);
+        try {
+            tasks = new ObjectOutputStream(process.getOutputStream());
+            tasks.flush();
+            replies = new ObjectInputStream(process.getInputStream());
+        } catch (IOException failure) {
+            process.destroyForcibly();
+            throw new IOException("A member did not start. See " + log, failure);
+        }
+    }
+
+    static Process launch(Class<?> main, String classPath, List<String> jvmOptions, List<String> arguments, Path log)
+            throws IOException {
         // Standard output carries the replies, so the JVM must not write to it.
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -26,20 +46,11 @@ final class HostProcess {
                 "-Xlog:disable",
                 "-Xlog:all=warning:stderr"));
         command.addAll(jvmOptions);
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), Host.class.getName()));
+        command.addAll(List.of("-cp", classPath, main.getName()));
         command.addAll(arguments);
-        this.log = log;
-        process = new ProcessBuilder(command)
+        return new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
                 .start();
-        try {
-            tasks = new ObjectOutputStream(process.getOutputStream());
-            tasks.flush();
-            replies = new ObjectInputStream(process.getInputStream());
-        } catch (IOException failure) {
-            process.destroyForcibly();
-            throw new IOException("A member did not start. See " + log, failure);
-        }
     }
 
     Process process() {

@@ -1,4 +1,4 @@
-/** Measures a large stored map against a small heap map and against etcd. */
+/** Measures beans in member processes: stored maps, timers, effects and clients, and beside other systems. */
 @NullMarked
 package io.raftify.benchmarks.stored;
 
