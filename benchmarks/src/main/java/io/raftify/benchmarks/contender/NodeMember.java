@@ -21,9 +21,7 @@ final class NodeMember implements Member {
     enum Variant {
         AS_IT_SHIPS,
         LMDB,
-        THREAD_PER_CALL,
-        WITHOUT_SNAPSHOTS,
-        IN_MEMORY
+        THREAD_PER_CALL
     }
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -38,11 +36,7 @@ final class NodeMember implements Member {
                 .nodeId(seat.name())
                 .clusterName("benchmark")
                 .dataDir(seat.directory());
-        if (variant == Variant.WITHOUT_SNAPSHOTS) {
-            settings.snapshotEntries(0).snapshotBytes(0);
-        } else if (variant == Variant.IN_MEMORY) {
-            settings.storageType(StorageType.MEMORY);
-        } else if (variant == Variant.LMDB) {
+        if (variant == Variant.LMDB) {
             settings.storageType(StorageType.LMDB);
         }
         for (int member = 0; member < Seat.MEMBERS; member++) {

@@ -23,7 +23,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** A process with one or all members of one contender; does what it is told and ends when nobody talks to it any more. */
@@ -87,14 +86,10 @@ public final class MemberMain {
             return -1;
         } else if (request instanceof Request.Measure measure) {
             return measure(measure);
-        } else if (request instanceof Request.WriteOnce write) {
-            return writeOnce(write.patience());
         } else if (request instanceof Request.LongestCall calls) {
             return longestCall(calls);
-        } else if (request instanceof Request.Cpu) {
-            return cpuNanos();
         }
-        return usage();
+        return cpuNanos();
     }
 
     /** All at once, since some return only when a majority is there. */
@@ -113,20 +108,6 @@ public final class MemberMain {
         for (Thread each : starting) {
             each.join();
         }
-    }
-
-    private boolean writeOnce(Duration patience) throws InterruptedException {
-        for (Member member : members.values()) {
-            try {
-                member.write(new byte[WRITTEN]).get(patience.toMillis(), TimeUnit.MILLISECONDS);
-                return true;
-            } catch (InterruptedException interrupted) {
-                throw interrupted;
-            } catch (Exception notYet) {
-                System.err.println("Not written: " + notYet);
-            }
-        }
-        return false;
     }
 
     private long longestCall(Request.LongestCall request) throws Exception {
@@ -163,14 +144,6 @@ public final class MemberMain {
         } finally {
             threads.shutdownNow();
         }
-    }
-
-    private static Request.Usage usage() {
-        System.gc();
-        System.gc();
-        return new Request.Usage(
-                ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed(),
-                ManagementFactory.getThreadMXBean().getThreadCount());
     }
 
     private static long cpuNanos() {

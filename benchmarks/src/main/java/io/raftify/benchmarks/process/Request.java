@@ -17,18 +17,9 @@ public sealed interface Request extends Serializable {
     /** Measures on these members at once; answered with the {@code Measurement} of the first. */
     record Measure(List<Integer> members, Cell cell, Duration warmUp, Duration time) implements Request {}
 
-    /** One write on any member of the process; answered with whether it was acknowledged in that time. */
-    record WriteOnce(Duration patience) implements Request {}
-
     /** Writes and reads for this long, one call of each kind at a time; answered with the longest call, in nanoseconds. */
     record LongestCall(Duration time, boolean leases) implements Request {}
 
     /** Answered with the processor time this process has taken so far, in nanoseconds. */
     record Cpu() implements Request {}
-
-    /** Answered with {@link Usage}, after a full collection. */
-    record Use() implements Request {}
-
-    /** What a process takes. */
-    record Usage(long heapBytes, int threads) implements Serializable {}
 }
