@@ -69,12 +69,17 @@ public final class ProcessCluster implements OperatorRound.Cluster, AutoCloseabl
         hosts.clients().forEach(name -> clients.put(name, hosts.process(name)));
         all().forEach(MemberProcess::start);
         // Until then a new member waits for all others, and a fault of one would stop the rest.
-        Await.until(
-                "every member has been in a term",
-                PATIENCE,
-                () -> members().stream().map(this::look).allMatch(sight -> sight != null && sight.term() > 0)
-                        ? null
-                        : "see their logs: " + logs());
+        try {
+            Await.until(
+                    "every member has been in a term",
+                    PATIENCE,
+                    () -> members().stream().map(this::look).allMatch(sight -> sight != null && sight.term() > 0)
+                            ? null
+                            : "see their logs: " + logs());
+        } catch (RuntimeException notStarted) {
+            close();
+            throw notStarted;
+        }
     }
 
     MemberProcess process(String member) {
