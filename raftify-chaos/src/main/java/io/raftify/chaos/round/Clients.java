@@ -39,7 +39,7 @@ final class Clients {
         this.subject = subject;
         this.deadline = deadline;
         // Only a leader whose lease is not in use is replaced before the election timeout.
-        this.workload = new Workload(round, round % 3 == 2 ? 1_000 : 0);
+        this.workload = new Workload(round, round % 3 == 2 ? 400 : 0);
     }
 
     void start(int count, int callsPerSecond, SplittableRandom random) {
