@@ -264,6 +264,8 @@ final class CallStream extends ClientCall.Listener<Answers> {
                 Failure failure = answer.getFailure();
                 Status status = Status.fromCodeValue(failure.getCode()).withDescription(failure.getMessage());
                 attempt.failed(status.asRuntimeException(), failure.getType());
+            } else if (attempt != null && answer.getFromAdvice()) {
+                attempt.rejectedByAdvice(answer);
             } else if (attempt != null) {
                 attempt.succeeded(answer);
             }

@@ -281,6 +281,21 @@ final class Failover<T> {
             }
         }
 
+        /** Ends the request with this answer, unless another attempt may have been applied. */
+        void rejectedByAdvice(T answer) {
+            if (!end()) {
+                return;
+            }
+            if (maybeApplied || inFlight.stream().anyMatch(other -> other.sent && !other.equals(this))) {
+                Throwable cause = Status.UNAVAILABLE
+                        .withDescription("the bean's advice rejected a retry, but another attempt may be applied")
+                        .asRuntimeException();
+                report(new Failed(Fate.UNKNOWN, member().answered(cause), cause, ""));
+            } else {
+                result.complete(answer);
+            }
+        }
+
         void failed(Throwable cause, String type) {
             Status status = Status.fromThrowable(cause);
             String message = member().answered(cause);

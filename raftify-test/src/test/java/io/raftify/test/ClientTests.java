@@ -1,6 +1,7 @@
 package io.raftify.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,15 +9,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.node.ClusterClock;
+import io.raftify.node.OutcomeUnknownException;
 import io.raftify.node.RaftNode;
 import io.raftify.node.StorageType;
 import io.raftify.replication.ImportReplicatedBean;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.springframework.aop.framework.Advised;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.annotation.Bean;
 
@@ -92,6 +97,38 @@ class ClientTests {
         assertThat(ofAMethod.context().getBeanNamesForType(Stock.class)).isEmpty();
         assertThat(ofAMethod.context().getEnvironment().getProperty("shop.name"))
                 .isNull();
+    }
+
+    @Test
+    void adviceThatRejectsARetryDoesNotHideThatTheCommandWasApplied(RaftCluster cluster) throws Exception {
+        RaftClusterClient client = cluster.client(OtherService.class, "raftify.client.timeout=60s");
+        StockApi stock = client.bean(StockApi.class);
+        AtomicInteger permits = new AtomicInteger(1);
+        MethodInterceptor rateLimit = call -> {
+            if (permits.getAndDecrement() > 0) {
+                return call.proceed();
+            }
+            client.loseResponses(0, 0);
+            throw new IllegalStateException("too many calls");
+        };
+        Advised onMember = (Advised) cluster.leader().bean(Stock.class);
+        onMember.addAdvice(0, rateLimit);
+        OutcomeUnknownException unknown;
+        try {
+            client.loseResponses(1, 0);
+            unknown = assertThatExceptionOfType(OutcomeUnknownException.class)
+                    .isThrownBy(() -> stock.add("clip", 5))
+                    .actual();
+            assertThatThrownBy(unknown::resolve).isInstanceOf(OutcomeUnknownException.class);
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> stock.add("clip", 1))
+                    .withMessage("too many calls");
+        } finally {
+            onMember.removeAdvice(rateLimit);
+        }
+
+        assertThat(unknown.resolve()).isEqualTo(5);
+        assertThat(stock.available("clip")).isEqualTo(5);
     }
 
     @Test

@@ -252,6 +252,9 @@ final class RemoteCaller {
             if (answer.hasFailure()) {
                 throw unresolved(Failures.exception(method, answer.getFailure()));
             }
+            if (answer.getFromAdvice()) {
+                throw unresolved(new OutcomeUnknownException("The bean's advice on the member rejected the retry."));
+            }
             return read(answer);
         }
 

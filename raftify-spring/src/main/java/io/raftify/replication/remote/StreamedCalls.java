@@ -286,9 +286,11 @@ public final class StreamedCalls {
                     failure instanceof RemoteCommandException && outcome != null && outcome.hasException()
                             ? outcome.getException()
                             : BusinessExceptions.write(failure);
-            return answer(TypedValues.outcome(method, request.getTyped(), index())
-                    .setException(written)
-                    .build());
+            CommandOutcome.Builder failed =
+                    TypedValues.outcome(method, request.getTyped(), index()).setException(written);
+            return answer(failed.build()).toBuilder()
+                    .setFromAdvice(!request.getQuery() && outcome == null)
+                    .build();
         }
 
         /** Advice, such as a cache, may answer without reading the state. */
