@@ -7,6 +7,7 @@ import org.springframework.boot.context.properties.bind.AbstractBindHandler;
 import org.springframework.boot.context.properties.bind.BindContext;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.core.convert.ConverterNotFoundException;
 
@@ -35,10 +36,20 @@ final class NewerSections implements ConfigurationPropertiesBindHandlerAdvisor {
             public @Nullable Object onFailure(
                     ConfigurationPropertyName name, Bindable<?> target, BindContext context, Exception error)
                     throws Exception {
-                return error instanceof ConverterNotFoundException && NAMES.contains(name.toString())
+                return (error instanceof ConverterNotFoundException && NAMES.contains(name.toString()))
+                                || isUnusedBackupKey(name, context)
                         ? null
                         : super.onFailure(name, target, context, error);
             }
         };
+    }
+
+    /** Without a location, no backups are scheduled, and the application may own a key such as {@code raftify.backup.interval}. */
+    private static boolean isUnusedBackupKey(ConfigurationPropertyName name, BindContext context) {
+        return name.toString().startsWith("raftify.backup.")
+                && new Binder(context.getSources())
+                        .bind("raftify.backup.location", String.class)
+                        .orElse("")
+                        .isBlank();
     }
 }

@@ -63,6 +63,16 @@ class BackupPropertiesTests {
     }
 
     @Test
+    void withoutALocationTheOtherKeysMayBelongToTheApplication() {
+        ApplicationContextRunner ownKeys = member().withPropertyValues(
+                        "raftify.backup.interval=0 0 * * * *", "raftify.backup.keep=7d", "raftify.backup.s3=bucket");
+
+        ownKeys.withPropertyValues("raftify.backup.location=", "raftify.client.timeout=long")
+                .run(context -> assertThat(context).hasNotFailed());
+        ownKeys.run(context -> assertThat(context).getFailure().hasStackTraceContaining("raftify.backup.interval"));
+    }
+
+    @Test
     void aRestoreNeedsALocation() {
         member().withPropertyValues("raftify.backup.location=", "raftify.backup.restore=a.zip")
                 .run(context -> assertThat(context).getFailure().rootCause().hasMessageContaining("must be set"));
