@@ -36,7 +36,9 @@ import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,18 +63,27 @@ class TypedInvokeTests {
     private static StreamMember member;
 
     @SuppressWarnings("NullAway.Init")
-    private static RawStream stream;
+    private RawStream stream;
 
     @BeforeAll
     static void start(@TempDir Path directory) {
         member = StreamMember.start(directory, Beans.class);
-        stream = member.open();
     }
 
     @AfterAll
     static void stop() {
-        stream.close();
         member.close();
+    }
+
+    /** One for each test, because a stream expires after two minutes. */
+    @BeforeEach
+    void open() {
+        stream = member.open();
+    }
+
+    @AfterEach
+    void close() {
+        stream.close();
     }
 
     /** The signatures that clients have. */
@@ -136,14 +147,14 @@ class TypedInvokeTests {
         return new OutcomeReader(new Codecs(CODEC, List.of())).value(signature(method), outcome(answer), null);
     }
 
-    private static void assertFails(Invocation.Builder call, Code code, String type, String message) {
+    private void assertFails(Invocation.Builder call, Code code, String type, String message) {
         Answer answer = stream.ask(call);
         assertThat(answer.getFailure().getCode()).as("%s", answer).isEqualTo(code.value());
         assertThat(answer.getFailure().getType()).isEqualTo(type);
         assertThat(answer.getFailure().getMessage()).contains(message).doesNotContain("data directory");
     }
 
-    private static void assertUnsupported(Invocation.Builder call, String message) {
+    private void assertUnsupported(Invocation.Builder call, String message) {
         assertFails(call, Code.ABORTED, "UnsupportedCommandException", message);
     }
 
