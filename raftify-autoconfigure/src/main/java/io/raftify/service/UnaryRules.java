@@ -63,12 +63,18 @@ final class UnaryRules {
         // A customizer may add an interceptor directly to the server.
         boolean customized = beans(CUSTOMIZER).stream()
                 .anyMatch(each -> !each.getClass().getName().startsWith("org.springframework.boot."));
-        if (filtered || customized) {
+        // The application's own interceptor may read each request, which the empty call of admit() does not show it.
+        boolean intercepted = interceptors.get().stream()
+                .anyMatch(each -> !each.getClass().getName().startsWith("org.springframework."));
+        if (filtered || customized || intercepted) {
             log.warn(
-                    "The gRPC service accepts no streams, which Java clients need, because {} may restrict raftify.v1.RaftService/Call or /Query by name. Apply the same rules to raftify.v1.RaftService/Invoke, and set raftify.service.streams=true.",
-                    filtered ? "a SecurityFilterChain" : "a ServerBuilderCustomizer");
+                    "The gRPC service accepts no streams, which Java clients need, because {} may restrict raftify.v1.RaftService/Call or /Query. Apply the same rules to raftify.v1.RaftService/Invoke, and set raftify.service.streams=true.",
+                    filtered
+                            ? "a SecurityFilterChain"
+                            : customized ? "a ServerBuilderCustomizer" : "a ServerInterceptor");
+            return false;
         }
-        return !filtered && !customized;
+        return true;
     }
 
     private Collection<?> beans(String typeName) {

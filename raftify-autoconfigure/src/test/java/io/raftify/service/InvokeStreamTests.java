@@ -5,10 +5,15 @@ import static io.raftify.service.RawStream.eventually;
 import static io.raftify.service.RawStream.get;
 import static io.raftify.service.RawStream.query;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.Metadata;
 import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
 import io.grpc.Status.Code;
 import io.grpc.netty.NettyServerBuilder;
 import io.raftify.annotation.ReadConsistency;
@@ -17,6 +22,7 @@ import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.client.RaftClient;
 import io.raftify.client.wire.Answer;
+import io.raftify.client.wire.CallRequest;
 import io.raftify.replication.JsonCalls;
 import io.raftify.replication.observe.CallObserver;
 import io.raftify.service.CallStreams.Limits;
@@ -44,6 +50,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.context.annotation.Bean;
+import org.springframework.grpc.server.GlobalServerInterceptor;
 import org.springframework.grpc.server.ServerBuilderCustomizer;
 
 /** The threads, limits and lifetime of the {@code Invoke} stream. */
@@ -290,6 +297,49 @@ class InvokeStreamTests {
             assertThat(get(stream.ended).getCode()).isEqualTo(Code.UNIMPLEMENTED);
             assertThat(get(stream.ended).getDescription()).contains("raftify.service.streams=true");
             assertThat(client.call("count", "")).isEqualTo("1");
+        }
+    }
+
+    @Test
+    void anInterceptorThatReadsEachRequestIsNotBypassed(@TempDir Path directory) {
+        try (StreamMember guarded = StreamMember.start(directory, Guarded.class);
+                RaftClient client = new RaftClient(
+                        List.of("127.0.0.1:" + guarded.port()), InsecureChannelCredentials.create(), LONG)) {
+            assertThatThrownBy(() -> client.call("count", "")).hasMessageContaining("PERMISSION_DENIED");
+            assertThat(client.query("store.text", "[1]")).isEqualTo("\"x\"");
+        }
+    }
+
+    static class Guarded extends Beans {
+
+        @Bean
+        @GlobalServerInterceptor
+        ServerInterceptor noCounting() {
+            return new ServerInterceptor() {
+                @Override
+                public <Q, A> ServerCall.Listener<Q> interceptCall(
+                        ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+                    return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
+                        private boolean denied;
+
+                        @Override
+                        public void onMessage(Q message) {
+                            denied = message instanceof CallRequest request
+                                    && request.getName().equals("count");
+                            super.onMessage(message);
+                        }
+
+                        @Override
+                        public void onHalfClose() {
+                            if (denied) {
+                                call.close(Code.PERMISSION_DENIED.toStatus(), new Metadata());
+                            } else {
+                                super.onHalfClose();
+                            }
+                        }
+                    };
+                }
+            };
         }
     }
 

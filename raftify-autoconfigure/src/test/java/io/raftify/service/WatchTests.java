@@ -354,7 +354,11 @@ class WatchTests {
     @Test
     @Tag("extended")
     void ruleForQueriesAlsoGuardsTheStream() {
-        var member = member(List.of(RuleForQuery.class), SERVICE, "--raftify.service.events=true");
+        var member = member(
+                List.of(RuleForQuery.class),
+                SERVICE,
+                "--raftify.service.events=true",
+                "--raftify.service.streams=true");
         var anonymous = client(port(member), "60s", Listeners.class);
 
         assertReceives(member, connected(client(port(member), "60s", Listeners.class, Token.class)));

@@ -57,7 +57,11 @@ class StreamSecurityTests {
     @BeforeAll
     static void start(@TempDir Path directory) {
         member = WebMember.start(
-                directory, List.of(Rules.class), "--spring.autoconfigure.exclude=", "--raftify.determinism.check=off");
+                directory,
+                List.of(Rules.class),
+                "--spring.autoconfigure.exclude=",
+                "--raftify.determinism.check=off",
+                "--raftify.service.streams=true");
         connection = new ClusterConnection(List.of(member.service()), InsecureChannelCredentials.create(), any -> {});
     }
 
