@@ -2,12 +2,14 @@ package io.raftify.replication;
 
 import io.raftify.annotation.CommandContext;
 import io.raftify.annotation.IdempotencyKey;
+import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.replication.support.Declarations;
 import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.annotation.AnnotatedElementUtils;
 
 /**
  * The signature of one command. What is written and read goes by these types alone, never by what the bytes say.
@@ -81,6 +83,7 @@ public record ReplicatedMethod(
 
     @Override
     public String toString() {
-        return "command '" + command + "' (" + beanClass.getSimpleName() + "." + Declarations.describe(method) + ")";
+        return (AnnotatedElementUtils.hasAnnotation(method, ReplicatedQuery.class) ? "query '" : "command '") + command
+                + "' (" + beanClass.getSimpleName() + "." + Declarations.describe(method) + ")";
     }
 }

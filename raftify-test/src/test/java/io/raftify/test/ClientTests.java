@@ -15,6 +15,8 @@ import io.raftify.node.StorageType;
 import io.raftify.replication.ImportReplicatedBean;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.NullMarked;
@@ -43,6 +45,26 @@ class ClientTests {
         Stock stock() {
             return new Stock();
         }
+
+        @Bean
+        Reports reports() {
+            return new Reports();
+        }
+    }
+
+    static class Reports {
+        @ReplicatedQuery
+        public int count(List<String> names, boolean fill) {
+            if (fill) {
+                names.add("pen");
+            }
+            return names.size();
+        }
+
+        @ReplicatedQuery
+        public byte[] large() {
+            return new byte[5 << 20];
+        }
     }
 
     interface StockApi {
@@ -70,6 +92,17 @@ class ClientTests {
                     .isThrownBy(ofAMethod::context)
                     .withMessageContaining("the test method that started it");
         }
+    }
+
+    @Test
+    void aQueryFailsIfItsCallerWouldMissPartOfItsResult() {
+        Reports reports = shared.bean(Reports.class);
+
+        assertThat(reports.count(new ArrayList<>(List.of("ink")), false)).isOne();
+        assertThatIllegalStateException()
+                .isThrownBy(() -> reports.count(new ArrayList<>(), true))
+                .withMessageContainingAll("query 'reports.count'", "changed an argument");
+        assertThatIllegalStateException().isThrownBy(reports::large).withMessageContaining("4 MiB");
     }
 
     @Test

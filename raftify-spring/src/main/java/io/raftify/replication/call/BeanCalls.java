@@ -53,7 +53,7 @@ public final class BeanCalls {
 
     Call call(@Nullable Object target, Method called) {
         if (!isReady()) {
-            throw new NodeStoppedException("The application is still starting and its member has not started yet, so"
+            throw new NodeStoppedException("The application is still starting, so"
                     + " " + Declarations.describe(called) + " cannot be called. Call it when the"
                     + " application is ready, for example from an ApplicationRunner.");
         }

@@ -41,6 +41,9 @@ final class Failures {
                         UNAUTHENTICATED,
                         "The member requires valid credentials for the " + method + ": " + message
                                 + ". Send them with a ClientCustomizer bean.");
+            // Not a ReadUnavailableException, because a retry would fail too.
+            case DATA_LOSS ->
+                method.isCommand() ? new OutcomeUnknownException(message) : new IllegalStateException(message);
             default ->
                 method.isCommand() ? new OutcomeUnknownException(message) : new ReadUnavailableException(message);
         };

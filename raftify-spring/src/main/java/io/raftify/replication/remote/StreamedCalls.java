@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -91,6 +92,7 @@ public final class StreamedCalls {
         private @Nullable RemoteMethod method;
         private @Nullable CallProgress progress;
         private @Nullable SessionPosition position;
+        private BooleanSupplier argumentsChanged = () -> false;
 
         Call(Invocation request, CallOrigin origin, Consumer<Answer> client) {
             this.request = request;
@@ -115,6 +117,9 @@ public final class StreamedCalls {
             @Nullable Object[] arguments = request.hasTyped()
                     ? typed.arguments(found, request.getTyped())
                     : json.arguments(found, request.getJson());
+            if (request.hasTyped() && request.getQuery()) {
+                argumentsChanged = typed.changeOf(found, request.getTyped(), arguments);
+            }
             RemoteLibrary library = library(found.signature().beanClass());
             CompletableFuture<?> own = library == null ? null : accept(library, found, arguments);
             if (own != null) {
@@ -250,6 +255,10 @@ public final class StreamedCalls {
                         .setId(request.getId())
                         .setJson(json.result(found, value, request.getNumbersAsStrings()))
                         .build();
+            }
+            if (argumentsChanged.getAsBoolean()) {
+                throw new IllegalArgumentException("the " + found
+                        + " changed an argument, which a client would not see. Return the values instead.");
             }
             CommandOutcome outcome = progress == null ? null : progress.outcome();
             // The stored outcome itself: after a retry, it may be that of the client's version and not of this one.

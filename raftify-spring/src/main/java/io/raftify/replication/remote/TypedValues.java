@@ -11,6 +11,7 @@ import io.raftify.replication.codec.Codecs;
 import io.raftify.replication.codec.Upcasters;
 import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.encoding.UnknownFields;
+import io.raftify.replication.encoding.ValueChecks;
 import io.raftify.replication.encoding.WrittenForms;
 import io.raftify.replication.wire.CommandEnvelope;
 import io.raftify.replication.wire.CommandOutcome;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -99,6 +101,18 @@ public final class TypedValues {
                     && typed.getKotlinSchema().isEmpty();
             throw sameTypes ? RemoteMethods.rejected(why) : mismatch(method, typed, why);
         }
+    }
+
+    /** Returns a test of whether a query has changed its arguments since now, which its client would not see. */
+    BooleanSupplier changeOf(RemoteMethod query, TypedArguments typed, @Nullable Object[] arguments) {
+        if (Stream.of(arguments).allMatch(each -> ValueChecks.isAlwaysExact(each) && !(each instanceof byte[]))) {
+            return () -> false;
+        }
+        CommandCodec codec = codec(query, typed);
+        @Nullable Object[] written =
+                Arrays.copyOf(arguments, query.signature().argumentTypes().size());
+        byte[] before = codec.encodeCall(query.signature(), written);
+        return () -> !Arrays.equals(before, codec.encodeCall(query.signature(), written));
     }
 
     private CommandCodec codec(RemoteMethod method, TypedArguments typed) {
