@@ -1,5 +1,6 @@
 package io.raftify.backup;
 
+import io.raftify.actuate.BackupMetrics;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeSettings;
 import java.io.IOException;
@@ -14,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Connects a member to its backup location: the restore before the start, and the schedule after it. */
-final class ConfiguredBackups implements AutoCloseable {
+final class ConfiguredBackups implements BackupMetrics.Source, AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(ConfiguredBackups.class);
 
@@ -79,15 +80,18 @@ final class ConfiguredBackups implements AutoCloseable {
         return store.toString();
     }
 
-    Duration interval() {
+    @Override
+    public Duration interval() {
         return properties.interval();
     }
 
-    @Nullable Duration age() {
+    @Override
+    public @Nullable Duration age() {
         return job.age();
     }
 
-    long failures() {
+    @Override
+    public long failures() {
         return schedule.failures();
     }
 

@@ -1,6 +1,6 @@
 package io.raftify.backup;
 
-import io.micrometer.core.instrument.binder.MeterBinder;
+import io.raftify.actuate.BackupMetrics;
 import io.raftify.autoconfigure.RaftifyAutoConfiguration;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeSettings;
@@ -73,11 +73,11 @@ public final class RaftifyBackupAutoConfiguration {
     }
 
     @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(MeterBinder.class)
+    @ConditionalOnClass(name = "io.micrometer.core.instrument.binder.MeterBinder")
     static class MetricsConfiguration {
 
         @Bean
-        MeterBinder raftBackupMetrics(Backups backups) {
+        BackupMetrics raftBackupMetrics(Backups backups) {
             return new BackupMetrics(backups.configured());
         }
     }

@@ -1,4 +1,4 @@
-package io.raftify.backup;
+package io.raftify.actuate;
 
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -8,8 +8,26 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The meters of scheduled backups. There are none without a location. */
-record BackupMetrics(@Nullable ConfiguredBackups backups) implements MeterBinder {
+/** The meters of scheduled backups. Internal to raftify. */
+public final class BackupMetrics implements MeterBinder {
+
+    /** The figures of a member's backups. */
+    public interface Source {
+
+        /** Null without a verified backup. */
+        @Nullable Duration age();
+
+        Duration interval();
+
+        long failures();
+    }
+
+    private final @Nullable Source backups;
+
+    /** Registers no meter if the source is null. */
+    public BackupMetrics(@Nullable Source backups) {
+        this.backups = backups;
+    }
 
     @Override
     public void bindTo(MeterRegistry registry) {
@@ -22,7 +40,7 @@ record BackupMetrics(@Nullable ConfiguredBackups backups) implements MeterBinder
         TimeGauge.builder("raftify.backup.interval", backups, TimeUnit.MILLISECONDS, each -> millis(each.interval()))
                 .description("Age at which the leader writes the next backup")
                 .register(registry);
-        FunctionCounter.builder("raftify.backup.failures", backups, ConfiguredBackups::failures)
+        FunctionCounter.builder("raftify.backup.failures", backups, Source::failures)
                 .description("Failed attempts to list, write, verify or prune backups")
                 .register(registry);
     }
