@@ -21,6 +21,7 @@ final class UnknownProperties {
     private static final Logger log = LoggerFactory.getLogger(UnknownProperties.class);
 
     private static final String PREFIX = "raftify";
+    private static final String CLIENT = "raftify.client";
 
     /** The variables of the CLI, and those that Kubernetes sets for a service whose name starts with the prefix. */
     private static final Pattern OTHER_VARIABLES = Pattern.compile(
@@ -113,7 +114,10 @@ final class UnknownProperties {
             return "Did you mean '" + corrected + "'?";
         }
         String last = name.getLastElement(Form.ORIGINAL);
-        if (property.getValue().toString().strip().matches(".+:(\\d+|\\$\\{.*})")
+        boolean ofClient = name.toString().startsWith(CLIENT)
+                || !values.raw(CLIENT + ".members").isEmpty();
+        if (!ofClient
+                && property.getValue().toString().strip().matches(".+:(\\d+|\\$\\{.*})")
                 && !last.matches("(?i).*(address|addr|url|listen)")) {
             boolean list = name.isLastElementIndexed() || last.matches("(?i)peers?|members|nodes");
             return "Did you mean '" + PeersProperty.NAME + (list ? "" : "." + last)
@@ -122,6 +126,7 @@ final class UnknownProperties {
         return known.stream()
                 .filter(each -> !each.deprecated())
                 .map(KnownProperty::name)
+                .filter(each -> ofClient || !each.toString().startsWith(CLIENT))
                 .min(Comparator.comparingDouble(each -> dissimilarity(name, each)))
                 .map(nearest -> "The nearest known property is '" + nearest + "'.")
                 .orElse("");

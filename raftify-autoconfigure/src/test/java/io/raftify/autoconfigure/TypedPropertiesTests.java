@@ -118,6 +118,7 @@ class TypedPropertiesTests {
         election-timeout: 2s        | 'raftify.election-timeout' | 'raftify.election.timeout'
         data.dir: x                 | 'raftify.data.dir'         | 'raftify.data-dir'
         allow-insecure: true        | 'raftify.allow-insecure'   | 'raftify.transport.allow-insecure'
+        client.member: 'b:2'        | 'raftify.client.member'    | 'raftify.client.members'
         cluster.node-id: n1         | 'raftify.cluster.node-id'  | 'raftify.node-id'
         service.enable: true        | 'raftify.service.enable'   | 'raftify.service.enabled'
         service.enabled: 'yes'      | 'raftify.service.enabled'  | exactly true or false

@@ -119,6 +119,8 @@ class TimerMonitoringTests {
                             "raftify.events.queued",
                             "raftify.events.dropped",
                             "raftify.events.failures",
+                            "raftify.events.streams",
+                            "raftify.events.streams.dropped",
                             "raftify.watch.waiters");
         });
     }

@@ -236,7 +236,7 @@ public final class RemoteEvents {
                     nextWarning = System.nanoTime() + WARNING_INTERVAL_NANOS;
                     warned = true;
                     log.warn(
-                            "No member serves the stream of events: {}. The client keeps trying, and listeners will receive a Resync.",
+                            "No member serves the stream of events: {}. The client keeps trying, and listeners receive a Resync if they miss events.",
                             reason);
                 }
             }

@@ -14,10 +14,14 @@ import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.model.RollbackPolicy;
 import io.raftify.replication.state.ApplicationState;
 import io.raftify.replication.state.UnfitStateException;
+import io.raftify.replication.support.Declarations;
 import io.raftify.replication.support.Proxies;
 import io.raftify.replication.timers.TaskHandlers;
+import java.lang.reflect.Method;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,6 +29,10 @@ import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.cache.annotation.AnnotationCacheOperationSource;
+import org.springframework.cache.interceptor.CacheOperation;
+import org.springframework.cache.interceptor.CacheOperationSource;
+import org.springframework.cache.interceptor.CacheableOperation;
 import org.springframework.util.ClassUtils;
 
 /** Finds and checks the replicated beans when all singletons exist. It creates lazy ones, since the log may need them at any time. */
@@ -97,6 +105,7 @@ public final class BeanDiscovery {
                 bytecode.check(checked);
                 scan.state().forEach(field -> rollback.check(bean.name(), field));
                 checkDigest(bean);
+                checkCaching(bean, scan.methods());
                 found.add(bean);
             }
         }
@@ -125,6 +134,21 @@ public final class BeanDiscovery {
     private void checkSkipped(String message) {
         log.warn("{}", message);
         addWarning("checkSkipped", message);
+    }
+
+    /** Only warns, because a cache is harmless if callers accept stale results and no command calls the method. */
+    private void checkCaching(ReplicatedBean bean, Set<Method> methods) {
+        CacheOperationSource caching = new AnnotationCacheOperationSource(false);
+        for (Method method : methods) {
+            Collection<CacheOperation> operations = caching.getCacheOperations(method, bean.type());
+            if (operations != null && operations.stream().anyMatch(CacheableOperation.class::isInstance)) {
+                String message = Declarations.describe(method) + " of the replicated bean '" + bean.name()
+                        + "' is @Cacheable. Each instance has its own cache, so callers get stale results, and a command that calls it"
+                        + " makes replicas diverge. Move the annotation to a bean that commands do not call.";
+                log.warn("{}", message);
+                addWarning("cachedCall", message);
+            }
+        }
     }
 
     /** Overriding {@link StreamedState#digest} to return null is a decision; inheriting the default may be an oversight. */
