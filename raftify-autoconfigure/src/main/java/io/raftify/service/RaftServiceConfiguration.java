@@ -2,6 +2,7 @@ package io.raftify.service;
 
 import io.raftify.replication.JsonCalls;
 import io.raftify.replication.ReplicatedBeans;
+import io.raftify.replication.StreamedCallsFactory;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
@@ -32,8 +33,9 @@ public final class RaftServiceConfiguration {
     }
 
     @Bean
-    CallStreams raftifyCallStreams(JsonCalls calls, UnaryRules rules, ApplicationContext context) {
-        return new CallStreams(calls.streamed(), rules, context, CallStreams.Limits.DEFAULT, System::nanoTime);
+    CallStreams raftifyCallStreams(UnaryRules rules, ApplicationContext context) {
+        return new CallStreams(
+                StreamedCallsFactory.create(context), rules, context, CallStreams.Limits.DEFAULT, System::nanoTime);
     }
 
     /** With the property, the auto-configuration declares the service, together with the cluster operations. */

@@ -24,6 +24,7 @@ import io.raftify.client.RaftClient;
 import io.raftify.client.wire.Answer;
 import io.raftify.client.wire.CallRequest;
 import io.raftify.replication.JsonCalls;
+import io.raftify.replication.StreamedCallsFactory;
 import io.raftify.replication.observe.CallObserver;
 import io.raftify.service.CallStreams.Limits;
 import java.io.IOException;
@@ -98,7 +99,11 @@ class InvokeStreamTests {
         static Limited to(Limits limits, LongSupplier nanos) throws IOException {
             JsonCalls calls = member.context().getBean(JsonCalls.class);
             CallStreams streams = new CallStreams(
-                    calls.streamed(), new UnaryRules(member.context()), member.context(), limits, nanos);
+                    StreamedCallsFactory.create(member.context()),
+                    new UnaryRules(member.context()),
+                    member.context(),
+                    limits,
+                    nanos);
             return new Limited(
                     streams,
                     NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))

@@ -82,6 +82,8 @@ class SupportedTypesTests {
         assertThat(publicTypes())
                 .filteredOn(type -> type.matches("io\\.raftify\\.(annotation|client|leadership|node|test)\\.\\w+"))
                 .isNotEmpty()
+                // Client mode needs these, and they share package-private code with RaftClient.
+                .filteredOn(type -> !type.matches("io\\.raftify\\.client\\.(ClusterConnection|ClusterWatch|RetryKeys)"))
                 .filteredOn(type -> !supported.contains(type))
                 .as("Public types that are not listed. " + ADVICE)
                 .isEmpty();

@@ -5,8 +5,6 @@ import io.raftify.replication.call.CallRules;
 import io.raftify.replication.remote.JsonValues;
 import io.raftify.replication.remote.RemoteMethod;
 import io.raftify.replication.remote.RemoteMethods;
-import io.raftify.replication.remote.StreamedCalls;
-import io.raftify.replication.remote.TypedValues;
 import org.springframework.beans.factory.BeanFactory;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -18,19 +16,12 @@ public final class JsonCalls {
 
     private final RemoteMethods methods;
     private final JsonValues values;
-    private final StreamedCalls streamed;
 
     /** @param json reads and writes, but never by types that the JSON names */
     public JsonCalls(ReplicatedBeans beans, BeanFactory beanFactory, JsonMapper json) {
         ReplicationParts parts = beans.parts();
         this.methods = new RemoteMethods(parts.catalog, beanFactory, CallRules::isRemote);
         this.values = new JsonValues(json);
-        TypedValues typed = new TypedValues(
-                parts.codecs,
-                parts.state.format(),
-                () -> parts.build().upcasters(),
-                () -> parts.historySettings().discard());
-        this.streamed = new StreamedCalls(parts.catalog, parts.tasks, beanFactory, values, typed);
     }
 
     /**
@@ -74,14 +65,5 @@ public final class JsonCalls {
         Object result = method.call(values.arguments(method, arguments), key);
         CallProgress.markSucceeded();
         return values.result(method, result, numbersAsStrings);
-    }
-
-    /**
-     * The same methods for the {@code Invoke} stream. Internal to raftify.
-     *
-     * @since 0.1.0
-     */
-    public StreamedCalls streamed() {
-        return streamed;
     }
 }

@@ -60,7 +60,8 @@ class LayersTests {
             "ReplicatedStateMachine",
             "ReplicationConfiguration",
             "ReplicationParts",
-            "ShutdownSnapshot");
+            "ShutdownSnapshot",
+            "StreamedCallsFactory");
 
     private static final JavaClasses MODULE = new ClassFileImporter()
             .importUrl(

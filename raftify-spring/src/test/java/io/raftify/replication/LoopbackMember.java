@@ -30,7 +30,6 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The member of a client context. Both sides of a call are the product's. Only the stream, with its limits and security, is replaced,
@@ -69,7 +68,7 @@ final class LoopbackMember extends RaftServiceGrpc.RaftServiceImplBase implement
         context.register(beans);
         context.register(AopAutoConfiguration.class);
         context.refresh();
-        calls = new JsonCalls(context.getBean(ReplicatedBeans.class), context, new JsonMapper()).streamed();
+        calls = StreamedCallsFactory.create(context);
         try {
             server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                     .addService(this)
