@@ -33,9 +33,13 @@ public final class RaftServiceConfiguration {
     }
 
     @Bean
-    CallStreams raftifyCallStreams(UnaryRules rules, ApplicationContext context) {
+    CallStreams raftifyCallStreams(JsonCalls calls, UnaryRules rules, ApplicationContext context) {
         return new CallStreams(
-                StreamedCallsFactory.create(context), rules, context, CallStreams.Limits.DEFAULT, System::nanoTime);
+                StreamedCallsFactory.create(context, calls),
+                rules,
+                context,
+                CallStreams.Limits.DEFAULT,
+                System::nanoTime);
     }
 
     /** With the property, the auto-configuration declares the service, together with the cluster operations. */

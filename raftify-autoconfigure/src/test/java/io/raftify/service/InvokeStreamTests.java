@@ -99,7 +99,7 @@ class InvokeStreamTests {
         static Limited to(Limits limits, LongSupplier nanos) throws IOException {
             JsonCalls calls = member.context().getBean(JsonCalls.class);
             CallStreams streams = new CallStreams(
-                    StreamedCallsFactory.create(member.context()),
+                    StreamedCallsFactory.create(member.context(), calls),
                     new UnaryRules(member.context()),
                     member.context(),
                     limits,

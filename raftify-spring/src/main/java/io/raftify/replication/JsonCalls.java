@@ -66,4 +66,8 @@ public final class JsonCalls {
         CallProgress.markSucceeded();
         return values.result(method, result, numbersAsStrings);
     }
+
+    JsonValues values() {
+        return values;
+    }
 }

@@ -30,6 +30,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The member of a client context. Both sides of a call are the product's. Only the stream, with its limits and security, is replaced,
@@ -68,7 +69,8 @@ final class LoopbackMember extends RaftServiceGrpc.RaftServiceImplBase implement
         context.register(beans);
         context.register(AopAutoConfiguration.class);
         context.refresh();
-        calls = StreamedCallsFactory.create(context);
+        calls = StreamedCallsFactory.create(
+                context, new JsonCalls(context.getBean(ReplicatedBeans.class), context, new JsonMapper()));
         try {
             server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                     .addService(this)
