@@ -206,7 +206,7 @@ final class RemoteCaller {
                 if (index >= request.getMinIndex()) {
                     cluster.seen(index);
                 } else if (index >= sessionIndex) {
-                    cluster.rewind(index);
+                    cluster.rewind(request.getMinIndex(), index);
                 } else {
                     throw new ReadUnavailableException(
                             "The " + method + " cannot be answered: the session token is at index " + sessionIndex

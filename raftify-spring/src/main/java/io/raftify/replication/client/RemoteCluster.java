@@ -1,5 +1,7 @@
 package io.raftify.replication.client;
 
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
 import io.raftify.client.ClusterConnection;
 import io.raftify.replication.ClientCustomizer;
 import java.time.Duration;
@@ -10,6 +12,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** The cluster of an application in client mode, and how much of its log the application has seen. Thread-safe. Internal to raftify. */
 public final class RemoteCluster {
+
+    private static final Logger log = LoggerFactory.getLogger(RemoteCluster.class);
 
     private final ClusterConnection connection;
     private final List<ClientCustomizer> customizers;
@@ -52,8 +56,14 @@ public final class RemoteCluster {
         return seen.get();
     }
 
-    /** A query that asked for one index saw an earlier one, so the cluster was restored from a backup. */
-    void rewind(long index) {
-        seen.set(index);
+    /** A query that asked for one index saw an earlier one, so the cluster was replaced. Only the first such answer counts. */
+    void rewind(long asked, long index) {
+        if (seen.compareAndSet(asked, index)) {
+            log.warn(
+                    "The cluster is at index {}, but this client has seen {}. It was restored from a backup or began on empty disks,"
+                            + " so acknowledged commands may be lost. Restart clients that hold locks",
+                    index,
+                    asked);
+        }
     }
 }
