@@ -27,6 +27,9 @@ final class BackupJob {
     private static final Duration QUORUM_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration SNAPSHOT_TIMEOUT = Duration.ofHours(1);
 
+    /** A restore or recovery raises the term to the time in milliseconds. Elections alone never reach this. */
+    private static final long LOWEST_RESTORED_TERM = 1_000_000_000_000L;
+
     private final RaftNode node;
     private final BackupStore store;
     private final Duration interval;
@@ -37,6 +40,7 @@ final class BackupJob {
     private final CompletableFuture<Long> cancelled = new CompletableFuture<>();
 
     private volatile @Nullable Instant newest;
+    private volatile @Nullable String notRestored;
 
     /** The backup that was written last, until pruning has succeeded after it. */
     private @Nullable String unpruned;
@@ -55,6 +59,11 @@ final class BackupJob {
         return time == null ? null : Duration.ofMillis(Math.max(0, clock.millis() - time.toEpochMilli()));
     }
 
+    /** A warning if this member found that the cluster began empty although an earlier one left backups; otherwise null. */
+    @Nullable String notRestored() {
+        return notRestored;
+    }
+
     boolean isDue() {
         Duration age = age();
         return age == null || age.compareTo(interval) >= 0;
@@ -67,7 +76,10 @@ final class BackupJob {
     void run(String clusterId) throws IOException {
         ClusterBackups backups = new ClusterBackups(store, node.status().clusterName(), clusterId);
         List<StoredBackup> listed = refresh(backups);
-        if (isDue() && stillLeads()) {
+        if (isDue() && stillLeads(clusterId)) {
+            if (listed.stream().noneMatch(StoredBackup::verified)) {
+                warnOfEarlierCluster();
+            }
             try {
                 // First, since leftovers may be what fills the store.
                 backups.removeLeftovers(listed);
@@ -79,7 +91,7 @@ final class BackupJob {
         }
         String written = unpruned;
         // A former leader must not delete the upload of its successor, so leadership is confirmed after the listing.
-        if (written != null && stillLeads()) {
+        if (written != null && stillLeads(clusterId)) {
             prune(backups, listed, written);
         }
         unpruned = null;
@@ -96,12 +108,32 @@ final class BackupJob {
         return listed;
     }
 
-    private boolean stillLeads() {
+    private void warnOfEarlierCluster() {
+        NodeStatus status = node.status();
+        if (notRestored != null || status.term() >= LOWEST_RESTORED_TERM) {
+            return;
+        }
+        try {
+            List<StoredBackup> earlier = StoredBackup.ofAllClusters(store, status.clusterName());
+            if (!earlier.isEmpty()) {
+                notRestored = "Cluster '" + status.clusterName() + "' began on empty disks, but " + store
+                        + " has backups of an earlier cluster of that name. If its disks were lost, stop all members, move"
+                        + " their data directories aside and set raftify.backup.restore="
+                        + earlier.get(0).name() + ". Otherwise, this warning ends when this member restarts.";
+                log.warn("{}", notRestored);
+            }
+        } catch (IOException failed) {
+            log.warn("Backups of earlier clusters in {} cannot be listed: {}", store, failed.toString());
+        }
+    }
+
+    /** False also if a recovery has replaced the cluster. */
+    private boolean stillLeads(String clusterId) {
         if (!node.status().leading()) {
             return false;
         }
         await(node.readIndex(QUORUM_TIMEOUT));
-        return node.status().leading();
+        return node.status().leading() && clusterId.equals(node.clusterId());
     }
 
     private String write(ClusterBackups backups, List<StoredBackup> listed) throws IOException {

@@ -1,5 +1,6 @@
 package io.raftify.backup;
 
+import io.raftify.node.RaftException;
 import io.raftify.node.RaftNode;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -98,9 +99,11 @@ final class BackupSchedule implements AutoCloseable {
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         // The message of a file system exception is only a path.
         boolean readable = cause instanceof IOException && !(cause instanceof FileSystemException);
-        warning = "Backups to " + location + " fail (" + (readable ? cause.getMessage() : cause)
-                + "). Check the store, its free space and this member's access. The member retries in "
-                + backoff.toSeconds() + " s.";
+        String action = cause instanceof RaftException
+                ? "Check that the cluster has a quorum, and that this member serves"
+                : "Check the store, its free space and this member's access";
+        warning = "Backups to " + location + " fail (" + (readable ? cause.getMessage() : cause) + "). " + action
+                + ". The member retries in " + backoff.toSeconds() + " s.";
         failures.incrementAndGet();
         log.warn("{}", warning);
         log.debug("The cause of the failed backup", failure);

@@ -51,6 +51,7 @@ final class ConfiguredBackups implements BackupMetrics.Source, AutoCloseable {
             node.addWarning(WARNING, () -> warning);
         } else {
             node.addWarning(WARNING, schedule::warning);
+            node.addWarning("notRestored", job::notRestored);
             schedule.start();
         }
     }

@@ -251,6 +251,7 @@ class ScheduledBackupsTests {
 
             members.start();
             String first = awaitBackup(members);
+            assertThat(members.bean("n1", RaftNode.class).warnings()).containsKey("notRestored");
             patiently().ignoreExceptions().until(() -> !backups().contains(first));
             assertThat(backups()).containsAll(before);
 

@@ -133,6 +133,31 @@ class BackupJobTests {
     }
 
     @Test
+    void aClusterThatBeganEmptyNamesTheLatestBackupOfAnEarlierOne() throws IOException {
+        plant("shop/lost-cluster", at(-2), true);
+        plant("shop/lost-cluster", at(-1), true);
+        plant("shop/lost-cluster", at(0), false);
+
+        assertThat(run(at(0)).notRestored())
+                .contains("raftify.backup.restore=" + StoredBackup.name("shop/lost-cluster", at(-1), 1));
+        assertThat(run(at(1)).notRestored()).as("after a restart").isNull();
+    }
+
+    @Test
+    void theFirstClusterOfANameHasNothingToRestore() throws IOException {
+        plant("other/cluster", at(-1), true);
+
+        assertThat(run(at(0)).notRestored()).isNull();
+    }
+
+    @Test
+    void writesNothingUnderAnIdThatTheClusterNoLongerHas() throws IOException {
+        job(at(0)).run("replaced");
+
+        assertThat(store.list("shop")).isEmpty();
+    }
+
+    @Test
     void aCorruptedUploadIsNoBackupAndPrunesNothing() throws IOException {
         retention = new Retention(1, 0);
         run(at(0));

@@ -45,7 +45,7 @@ public final class NewCluster {
         this.consensus = consensus;
         this.note = settings.dataDir() == null ? null : settings.dataDir().resolve(SnapshotDirectory.RESTORED_NOTE);
         this.restored = note != null && !Files.notExists(note);
-        if (restored) {
+        if (note != null && restored && !Files.exists(note.resolveSibling(SnapshotDirectory.PENDING_RESTORE))) {
             log.warn("Member {} has its state from a backup, and waits to begin a new cluster: raftify recover", self);
         }
     }

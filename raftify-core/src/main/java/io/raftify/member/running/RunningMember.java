@@ -475,7 +475,8 @@ public final class RunningMember implements Replica, PeerRules {
     }
 
     public @Nullable String clusterId() {
-        String id = peers.identity().cluster();
+        // A restored member may have a provisional id, which the recovery replaces.
+        String id = recovery.newCluster().refusal() == null ? peers.identity().cluster() : "";
         return id.isEmpty() ? null : id;
     }
 

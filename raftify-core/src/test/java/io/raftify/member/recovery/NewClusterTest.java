@@ -107,14 +107,37 @@ class NewClusterTest {
             assertThat(first.node.propose("not yet".getBytes(UTF_8), Duration.ofSeconds(2)))
                     .failsWithin(PATIENCE);
             assertThat(empty).allMatch(member -> member.status().leaderId() == null);
+            assertThat(first.node.clusterId()).isNull();
 
             recover(first);
+
+            assertThat(first.node.clusterId()).isNotNull();
 
             assertThat(first.write("b")).isEqualTo(2);
             for (Member member : empty) {
                 add(cluster, first, member.name, PATIENCE);
             }
             cluster.awaitAgreement("a", "b");
+        }
+    }
+
+    @Test
+    void aRestoredSoleMemberHasNoClusterIdUntilItBeginsTheCluster() throws Exception {
+        Path backup = directory.resolve("backup.zip");
+        try (TestCluster cluster = TestCluster.of(1, directory.resolve("old")).startAll();
+                OutputStream out = Files.newOutputStream(backup)) {
+            cluster.leader().write("a");
+            cluster.leader().node.snapshot().get(30, TimeUnit.SECONDS);
+            cluster.leader().node.backUp(out);
+        }
+        try (TestCluster cluster = TestCluster.of(1, directory.resolve("new"))) {
+            unpack(backup, directory.resolve("new/n1"));
+            Member restored = cluster.start("n1");
+            assertThat(restored.node.clusterId()).isNull();
+
+            recover(restored);
+
+            assertThat(restored.node.clusterId()).isNotNull();
         }
     }
 }
