@@ -36,6 +36,12 @@ final class CallStream extends ServerCall.Listener<Invocations> {
     private static final int FRAME_BYTES = 256 << 10;
     private static final int MAX_FRAME_CALLS = 10_000;
 
+    /**
+     * Frames that are read ahead while they are small, and by which a stream can exceed its limits. Reading one at a time would pass a
+     * few calls at a time to the log, and each such group costs a sync and a round of messages.
+     */
+    private static final int READ_AHEAD = 16;
+
     /** A few small calls and all small answers are exempt from the shared limits, so that a busy client does not end others' leases. */
     private static final int SMALL_BYTES = 1024;
 
@@ -62,6 +68,7 @@ final class CallStream extends ServerCall.Listener<Invocations> {
     private final Queue<Answer> unsent = new ArrayDeque<>();
     private long requested;
     private long accepted;
+    private int window = 1;
     private int inFlight;
     private long callBytes;
     private long answerBytes;
@@ -127,6 +134,7 @@ final class CallStream extends ServerCall.Listener<Invocations> {
 
     private synchronized void accept(Invocations frame) {
         accepted++;
+        window = frame.getSerializedSize() <= FRAME_BYTES / READ_AHEAD ? READ_AHEAD : 1;
         roleAsked |= frame.getCallsCount() == 0;
         if (frame.getCallsCount() > MAX_FRAME_CALLS) {
             close(Status.INVALID_ARGUMENT.withDescription("A frame may have at most " + MAX_FRAME_CALLS + " calls."));
@@ -236,11 +244,12 @@ final class CallStream extends ServerCall.Listener<Invocations> {
         } else if (idle && (lastFrameRead || refusal() != null)) {
             finish();
         } else if (!closed
-                && requested == accepted
+                && requested - accepted <= window / 2
                 && inFlight + unsent.size() < member.limits.calls()
                 && callBytes + answerBytes < member.limits.bytes()) {
-            requested++;
-            call.request(1);
+            int frames = window - (int) (requested - accepted);
+            requested += frames;
+            call.request(frames);
         }
     }
 
