@@ -1,5 +1,6 @@
 package io.raftify.benchmarks.occasion;
 
+import io.raftify.benchmarks.report.Spread;
 import io.raftify.benchmarks.contender.Contender;
 import io.raftify.benchmarks.process.ClassPaths;
 import io.raftify.benchmarks.process.Cluster;
@@ -10,9 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.springframework.util.FileSystemUtils;
@@ -52,15 +51,7 @@ public final class LongestCall {
                 }
                 FileSystemUtils.deleteRecursively(work);
             }
-            Arrays.sort(ratios);
-            System.out.printf(
-                    Locale.ROOT,
-                    "%s: longest call / election timeout: median %.2f (%.2f to %.2f in %d)%n",
-                    failure.text,
-                    ratios[repeats / 2],
-                    ratios[0],
-                    ratios[repeats - 1],
-                    repeats);
+            System.out.println(failure.text + ": longest call / election timeout: " + Spread.text(ratios));
         }
     }
 
