@@ -1,12 +1,12 @@
 package io.raftify.benchmarks.occasion;
 
-import io.raftify.benchmarks.report.Spread;
 import io.raftify.benchmarks.contender.Contender;
 import io.raftify.benchmarks.process.ClassPaths;
 import io.raftify.benchmarks.process.Cluster;
 import io.raftify.benchmarks.process.Layout;
 import io.raftify.benchmarks.process.MemberProcess;
 import io.raftify.benchmarks.process.Request;
+import io.raftify.benchmarks.report.Spread;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -24,9 +24,9 @@ public final class ClientBenchmark {
             benchmarks/run-clients [options], with etcd on the PATH
               --etcd-entries N   in etcd and in the stored map (100000)
               --callers N        concurrent callers (64)
-              --rounds N         measurements of each workload, after the warm-up (3)
-              --seconds N        length of a measurement (7)
-              --warm-up N        seconds of unmeasured load on the raftify cluster (120)
+              --rounds N         measurements of each workload, after the warm-up (5)
+              --seconds N        length of a measurement (5)
+              --warm-up N        seconds of unmeasured load on the raftify cluster (320)
               --jfr              writes a flight recording for each member and workload
               --jvm OPTION       for members and clients; repeatable, and -D sets a property
               --work DIR         parent of the run's directory (benchmarks/target/clients)
@@ -46,7 +46,7 @@ public final class ClientBenchmark {
             System.exit(List.of(arguments).contains("--help") ? 0 : 2);
         }
         Stream<String> defaults =
-                Stream.of("--rounds", "3", "--seconds", "7", "--warm-up", "120", "--work", "benchmarks/target/clients");
+                Stream.of("--rounds", "5", "--seconds", "5", "--warm-up", "320", "--work", "benchmarks/target/clients");
         Settings settings =
                 Settings.parse(Stream.concat(defaults, Stream.of(arguments)).toArray(String[]::new));
         Locale.setDefault(Locale.ROOT);
@@ -124,12 +124,21 @@ public final class ClientBenchmark {
                     new Side("RaftClient" + kind, withCpu(json, ours)));
             groups.add(group);
             group.get(0).run("warm-up", settings.time());
-            group.get(1).run("warm-up", settings.warmUp().dividedBy(4));
-            group.get(2).run("warm-up", settings.warmUp().dividedBy(4));
         }
+        warmUp(groups.stream().flatMap(group -> group.stream().skip(1)).toList());
         // The pause lets the previous system finish its background writes.
         Side.interleave(groups.stream().flatMap(List::stream).toList(), settings, Duration.ofSeconds(1));
         groups.forEach(this::report);
+    }
+
+    /** Alternates the loads, because each invalidates code that the JIT compiled for the others alone. */
+    private void warmUp(List<Side> sides) throws Exception {
+        long started = System.nanoTime();
+        while (System.nanoTime() - started < settings.warmUp().toNanos()) {
+            for (Side side : sides) {
+                side.run("warm-up", settings.time());
+            }
+        }
     }
 
     private static Load withCpu(Load load, Supplier<Duration> cpu) {

@@ -1,7 +1,5 @@
 package io.raftify.replication.client;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
 import io.raftify.client.ClusterConnection;
 import io.raftify.replication.ClientCustomizer;
 import java.time.Duration;
@@ -9,6 +7,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The cluster of an application in client mode, and how much of its log the application has seen. Thread-safe. Internal to raftify. */
 public final class RemoteCluster {
