@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
 /** Runs {@code raftify dump} as its launcher does, with the heap of a member, and counts the lines. */
 final class Dump {
 
-    private final String classPath;
+    private final String jar;
     private final Path log;
 
-    /** @param classPath null for the jar in this checkout */
-    Dump(@Nullable String classPath, Path log) throws IOException {
-        this.classPath = classPath != null ? classPath : packagedJar();
+    /** @param jar null for the one in this checkout */
+    Dump(@Nullable String jar, Path log) throws IOException {
+        this.jar = jar != null ? jar : packagedJar();
         this.log = log;
     }
 
@@ -34,9 +34,8 @@ final class Dump {
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx256m",
                         "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        classPath,
-                        "io.raftify.cli.Raftify",
+                        "-jar",
+                        jar,
                         "dump",
                         dataDir.toString())
                 .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param sizes ascending
  * @param data where loaded data directories stay for later runs; null to delete them
- * @param cli the class path of the command line; null for its jar in this checkout
+ * @param cli the jar of the command line; null for the one in this checkout
  */
 record OperationSettings(
         List<String> parts,
@@ -33,7 +33,7 @@ record OperationSettings(
               --seconds N        length of a measurement under load (8)
               --warm-up N        seconds of unmeasured load in each process (10)
               --data DIR         keeps the loaded data there, and reuses it in later runs
-              --cli PATH         class path of the command line (raftify-cli/target/raftify-cli-*-all.jar)
+              --cli JAR          the command line (raftify-cli/target/raftify-cli-*-all.jar)
               --jvm OPTION       for the member, after -Xmx256m; repeatable, and -D sets a property
               --work DIR         parent of the run's directory (benchmarks/target/stored)
             """;
