@@ -23,12 +23,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationContext;
-import org.springframework.context.ApplicationEvent;
-import org.springframework.context.event.ContextClosedEvent;
-import org.springframework.context.event.SmartApplicationListener;
 
 /** Accepts the {@code Invoke} streams of a member, and holds the threads and limits that they share. */
-final class CallStreams implements ServerCallHandler<Invocations, Answers>, SmartApplicationListener, AutoCloseable {
+final class CallStreams extends StreamingService implements ServerCallHandler<Invocations, Answers>, AutoCloseable {
 
     /**
      * @param calls in flight or unanswered; a stream that has that many is not read
@@ -57,7 +54,6 @@ final class CallStreams implements ServerCallHandler<Invocations, Answers>, Smar
     final AtomicLong totalBytes = new AtomicLong();
     final ScheduledThreadPoolExecutor timer = DaemonThreads.executor("raftify-service", 1);
 
-    private final ApplicationContext context;
     private final @Nullable RaftNode node;
     private final Set<CallStream> open = ConcurrentHashMap.newKeySet();
     private final Semaphore spareThreads = new Semaphore(SPARE_THREADS);
@@ -77,10 +73,10 @@ final class CallStreams implements ServerCallHandler<Invocations, Answers>, Smar
     private volatile long roleRead = System.nanoTime() - ROLE_CACHE_NANOS;
 
     CallStreams(StreamedCalls calls, UnaryRules rules, ApplicationContext context, Limits limits, LongSupplier nanos) {
+        super(context);
         this.nanos = nanos;
         this.calls = calls;
         this.rules = rules;
-        this.context = context;
         this.limits = limits;
         this.node = context.getBeanProvider(RaftNode.class).getIfAvailable();
         this.traces = new RemoteTraces(context);
@@ -136,21 +132,10 @@ final class CallStreams implements ServerCallHandler<Invocations, Answers>, Smar
         return leader;
     }
 
-    /** Spring gRPC is optional. Its server stops in the first phase, and waits for open streams. */
     @Override
-    public boolean supportsEventType(Class<? extends ApplicationEvent> type) {
-        return type == ContextClosedEvent.class
-                || type.getSimpleName().equals("GrpcServerShutdownEvent")
-                || type.getSimpleName().equals("GrpcServerStartedEvent");
-    }
-
-    @Override
-    public void onApplicationEvent(ApplicationEvent event) {
-        if (event instanceof ContextClosedEvent closed && !context.equals(closed.getApplicationContext())) {
-            return;
-        }
+    void setStopping(boolean stopping) {
         synchronized (this) {
-            stopping = !event.getClass().getSimpleName().equals("GrpcServerStartedEvent");
+            this.stopping = stopping;
         }
         open.forEach(CallStream::flushSoon);
     }

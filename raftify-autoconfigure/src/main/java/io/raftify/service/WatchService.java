@@ -34,13 +34,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.ApplicationContext;
-import org.springframework.context.ApplicationEvent;
-import org.springframework.context.event.ContextClosedEvent;
-import org.springframework.context.event.SmartApplicationListener;
 import org.springframework.util.function.SingletonSupplier;
 
 /** Serves {@code Watch}. One thread writes all streams, and skips a stream whose client has not taken the last frame. */
-final class WatchService implements BindableService, SmartApplicationListener, AutoCloseable {
+final class WatchService extends StreamingService implements BindableService, AutoCloseable {
 
     /** @param maxAge after which a client must authenticate again */
     record Limits(int streams, Duration maxAge, Duration maxStall) {
@@ -64,7 +61,6 @@ final class WatchService implements BindableService, SmartApplicationListener, A
     private static final Changes RESET =
             Changes.newBuilder().setEventsWithheld("reset").build();
 
-    private final ApplicationContext context;
     private final UnaryRules rules;
     private final SingletonSupplier<RaftNode> node;
     private final EventFeed feed;
@@ -84,7 +80,7 @@ final class WatchService implements BindableService, SmartApplicationListener, A
     /** @param withheld why clients receive no events; empty if they do */
     WatchService(
             ApplicationContext context, UnaryRules rules, EventFeed feed, Supplier<String> withheld, Limits limits) {
-        this.context = context;
+        super(context);
         this.rules = rules;
         this.node = SingletonSupplier.of(context.getBeanProvider(RaftNode.class)::getIfAvailable);
         this.feed = feed;
@@ -105,20 +101,9 @@ final class WatchService implements BindableService, SmartApplicationListener, A
                 .build();
     }
 
-    /** Spring gRPC is optional. Its server stops in the first phase, and waits for open streams. */
     @Override
-    public boolean supportsEventType(Class<? extends ApplicationEvent> type) {
-        return type == ContextClosedEvent.class
-                || type.getSimpleName().equals("GrpcServerShutdownEvent")
-                || type.getSimpleName().equals("GrpcServerStartedEvent");
-    }
-
-    @Override
-    public void onApplicationEvent(ApplicationEvent event) {
-        if (event instanceof ContextClosedEvent closed && !context.equals(closed.getApplicationContext())) {
-            return;
-        }
-        stopping = !event.getClass().getSimpleName().equals("GrpcServerStartedEvent");
+    void setStopping(boolean stopping) {
+        this.stopping = stopping;
         if (stopping) {
             thread.execute(() -> endAll(STOPPING));
         }
