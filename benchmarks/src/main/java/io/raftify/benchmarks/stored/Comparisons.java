@@ -1,8 +1,15 @@
 package io.raftify.benchmarks.stored;
 
 import io.raftify.benchmarks.contender.Measurement;
+import io.raftify.benchmarks.harness.Accounts;
+import io.raftify.benchmarks.harness.BeanCluster;
+import io.raftify.benchmarks.harness.Results;
+import io.raftify.benchmarks.harness.Settings;
+import io.raftify.benchmarks.harness.Target;
+import io.raftify.benchmarks.harness.Workload;
+import io.raftify.benchmarks.harness.Workload.Write;
+import io.raftify.benchmarks.peers.EtcdCluster;
 import io.raftify.benchmarks.report.Spread;
-import io.raftify.benchmarks.stored.Workload.Write;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

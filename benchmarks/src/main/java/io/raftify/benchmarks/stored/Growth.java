@@ -1,5 +1,11 @@
 package io.raftify.benchmarks.stored;
 
+import io.raftify.benchmarks.harness.BeanCluster;
+import io.raftify.benchmarks.harness.Host;
+import io.raftify.benchmarks.harness.HostProcess;
+import io.raftify.benchmarks.harness.Results;
+import io.raftify.benchmarks.harness.Settings;
+import io.raftify.benchmarks.harness.Workload;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,5 +1,6 @@
 package io.raftify.benchmarks.stored;
 
+import io.raftify.benchmarks.harness.Settings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;

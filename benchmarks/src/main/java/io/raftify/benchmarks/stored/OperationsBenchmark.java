@@ -1,6 +1,8 @@
 package io.raftify.benchmarks.stored;
 
 import io.raftify.benchmarks.contender.Measurement;
+import io.raftify.benchmarks.harness.Settings;
+import io.raftify.benchmarks.harness.Timing;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,6 +2,9 @@ package io.raftify.benchmarks.stored;
 
 import com.sun.management.ThreadMXBean;
 import io.raftify.benchmarks.contender.Measurement;
+import io.raftify.benchmarks.harness.Callers;
+import io.raftify.benchmarks.harness.Host;
+import io.raftify.benchmarks.harness.Timing;
 import java.io.Serializable;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;

@@ -1,5 +1,8 @@
 package io.raftify.benchmarks.stored;
 
+import io.raftify.benchmarks.harness.Await;
+import io.raftify.benchmarks.harness.Host;
+import io.raftify.benchmarks.harness.Timing;
 import io.raftify.node.CompactionReport;
 import io.raftify.replication.BulkProgress;
 import java.time.Duration;

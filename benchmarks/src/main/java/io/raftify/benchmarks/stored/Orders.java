@@ -5,6 +5,7 @@ import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.annotation.ReplicatedTimer;
+import io.raftify.benchmarks.harness.Sized;
 import io.raftify.replication.BulkChange;
 import io.raftify.replication.BulkProgress;
 import io.raftify.replication.StoredMap;
@@ -15,7 +16,7 @@ import org.springframework.stereotype.Component;
 
 /** A stored map with the keys from 0 upward. The subclasses are later versions of the same bean, which add indexes. */
 @Component("orders")
-class Orders {
+class Orders implements Sized {
 
     /**
      * About 100 bytes when serialized.
@@ -98,6 +99,7 @@ class Orders {
         return removed;
     }
 
+    @Override
     @ReplicatedQuery
     public int size() {
         return orders.size();

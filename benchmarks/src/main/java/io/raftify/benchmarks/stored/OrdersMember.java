@@ -1,5 +1,8 @@
 package io.raftify.benchmarks.stored;
 
+import io.raftify.benchmarks.harness.Host;
+import io.raftify.benchmarks.harness.HostProcess;
+import io.raftify.benchmarks.harness.Settings;
 import io.raftify.benchmarks.process.Ports;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

@@ -1,5 +1,6 @@
 package io.raftify.benchmarks.stored;
 
+import io.raftify.benchmarks.harness.Timing;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

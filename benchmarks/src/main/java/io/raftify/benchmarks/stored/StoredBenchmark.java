@@ -1,6 +1,14 @@
 package io.raftify.benchmarks.stored;
 
 import io.raftify.benchmarks.contender.Measurement;
+import io.raftify.benchmarks.harness.Accounts;
+import io.raftify.benchmarks.harness.Await;
+import io.raftify.benchmarks.harness.BeanCluster;
+import io.raftify.benchmarks.harness.Host;
+import io.raftify.benchmarks.harness.HostProcess;
+import io.raftify.benchmarks.harness.Results;
+import io.raftify.benchmarks.harness.Settings;
+import io.raftify.benchmarks.harness.Workload;
 import io.raftify.benchmarks.report.Spread;
 import java.nio.file.Files;
 import java.time.Duration;

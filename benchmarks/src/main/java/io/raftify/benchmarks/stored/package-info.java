@@ -1,4 +1,4 @@
-/** Measures beans in member processes: stored maps, timers, effects and clients, and beside other systems. */
+/** Measures large stored maps: throughput, growth, scans, indexes and maintenance. */
 @NullMarked
 package io.raftify.benchmarks.stored;
 

@@ -1,0 +1,114 @@
+package io.raftify.benchmarks.peers;
+
+import io.raftify.benchmarks.contender.Measurement;
+import io.raftify.benchmarks.harness.BeanCluster;
+import io.raftify.benchmarks.harness.Callers;
+import io.raftify.benchmarks.harness.HostProcess;
+import io.raftify.benchmarks.harness.Settings;
+import io.raftify.benchmarks.harness.Timing;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** {@link Counters} on three members. Callers run in the leader's process. */
+final class BeanPeer implements Peer {
+
+    private final BeanCluster cluster;
+    private final int keys;
+
+    /** @param checkout a built checkout whose raftify modules replace those of this build */
+    BeanPeer(String name, @Nullable String checkout, Settings settings) {
+        // PostgreSQL's 256 processes can starve the idle members for seconds, and a new leader would have to warm up
+        // again.
+        cluster = new BeanCluster(
+                name,
+                Counters.class,
+                classPath(checkout),
+                settings,
+                "--raftify.election.timeout=10s",
+                "--raftify.election.heartbeat-interval=100ms");
+        keys = settings.etcdEntries();
+    }
+
+    /** Like the starter, it lacks the coordination module. */
+    private static String classPath(@Nullable String checkout) {
+        Stream<String> own = Stream.of(HostProcess.CLASS_PATH.split(File.pathSeparator, -1));
+        if (checkout == null) {
+            return own.filter(entry -> !isModule(entry, "coordination"))
+                    .collect(Collectors.joining(File.pathSeparator));
+        }
+        if (!Files.isDirectory(Path.of(checkout, "raftify-autoconfigure/target/classes"))) {
+            throw new IllegalArgumentException(
+                    checkout + " has no build. Set BENCHMARKS_BASELINE to a compiled checkout.");
+        }
+        return Stream.concat(
+                        own.filter(entry -> !isModule(entry, "")),
+                        Stream.of("jraft", "core", "client", "lmdb", "spring", "autoconfigure")
+                                .map(module -> checkout + "/raftify-" + module + "/target/classes"))
+                .collect(Collectors.joining(File.pathSeparator));
+    }
+
+    private static boolean isModule(String entry, String prefix) {
+        return entry.matches(".*/raftify-" + prefix + "[^/]*(\\.jar|/target/classes)");
+    }
+
+    @Override
+    public String name() {
+        return cluster.name();
+    }
+
+    @Override
+    public void start() throws Exception {
+        int count = keys;
+        cluster.start(3);
+        cluster.leader().run(host -> host.inBatches(0, count, host.bean(Counters.class)::fill));
+    }
+
+    @Override
+    public List<Job> jobs() {
+        return Job.commonAnd(Job.WRITE_BESIDE_QUERY, Job.LEASE_READ, Job.LOCAL_READ);
+    }
+
+    @Override
+    public Measurement run(Job job, Duration time) throws Exception {
+        int count = keys;
+        return cluster.profile(
+                job.name(), () -> cluster.leader().call(host -> load(host.bean(Counters.class), job, count, time)));
+    }
+
+    private static Measurement load(Counters counters, Job job, int keys, Duration time) throws InterruptedException {
+        if (job == Job.LEASE_READ || job == Job.LOCAL_READ) {
+            // A fraction of the time suffices for calls of microseconds.
+            return Callers.onRandomKeys(
+                    1, keys, time.dividedBy(4), job == Job.LEASE_READ ? counters::getByLease : counters::getLocally);
+        }
+        Callers reports = Callers.start(job == Job.WRITE_BESIDE_QUERY ? 1 : 0, counters::report);
+        Measurement result = job.run(keys, time, counters::add, counters::addLater, counters::get);
+        Timing.requireEqual(
+                "The number of failed reports",
+                0,
+                reports.stopAfter(Duration.ZERO).failures());
+        return result;
+    }
+
+    @Override
+    public long total() throws Exception {
+        return cluster.leader().call(host -> host.bean(Counters.class).total());
+    }
+
+    @Override
+    public Duration cpu() {
+        return cluster.cpu();
+    }
+
+    @Override
+    public void close() throws IOException {
+        cluster.close();
+    }
+}
