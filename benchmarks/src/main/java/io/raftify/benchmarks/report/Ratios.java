@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
-/** The ratios in docs/performance.md that a cell's own table lacks. Both sides of a ratio come from the same round. */
+/** The ratios that a cell's own table lacks. Both sides of a ratio come from the same round. */
 final class Ratios {
 
     private final Series series;
