@@ -45,7 +45,7 @@ class InterruptedRoleChangeTests {
                     .until(() -> peer(cluster, target.name)
                             .filter(peer -> !peer.voter())
                             .isPresent());
-            target.write("served again");
+            assertServes(target);
         }
     }
 
@@ -59,7 +59,7 @@ class InterruptedRoleChangeTests {
 
             await().atMost(TestCluster.DEADLINE)
                     .until(() -> peer(cluster, target.name).isPresent());
-            target.write("served again");
+            assertServes(target);
             // No voter is added while another is down.
             cluster.start(failed);
             await().atMost(TestCluster.DEADLINE)
@@ -82,6 +82,12 @@ class InterruptedRoleChangeTests {
                     .until(() -> peer(cluster, target.name).isEmpty());
             assertThat(target.status().role()).isEqualTo(Role.REMOVED);
         }
+    }
+
+    /** The leader lists a member before that member learns of it. */
+    private static void assertServes(TestCluster.Member member) throws Exception {
+        await().atMost(TestCluster.DEADLINE).until(() -> member.status().role() != Role.REMOVED);
+        member.write("served again");
     }
 
     private static Optional<PeerStatus> peer(TestCluster cluster, String name) {
