@@ -65,9 +65,7 @@ public final class ClientBenchmark {
         Settings settings =
                 Settings.parse(Stream.concat(defaults, words.stream()).toArray(String[]::new));
         Locale.setDefault(Locale.ROOT);
-        Runtime.getRuntime()
-                .addShutdownHook(
-                        new Thread(() -> ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly)));
+        HostProcess.killChildrenAtExit();
         new ClientBenchmark(settings, bean).run();
     }
 

@@ -54,6 +54,12 @@ public final class HostProcess {
                 .start();
     }
 
+    public static void killChildrenAtExit() {
+        Runtime.getRuntime()
+                .addShutdownHook(
+                        new Thread(() -> ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly)));
+    }
+
     public Process process() {
         return process;
     }

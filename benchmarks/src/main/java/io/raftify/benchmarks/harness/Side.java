@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 public record Side(String label, Load load, List<Measurement> rounds) {
 
     public interface Load {
-        public Measurement run(Duration time) throws Exception;
+        Measurement run(Duration time) throws Exception;
     }
 
     public Side(String label, Load load) {

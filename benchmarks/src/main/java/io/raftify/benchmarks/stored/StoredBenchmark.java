@@ -55,9 +55,7 @@ public final class StoredBenchmark {
             return;
         }
         Locale.setDefault(Locale.ROOT);
-        Runtime.getRuntime()
-                .addShutdownHook(
-                        new Thread(() -> ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly)));
+        HostProcess.killChildrenAtExit();
         run.run();
     }
 

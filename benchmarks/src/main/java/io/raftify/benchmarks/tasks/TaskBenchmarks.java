@@ -1,5 +1,6 @@
 package io.raftify.benchmarks.tasks;
 
+import io.raftify.benchmarks.harness.HostProcess;
 import io.raftify.benchmarks.harness.Results;
 import io.raftify.benchmarks.harness.Settings;
 import java.nio.file.Files;
@@ -47,9 +48,7 @@ public final class TaskBenchmarks {
             return;
         }
         Locale.setDefault(Locale.ROOT);
-        Runtime.getRuntime()
-                .addShutdownHook(
-                        new Thread(() -> ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly)));
+        HostProcess.killChildrenAtExit();
         Files.createDirectories(invocation.settings().work());
         Results table = new Results();
         table.add(
