@@ -19,7 +19,7 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Examples from docs/extension-points.md and docs/large-state.md. */
+/** Examples from docs/extension-points.md. */
 @NullMarked
 class ExtensionExamplesTests {
 

@@ -5,7 +5,7 @@ import io.raftify.annotation.ReplicatedState;
 import io.raftify.replication.StoredMap;
 import org.jspecify.annotations.NullMarked;
 
-/** The example of changing-a-stored-map.md. */
+/** The example of rejected entries in docs/changing-state.md. */
 @NullMarked
 class RepairedPrices {
 

@@ -49,12 +49,19 @@ class DocumentedNamesTests {
     }
 
     @Test
-    void readmeLinksToEveryGuide() throws IOException {
+    void indexAndSiteListEveryGuide() throws IOException {
+        List<String> guides;
         try (Stream<Path> files = Files.list(ROOT.resolve("docs"))) {
-            assertThat(files.map(file -> file.getFileName().toString()).filter(name -> name.endsWith(".md")))
-                    .isNotEmpty()
-                    .isSubsetOf(find("\\(docs/([\\w-]+\\.md)\\)", List.of(ROOT.resolve("README.md"))));
+            guides = files.map(file -> file.getFileName().toString())
+                    .filter(name -> name.endsWith(".md") && !name.equals("README.md"))
+                    .toList();
         }
+
+        assertThat(Files.readString(ROOT.resolve("README.md"))).contains("(docs/README.md)");
+        assertThat(guides)
+                .isNotEmpty()
+                .isSubsetOf(find("\\(([\\w-]+\\.md)\\)", List.of(ROOT.resolve("docs/README.md"))))
+                .isSubsetOf(find(": ([\\w-]+\\.md)", List.of(ROOT.resolve("mkdocs.yml"))));
     }
 
     @Test

@@ -27,7 +27,7 @@ class DocumentedReleasesTests {
         }
 
         assertThat(pagePerMention)
-                .as("Mentions of %s. Write the name that docs/rolling-upgrades.md gives the release", commit)
-                .containsExactly("rolling-upgrades.md");
+                .as("Mentions of %s. Write the name that docs/upgrading.md gives the release", commit)
+                .containsExactly("upgrading.md");
     }
 }

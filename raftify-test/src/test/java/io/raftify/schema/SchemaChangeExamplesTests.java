@@ -14,7 +14,10 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Each diff in docs/state.md leads from {@link Theatre} to {@link Venue} and {@link Seating}, and keeps the data. */
+/**
+ * Each diff in docs/changing-state.md, up to its section on stored maps, leads from {@link Theatre} to {@link Venue} and {@link Seating},
+ * and keeps the data.
+ */
 class SchemaChangeExamplesTests {
 
     private static final Path SOURCES = Path.of("src/test/java/io/raftify/schema");
@@ -25,7 +28,8 @@ class SchemaChangeExamplesTests {
         String before = Files.readString(SOURCES.resolve("Theatre.java"));
         String after =
                 Files.readString(SOURCES.resolve("Venue.java")) + Files.readString(SOURCES.resolve("Seating.java"));
-        List<String> diffs = DIFF.matcher(Files.readString(Path.of("../docs/state.md")))
+        String page = Files.readString(Path.of("../docs/changing-state.md"));
+        List<String> diffs = DIFF.matcher(page.substring(0, page.indexOf("## Stored maps")))
                 .results()
                 .map(diff -> diff.group(1))
                 .toList();

@@ -1,4 +1,4 @@
-/** The two sides of the schema changes in docs/state.md. */
+/** The two sides of the schema changes in docs/changing-state.md. */
 @NullMarked
 package io.raftify.schema;
 

@@ -13,7 +13,7 @@ import tools.jackson.databind.JsonNode;
 
 /**
  * Decides whether a converted scalar is still what was stored: it is serialized to the same data, or the conversion is one of the
- * lossless ones that {@code docs/state.md} lists. Everything else is rejected.
+ * lossless ones that {@code docs/changing-state.md} lists. Everything else is rejected.
  */
 @NullMarked
 final class SameScalar {

@@ -1,0 +1,105 @@
+# The manual as a site, with MkDocs 1.6 and its Material theme (conda-forge: mkdocs, mkdocs-material).
+#   mkdocs serve            # preview
+#   mkdocs build --strict   # write target/site, and fail on a broken link or an unlisted page
+site_name: raftify for Spring
+site_dir: target/site
+use_directory_urls: false
+hooks: [docs/source_links.py]
+exclude_docs: |
+  *.py
+  __pycache__/
+not_in_nav: decisions/0*.md
+
+extra:
+  # Where the repository's files can be browsed, such as https://github.com/OWNER/NAME/blob/main.
+  source_url: !ENV [RAFTIFY_SOURCE_URL, ""]
+  generator: false
+
+validation:
+  omitted_files: warn
+  unrecognized_links: warn
+  anchors: warn
+
+theme:
+  name: material
+  font: false
+  features: [content.code.copy, navigation.footer, search.highlight]
+
+markdown_extensions:
+  - pymdownx.superfences
+  - sane_lists
+  - toc:
+      permalink: true
+
+# The same groups as docs/README.md.
+nav:
+  - Index: README.md
+  - Start:
+      - Getting started: getting-started.md
+      - Tutorial: tutorial.md
+      - Concepts: concepts.md
+      - Use cases: use-cases.md
+      - Guarantees: guarantees.md
+      - Testing: testing.md
+      - Kotlin: kotlin.md
+  - Commands and queries:
+      - Commands: commands.md
+      - Queries: queries.md
+      - Errors and retries: retries.md
+      - Determinism: determinism.md
+      - Cluster time: time.md
+  - State:
+      - State: state.md
+      - Supported types: types.md
+      - Sealed types: sealed-types.md
+      - Large state: large-state.md
+      - Indexes: indexes.md
+      - Bulk changes: bulk-changes.md
+  - Timers, events and locks:
+      - Timers: timers.md
+      - Effects: effects.md
+      - Outbox recipes: outbox.md
+      - Events: events.md
+      - Leader-only tasks: leader-only.md
+      - Locks: locks.md
+      - ShedLock: shedlock.md
+      - Rate limits: rate-limits.md
+  - Clients:
+      - Client mode: clients.md
+      - Remote clients: remote-clients.md
+  - Change and deploy:
+      - Changing a bean: changing-a-bean.md
+      - Changing commands: changing-commands.md
+      - Changing state: changing-state.md
+      - Upgrading raftify: upgrading.md
+  - Run:
+      - Production: production.md
+      - Kubernetes: kubernetes.md
+      - Security: security.md
+      - Monitoring: monitoring.md
+      - Membership: membership.md
+      - Startup time: startup.md
+      - Erasure: erasure.md
+  - Recover:
+      - Troubleshooting: troubleshooting.md
+      - Backup and recovery: backup.md
+      - Self-repair: self-repair.md
+      - Full disk: full-disk.md
+      - Dump the state: dump.md
+  - Reference:
+      - Annotations: annotations.md
+      - Properties: configuration.md
+      - Limits: limits.md
+      - CLI: cli.md
+      - Actuator API: actuator.md
+      - Compatibility: compatibility.md
+      - Performance: performance.md
+      - From raftify for Rust: raftify-comparison.md
+  - Advanced:
+      - Storage: storage.md
+      - Extension points: extension-points.md
+  - Contribute:
+      - Architecture: architecture.md
+      - Fault injection: fault-injection.md
+      - Releasing: releasing.md
+      - Decisions: decisions/README.md
