@@ -11,7 +11,7 @@ import org.springframework.context.annotation.Import;
 
 @NullMarked
 @ReplicatedBeanTest
-@Import(ExpiringLocks.class)
+@Import({ExpiringLocks.class, Offers.class})
 class TestTimeTests {
     @Autowired
     ExpiringLocks locks;
@@ -25,6 +25,14 @@ class TestTimeTests {
         assertThat(locks.isHeld("job")).isTrue();
         time.advance(Duration.ofMinutes(10));
         assertThat(locks.isHeld("job")).isFalse();
+    }
+
+    @Test
+    void advancingClosesAnOffer(@Autowired Offers offers) {
+        offers.open("spring-sale");
+        assertThat(offers.isOpen("spring-sale")).isTrue();
+        time.advance(Duration.ofMinutes(10));
+        assertThat(offers.isOpen("spring-sale")).isFalse();
     }
 
     @Test
