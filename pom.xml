@@ -66,13 +66,16 @@
     <nullaway.version>0.14.3</nullaway.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <!-- tests start many short JVMs, which spend more on the optimising compiler than they get back -->
-    <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m</argLine>
-    <!-- clusters by the dozen, rigs, fuzzing, long retries: with the profile "full", or by name with -Dtest -->
+    <short-run.options>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m</short-run.options>
+    <argLine>${short-run.options}</argLine>
+    <!-- clusters by the dozen, rigs, fuzzing, long retries: in the suites, with the profile "full", or by name -->
     <excluded.tests>slow,extended</excluded.tests>
     <!-- the strict lint compiles sources a second time, so it runs with the profiles "ci" and "full" -->
     <lint.phase>none</lint.phase>
     <!-- so does the format check, which takes half a minute in a clean clone -->
     <format.phase>none</format.phase>
+    <!-- errors only: the lint execution checks for warnings -->
+    <error-prone.arg>-Xplugin:ErrorProne -XepDisableAllWarnings -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</error-prone.arg>
     <!-- what one module may depend on though all others must not -->
     <allowed.here>none</allowed.here>
     <!-- so that -Dtest names a test of any module, without further flags -->
@@ -397,8 +400,7 @@
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                 <arg>-Xlint:all,-processing,-serial,-try,-classfile,-options</arg>
-                <!-- errors only: the lint execution checks for warnings -->
-                <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
+                <arg>${error-prone.arg}</arg>
               </compilerArgs>
               <annotationProcessorPaths combine.children="append">
                 <path>
@@ -475,6 +477,16 @@
     </profile>
     <profile>
       <id>full</id>
+      <properties>
+        <excluded.tests/>
+        <lint.phase>verify</lint.phase>
+        <format.phase>process-sources</format.phase>
+        <argLine/>
+      </properties>
+    </profile>
+    <profile>
+      <!-- A test that is named with -Dtest runs whatever its tags. -->
+      <id>named-test</id>
       <activation>
         <property>
           <name>test</name>
@@ -482,9 +494,22 @@
       </activation>
       <properties>
         <excluded.tests/>
-        <lint.phase>verify</lint.phase>
-        <format.phase>process-sources</format.phase>
-        <argLine/>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Narrows "full" to the slow tests of one suite. ".ci/run SUITE" activates both, and writes the lists of classes. -->
+      <id>suite</id>
+      <properties>
+        <groups>slow</groups>
+        <lint.phase>none</lint.phase>
+        <format.phase>none</format.phase>
+        <argLine>${short-run.options}</argLine>
+        <surefire.includesFile>${project.build.directory}/suite/tests.txt</surefire.includesFile>
+        <failsafe.includesFile>${project.build.directory}/suite/integration-tests.txt</failsafe.includesFile>
+        <!-- slow tests wait most of the time; a module's own setting takes precedence -->
+        <forkCount>2</forkCount>
+        <!-- replaces Error Prone with an argument that has no further effect -->
+        <error-prone.arg>-Xlint:-options</error-prone.arg>
       </properties>
     </profile>
     <profile>

@@ -24,7 +24,7 @@
     <chaos.disks.rounds>1</chaos.disks.rounds>
     <chaos.clocks.rounds>1</chaos.clocks.rounds>
     <chaos.errors.rounds>1</chaos.errors.rounds>
-    <chaos.pauses.rounds>0</chaos.pauses.rounds>
+    <chaos.pauses.rounds>2</chaos.pauses.rounds>
     <chaos.simulated.rounds>50</chaos.simulated.rounds>
     <chaos.minutes>0</chaos.minutes>
     <chaos.seed>1</chaos.seed>

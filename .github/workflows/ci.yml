@@ -19,11 +19,11 @@ jobs:
       matrix:
         java: [17, 25]
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
-          # The rolling upgrade test builds the previous release from history.
+          # The compatibility tests read the releases from history.
           fetch-depth: 0
-      - uses: actions/setup-java@v4
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: ${{ matrix.java }}
@@ -31,19 +31,58 @@ jobs:
       - if: github.event_name != 'schedule'
         run: .ci/run
       - if: github.event_name == 'schedule'
-        # As root, since some rigs need network namespaces and disks of their own. Each night plays other seeds.
+        # As root, since some tests mount disks of their own. Each night plays other seeds.
         run: |
-          sudo apt-get update -qq && sudo apt-get install -y -qq iproute2 nftables e2fsprogs gcc python3-grpcio python3-grpc-tools prometheus postgresql
-          "$CONDA/bin/conda" create -qy -p "$RUNNER_TEMP/tools" --override-channels -c conda-forge \
-            kubernetes-helm kubernetes-client kubernetes-server etcd seaweedfs
-          export PATH="$PATH:$RUNNER_TEMP/tools/bin"
-          sudo --preserve-env=JAVA_HOME,PATH .ci/run -Pfull -T1 \
-            -Dchaos.strict=true -Dchaos.operator.rounds=30 -Dchaos.clusters=2 \
+          sudo --preserve-env=JAVA_HOME env PATH="$PATH" .ci/run \
             -Dchaos.simulated.rounds=40000 -Dchaos.seed="$(date +%Y%m%d)00000" -Draftify.test.seed="$(date +%Y%m%d)"
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: test-output-jdk-${{ matrix.java }}
+          path: |
+            **/target/surefire-reports/
+            **/target/failsafe-reports/
+            raftify-system-tests/target/drills/**/*.log
+
+  suite-names:
+    if: github.event_name == 'schedule'
+    runs-on: ubuntu-latest
+    outputs:
+      names: ${{ steps.list.outputs.names }}
+    steps:
+      - uses: actions/checkout@v7
+      - id: list
+        run: echo "names=$(.ci/suite --list | jq -cRn '[inputs]')" >>"$GITHUB_OUTPUT"
+
+  suite:
+    needs: suite-names
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        suite: ${{ fromJSON(needs.suite-names.outputs.names) }}
+        java: [17, 25]
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          # The upgrade tests build the releases from history.
+          fetch-depth: 0
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: ${{ matrix.java }}
+          cache: maven
+      - run: sudo env PATH="$PATH:$CONDA/bin" .ci/install-tools
+      # As root, since some rigs need network namespaces and disks of their own. Each night plays other seeds.
+      - run: |
+          sudo --preserve-env=JAVA_HOME env PATH="$PATH" .ci/run ${{ matrix.suite }} \
+            -Dchaos.strict=true -Dchaos.operator.rounds=30 -Dchaos.clusters=2 \
+            -Dchaos.seed="$(date +%Y%m%d)00000" -Draftify.test.seed="$(date +%Y%m%d)"
+      - if: failure()
+        uses: actions/upload-artifact@v7
+        with:
+          name: suite-${{ matrix.suite }}-jdk-${{ matrix.java }}
           path: |
             **/target/surefire-reports/
             **/target/failsafe-reports/
@@ -56,8 +95,8 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-java@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 17
@@ -65,7 +104,7 @@ jobs:
       # The day of the week selects the share, so each mutation runs once a week.
       - run: mutations/run --share "$(date -u +%u)/7"
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: mutation-logs
           path: target/mutations/**/*.log
@@ -74,8 +113,8 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-java@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 17
@@ -92,8 +131,8 @@ jobs:
       matrix:
         os: [windows-latest, macos-latest]
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-java@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 17
@@ -101,7 +140,7 @@ jobs:
       - run: ./mvnw -B --fail-at-end -Pci verify
         shell: bash
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: test-output-${{ matrix.os }}
           path: |

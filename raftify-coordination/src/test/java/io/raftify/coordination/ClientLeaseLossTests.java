@@ -14,4 +14,8 @@ class ClientLeaseLossTests extends LeaseLossTests {
     Caller caller(RaftCluster cluster) {
         return Caller.of(cluster.client());
     }
+
+    /** Not a test here: a client resolves its request instead, which {@link LockClientTests} covers. */
+    @Override
+    void requestThatIsAppliedAfterItsReleaseIsReleasedAgain() {}
 }

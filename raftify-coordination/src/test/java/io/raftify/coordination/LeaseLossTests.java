@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -192,7 +191,6 @@ class LeaseLossTests {
     @Test
     @Tag("extended")
     void requestThatIsAppliedAfterItsReleaseIsReleasedAgain() throws Exception {
-        assumeFalse(caller.bean(Origin.class).client(), "A client resolves its request instead: see LockClientTests");
         String owner;
         try (Lease lease = locks.acquire(name, MINUTE, MINUTE).orElseThrow()) {
             assertThat(lease.valid()).isTrue();

@@ -4,10 +4,8 @@ import java.nio.file.Files;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Rig (b): processes that stand still for up to half a minute, which is longer than any timeout of theirs. */
-@EnabledIfSystemProperty(named = "chaos.pauses.rounds", matches = "[1-9].*")
 @Tag("slow")
 class LongPausesTest {
 
