@@ -1,5 +1,10 @@
 package io.raftify.autoconfigure;
 
+import io.raftify.replication.support.Compatibility;
+import java.io.File;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
 import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
 import org.springframework.boot.context.properties.bind.Bindable;
@@ -11,7 +16,52 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 /** Evaluates {@link ConditionalOnClient}. The members may be a list or one string. */
 final class OnClientCondition extends SpringBootCondition {
 
+    private static final String NODE_ID = "raftify.node-id";
+    private static final String STANDALONE = "raftify.standalone";
+
     static boolean isClient(Environment environment) {
+        return hasMembers(environment)
+                && !(Compatibility.of(environment).isPreview3() && memberSetting(environment) != null);
+    }
+
+    /** Warns if the application is configured both as a client and as a member. */
+    static void reportConflict(Environment environment) {
+        if (!hasMembers(environment)) {
+            return;
+        }
+        Logger log = LoggerFactory.getLogger(OnClientCondition.class);
+        String setting = memberSetting(environment);
+        String dataDir = text(environment, DataDirProperty.NAME);
+        if (!isClient(environment)) {
+            log.warn(
+                    "The property 'raftify.client.members' is ignored, because of {} and '{}'. To run a client, remove the latter.",
+                    Compatibility.AS_PREVIEW_3,
+                    setting);
+        } else if (setting != null || (!dataDir.isEmpty() && new File(dataDir, "member.id").exists())) {
+            log.warn(
+                    "This application starts as a client, because 'raftify.client.members' is set, although it has {}. The cluster may"
+                            + " now lack a member. If the property is your own, rename it or set {}. If this is a client, remove the"
+                            + " member's settings.",
+                    setting != null ? "the property '" + setting + "'" : "the data of a member in " + dataDir,
+                    Compatibility.AS_PREVIEW_3);
+        }
+    }
+
+    /** The property that gives this process the identity of a member; null if there is none. */
+    private static @Nullable String memberSetting(Environment environment) {
+        if (!text(environment, NODE_ID).isEmpty()) {
+            return NODE_ID;
+        }
+        return text(environment, STANDALONE).matches("(?i)true|yes|on|1") ? STANDALONE : null;
+    }
+
+    /** Empty if the property refers to a variable that is not set, as it may on a client. */
+    private static String text(Environment environment, String name) {
+        String value = Binder.get(environment).bind(name, String.class).orElseGet(() -> "");
+        return value.contains("${") ? "" : value.strip();
+    }
+
+    private static boolean hasMembers(Environment environment) {
         return Binder.get(environment)
                 .bind("raftify.client.members", Bindable.listOf(String.class))
                 .map(members -> members.stream().anyMatch(member -> !member.isBlank()))
@@ -26,6 +76,6 @@ final class OnClientCondition extends SpringBootCondition {
                         == metadata.getAnnotations()
                                 .get(ConditionalOnClient.class)
                                 .getBoolean("value"),
-                "raftify.client.members is " + (client ? "set" : "not set"));
+                "raftify.client.members is " + (client ? "set" : "not set, or ignored"));
     }
 }

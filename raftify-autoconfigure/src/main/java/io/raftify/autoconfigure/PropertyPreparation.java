@@ -63,6 +63,7 @@ final class PropertyPreparation implements BeanFactoryPostProcessor {
             LoggerFactory.getLogger(PropertyPreparation.class).warn("{}", warning);
         }
         new UnknownProperties(known, values).report();
+        OnClientCondition.reportConflict(environment);
         known.forEach(property -> ScalarProperties.normalize(property, values));
         if (configuresMember(beans)) {
             requireEngine(beans.getBeanClassLoader());

@@ -13,6 +13,7 @@ import io.grpc.StatusRuntimeException;
 import io.raftify.client.wire.CallRequest;
 import io.raftify.client.wire.CallResponse;
 import io.raftify.client.wire.RaftServiceGrpc;
+import io.raftify.replication.support.Compatibility;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.Collection;
@@ -58,6 +59,10 @@ final class UnaryRules {
         Boolean configured = context.getEnvironment().getProperty("raftify.service.streams", Boolean.class);
         if (configured != null) {
             return configured;
+        }
+        if (Compatibility.of(context.getEnvironment()).isPreview3()) {
+            // A proxy may protect the methods of that release by their paths.
+            return false;
         }
         boolean filtered = !beans(SERVLET).isEmpty() && context.containsBean("springSecurityFilterChain");
         // A customizer may add an interceptor directly to the server.

@@ -4,6 +4,7 @@ import io.raftify.node.ProposalRejectedException;
 import io.raftify.node.RaftException;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.PendingTimers;
+import io.raftify.replication.support.Compatibility;
 import java.security.Principal;
 import java.util.List;
 import java.util.Locale;
@@ -33,11 +34,13 @@ final class TimerActions {
     private final RaftNode node;
     private final ApplicationEventPublisher events;
     private final boolean enabled;
+    private final Compatibility compatibility;
 
     TimerActions(PendingTimers timers, RaftNode node, ApplicationContext context) {
         this.timers = timers;
         this.node = node;
         this.events = context;
+        this.compatibility = Compatibility.of(context.getEnvironment());
         // The endpoint was released without writes, so 'enabled' and the settings for all endpoints are no consent to
         // them.
         this.enabled =
@@ -51,6 +54,12 @@ final class TimerActions {
             @Nullable String task,
             @Nullable String key,
             boolean allDead) {
+        if (compatibility.isPreview3()) {
+            return problem(
+                    409,
+                    "Nothing was changed: the endpoint is read-only with " + Compatibility.AS_PREVIEW_3
+                            + ". Use a member without that setting.");
+        }
         if (!enabled) {
             return problem(404, "Nothing was changed: the endpoint is read-only. Set " + ACCESS + "=unrestricted.");
         }

@@ -294,6 +294,19 @@ class InvokeStreamTests {
     }
 
     @Test
+    void aServerThatBehavesAsPreview3ServesOnlyUnaryCalls(@TempDir Path directory) {
+        try (StreamMember earlier = StreamMember.start(directory, Beans.class, "raftify.compatibility=preview-3");
+                RawStream stream = earlier.open();
+                RaftClient client = new RaftClient(
+                        List.of("127.0.0.1:" + earlier.port()), InsecureChannelCredentials.create(), LONG)) {
+            assertThat(client.call("count", "")).isEqualTo("1");
+            assertThat(stream.ended)
+                    .succeedsWithin(Duration.ofSeconds(20))
+                    .returns(Code.UNIMPLEMENTED, status -> status.getCode());
+        }
+    }
+
+    @Test
     void aServerWithRulesThatCannotBeAppliedServesOnlyUnaryCalls(@TempDir Path directory) {
         try (StreamMember customized = StreamMember.start(directory, Customized.class);
                 RawStream stream = customized.open();

@@ -16,10 +16,11 @@ record StreamMember(ConfigurableApplicationContext context) implements AutoClose
     @EnableAutoConfiguration
     static class Application {}
 
-    static StreamMember start(Path directory, Class<?> beans) {
+    static StreamMember start(Path directory, Class<?> beans, String... properties) {
         ConfigurableApplicationContext context = new SpringApplicationBuilder(Application.class, beans)
                 .web(WebApplicationType.NONE)
                 .registerShutdownHook(false)
+                .properties(properties)
                 .run(
                         "--raftify.service.enabled=true",
                         "--spring.grpc.server.address=127.0.0.1",

@@ -239,6 +239,18 @@ class TimerOperationsTests {
 
     @Test
     @Tag("slow")
+    void endpointStaysReadOnlyAsInPreview3() {
+        try (WebMember member = start(List.of(), WRITABLE, "--raftify.compatibility=preview-3")) {
+            schedule(member, "send", "a", Duration.ofHours(1));
+
+            assertThat(member.run("timers", "cancel", "--task=send", "--key=a").err())
+                    .contains("raftify.compatibility=preview-3");
+            assertThat(rows(member, "timers")).hasSize(1);
+        }
+    }
+
+    @Test
+    @Tag("slow")
     void anonymousCallerLearnsNoKeyAndOperatorIsAudited() throws Exception {
         try (WebMember member = start(
                 List.of(LockCommandsTests.OpenSecurity.class, InMemoryAuditEventRepository.class),

@@ -16,7 +16,7 @@ import org.springframework.integration.support.locks.RenewableLockRegistry;
  * determines how long a lock outlives its member; it is rounded into the range from one second to one day.
  *
  * <p>Re-entering or finally unlocking a lost lock throws {@link ConcurrentModificationException}. A lock is released when its thread
- * ends. The locks that one registry returns for equal keys are equal.
+ * ends, except with {@code raftify.compatibility=preview-3}. The locks that one registry returns for equal keys are equal.
  */
 public final class RaftLockRegistry implements RenewableLockRegistry<DistributedLock> {
 
@@ -35,6 +35,7 @@ public final class RaftLockRegistry implements RenewableLockRegistry<Distributed
     private final LockClient client;
     private final Duration defaultTtl;
     private final @Nullable Duration maxHoldTime;
+    private final boolean outlivesThreads;
     private final Map<HoldKey, Hold> holds = new ConcurrentHashMap<>();
 
     RaftLockRegistry(LockClient client, Duration defaultTtl) {
@@ -42,6 +43,11 @@ public final class RaftLockRegistry implements RenewableLockRegistry<Distributed
     }
 
     RaftLockRegistry(LockClient client, Duration defaultTtl, @Nullable Duration maxHoldTime) {
+        this(client, defaultTtl, maxHoldTime, false);
+    }
+
+    RaftLockRegistry(LockClient client, Duration defaultTtl, @Nullable Duration maxHoldTime, boolean outlivesThreads) {
+        this.outlivesThreads = outlivesThreads;
         this.client = client;
         this.defaultTtl = defaultTtl;
         this.maxHoldTime = maxHoldTime;
@@ -52,8 +58,8 @@ public final class RaftLockRegistry implements RenewableLockRegistry<Distributed
         // A pooled thread never ends, so the lost locks that it does not unlock would accumulate.
         boolean full = holds.size() > Claims.MAX_CLAIMS;
         holds.forEach((key, hold) -> {
-            boolean abandoned =
-                    !key.thread().isAlive() || (full && !hold.lease().valid());
+            boolean ended = !key.thread().isAlive();
+            boolean abandoned = hold.lease().valid() ? ended && !outlivesThreads : ended || full;
             if (abandoned && holds.remove(key, hold)) {
                 hold.lease().abandon();
             }

@@ -12,6 +12,8 @@ import io.raftify.replication.ReplicatedStateMachine;
 import io.raftify.replication.StateWatch;
 import io.raftify.replication.client.RemoteCluster;
 import io.raftify.replication.events.Notices;
+import io.raftify.replication.events.WaitersLifecycle;
+import io.raftify.replication.support.Compatibility;
 import java.time.Duration;
 import java.util.Locale;
 import net.javacrumbs.shedlock.core.LockProvider;
@@ -34,6 +36,7 @@ import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.DependsOn;
 import org.springframework.core.NativeDetector;
+import org.springframework.core.env.Environment;
 import org.springframework.integration.metadata.MetadataStore;
 import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.util.ClassUtils;
@@ -93,8 +96,8 @@ public final class RaftifyCoordinationAutoConfiguration extends CoordinationStat
     }
 
     @Bean
-    LockShutdown raftifyLockShutdown(LockClient client) {
-        return new LockShutdown(client);
+    WaitersLifecycle raftifyLockShutdown(ApplicationContext context, LockClient client) {
+        return new WaitersLifecycle(context, client::allowWaiting, client::stopWaiting);
     }
 
     @Bean
@@ -202,11 +205,13 @@ public final class RaftifyCoordinationAutoConfiguration extends CoordinationStat
         @Bean
         @ConditionalOnBooleanProperty("raftify.coordination.lock-registry.enabled")
         @ConditionalOnMissingBean(LockRegistry.class)
-        RaftLockRegistry raftLockRegistry(LockClient client, CoordinationProperties properties) {
+        RaftLockRegistry raftLockRegistry(
+                LockClient client, CoordinationProperties properties, Environment environment) {
             return new RaftLockRegistry(
                     client,
                     properties.lockRegistry().ttl(),
-                    properties.lockRegistry().maxHoldTime());
+                    properties.lockRegistry().maxHoldTime(),
+                    Compatibility.of(environment).isPreview3());
         }
 
         /** Spring Integration looks up its default store by this name. */

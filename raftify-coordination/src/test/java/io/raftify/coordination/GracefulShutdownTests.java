@@ -17,17 +17,20 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.autoconfigure.context.LifecycleAutoConfiguration;
 import org.springframework.boot.tomcat.autoconfigure.servlet.TomcatServletWebServerAutoConfiguration;
 import org.springframework.boot.web.servlet.ServletRegistrationBean;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -44,6 +47,9 @@ class GracefulShutdownTests {
 
     @ImportAutoConfiguration(TomcatServletWebServerAutoConfiguration.class)
     static class Web {}
+
+    @ImportAutoConfiguration({TomcatServletWebServerAutoConfiguration.class, LifecycleAutoConfiguration.class})
+    static class WebWithDrainTime {}
 
     @SuppressWarnings("serial")
     private final class Handlers extends HttpServlet {
@@ -63,8 +69,8 @@ class GracefulShutdownTests {
     }
 
     @Test
-    void waitersFailBeforeTheDrainAndHoldersKeepTheirLeases() throws Exception {
-        try (ConfigurableApplicationContext context = start()) {
+    void waitersFailDuringTheDrainAndHoldersKeepTheirLeases() throws Exception {
+        try (ConfigurableApplicationContext context = start(Web.class)) {
             RaftLocks locks = context.getBean(RaftLocks.class);
             RaftLockRegistry registry = context.getBean(RaftLockRegistry.class);
             StateWatch watch = context.getBean(StateWatch.class);
@@ -117,6 +123,54 @@ class GracefulShutdownTests {
         }
     }
 
+    @Test
+    void waitersUsePartOfTheDrain() throws Exception {
+        assertServedAfter(Duration.ofSeconds(3));
+    }
+
+    @Test
+    void waitersUseAllOfTheDrainAsInPreview3() throws Exception {
+        assertServedAfter(
+                Duration.ofSeconds(5),
+                "--raftify.compatibility=preview-3",
+                "--spring.lifecycle.timeout-per-shutdown-phase=12s");
+    }
+
+    /** One request holds a lock until the shutdown has lasted for the given time, and two others wait for that. */
+    private void assertServedAfter(Duration hold, String... arguments) throws Exception {
+        try (ConfigurableApplicationContext context = start(WebWithDrainTime.class, arguments)) {
+            RaftLocks locks = context.getBean(RaftLocks.class);
+            StateWatch watch = context.getBean(StateWatch.class);
+            LockTable table = context.getBean(LockTable.class);
+            Lease held = locks.acquire("report", MINUTE, MINUTE).orElseThrow();
+            handlers.put("/acquire", () -> {
+                try (Lease lease = locks.acquire("report", MINUTE, HOUR).orElseThrow()) {
+                    return lease.valid();
+                }
+            });
+            handlers.put(
+                    "/until",
+                    () -> watch.until(() -> table.holders().isEmpty(), free -> free, HOUR)
+                            .get());
+            List<CompletableFuture<String>> answers = List.of(get(context, "/acquire"), get(context, "/until"));
+            await().atMost(MINUTE)
+                    .until(() -> table.tickets().size() == 2
+                            && context.getBean(EventDelivery.class).waiters() == 1);
+
+            CompletableFuture<Void> closed =
+                    CompletableFuture.runAsync(context::close, task -> new Thread(task).start());
+            await().during(hold)
+                    .atMost(hold.multipliedBy(2))
+                    .until(() -> answers.stream().noneMatch(CompletableFuture::isDone));
+            held.close();
+
+            assertThat(answers)
+                    .allSatisfy(
+                            answer -> assertThat(answer).succeedsWithin(MINUTE).isEqualTo("true"));
+            assertThat(closed).succeedsWithin(MINUTE);
+        }
+    }
+
     private static void assertStopped(Map<String, CompletableFuture<String>> answers, String... paths) {
         for (String path : paths) {
             assertThat(answers.get(path))
@@ -135,12 +189,12 @@ class GracefulShutdownTests {
         };
     }
 
-    private ConfigurableApplicationContext start() {
-        SpringApplication application = new SpringApplication(TestApplication.class, Web.class);
+    private ConfigurableApplicationContext start(Class<?> web, String... arguments) {
+        SpringApplication application = new SpringApplication(TestApplication.class, web);
         application.setWebApplicationType(WebApplicationType.SERVLET);
         application.addInitializers((GenericApplicationContext context) -> context.registerBean(
                 ServletRegistrationBean.class, () -> new ServletRegistrationBean<>(new Handlers(), "/*")));
-        return application.run(
+        List<String> common = List.of(
                 "--server.address=127.0.0.1",
                 "--server.port=0",
                 "--raftify.node-id=n1",
@@ -148,6 +202,8 @@ class GracefulShutdownTests {
                 "--raftify.proposal.timeout=30s",
                 "--raftify.coordination.lock-registry.enabled=true",
                 "--raftify.cluster.peers.n1=127.0.0.1:" + FreePorts.one());
+        return application.run(
+                Stream.concat(common.stream(), Stream.of(arguments)).toArray(String[]::new));
     }
 
     private CompletableFuture<String> get(ConfigurableApplicationContext context, String path) {

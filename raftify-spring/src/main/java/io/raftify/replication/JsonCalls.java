@@ -21,7 +21,7 @@ public final class JsonCalls {
     public JsonCalls(ReplicatedBeans beans, BeanFactory beanFactory, JsonMapper json) {
         ReplicationParts parts = beans.parts();
         this.methods = new RemoteMethods(parts.catalog, beanFactory, CallRules::isRemote);
-        this.values = new JsonValues(json);
+        this.values = new JsonValues(json, parts.compatibility);
     }
 
     /**

@@ -18,12 +18,14 @@ import io.raftify.replication.scan.OtherContexts;
 import io.raftify.replication.scan.ProxiedBeans;
 import io.raftify.replication.scan.ProxyCreatorRegistrar;
 import io.raftify.replication.scan.ReplicatedMethodAdvisor;
+import io.raftify.replication.support.Compatibility;
 import io.raftify.replication.timers.TimerLifecycle;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -135,8 +137,8 @@ public final class ReplicationConfiguration {
     }
 
     @Bean
-    static WaitersLifecycle raftWaitersLifecycle(ReplicatedBeans beans) {
-        return new WaitersLifecycle(beans.parts().afterApply.waiters());
+    static WaitersLifecycle raftWaitersLifecycle(ApplicationContext context, ReplicatedBeans beans) {
+        return WaitersLifecycle.of(context, beans.parts().afterApply.waiters());
     }
 
     @Bean
@@ -186,6 +188,13 @@ public final class ReplicationConfiguration {
             ObjectProvider<ReplicationSettings> settings,
             ObjectProvider<CallObserver> observers,
             ObjectProvider<CommandListener> listeners) {
+        Compatibility compatibility = Compatibility.of(environment);
+        if (compatibility.isPreview3()) {
+            LoggerFactory.getLogger(ReplicationConfiguration.class)
+                    .info(
+                            "With {}, the results of queries are not copied, and some other protections are off. See docs/upgrading.md.",
+                            Compatibility.AS_PREVIEW_3);
+        }
         CborFormat format = new CborFormat();
         CommandCodec cbor = new CborCommandCodec(format);
         List<CommandCodec> all = new ArrayList<>(codecs.orderedStream().toList());
@@ -201,6 +210,7 @@ public final class ReplicationConfiguration {
                 format,
                 proxied,
                 new RollbackPolicy(environment),
+                compatibility,
                 ReplicatedStateMachine.class));
     }
 }

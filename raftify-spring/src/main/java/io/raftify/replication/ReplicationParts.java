@@ -40,6 +40,7 @@ import io.raftify.replication.scan.ClientCheck;
 import io.raftify.replication.scan.ProxiedBeans;
 import io.raftify.replication.state.ApplicationState;
 import io.raftify.replication.state.StateDigests;
+import io.raftify.replication.support.Compatibility;
 import io.raftify.replication.timers.TaskHandlers;
 import io.raftify.replication.timers.TimerAccess;
 import io.raftify.replication.timers.TimerTable;
@@ -80,6 +81,7 @@ final class ReplicationParts {
     final StateGate gate = new StateGate();
     final CommandWatch watch = new CommandWatch();
     final Divergence divergence = new Divergence(gate::condemn, gate::mended);
+    final Compatibility compatibility;
     final Codecs codecs;
     final ApplicationState state;
     final TaskHandlers tasks;
@@ -101,8 +103,8 @@ final class ReplicationParts {
     private final Context context;
     private final CallRules rules;
     private final RollbackPolicy rollback;
-    private final StateExits exits = new StateExits(gate);
-    private final ThrownHere thrownHere = new ThrownHere(exits);
+    private final StateExits exits;
+    private final ThrownHere thrownHere;
     private final BeanDiscovery discovery;
     private final List<Runnable> afterStart = new CopyOnWriteArrayList<>();
     private volatile RetiredBeans retired = new RetiredBeans(List.of());
@@ -115,10 +117,14 @@ final class ReplicationParts {
             CborFormat stateFormat,
             ProxiedBeans proxied,
             RollbackPolicy rollback,
+            Compatibility compatibility,
             Class<? extends StateMachine> stateMachineType) {
         this.context = context;
         this.codecs = codecs;
         this.rollback = rollback;
+        this.compatibility = compatibility;
+        this.exits = new StateExits(gate, compatibility);
+        this.thrownHere = new ThrownHere(exits);
         this.state = new ApplicationState(stateFormat, gate);
         this.tasks = new TaskHandlers(new TimerTable(state.storedMaps()::tables));
         this.afterApply = new AfterApply(gate, exits);

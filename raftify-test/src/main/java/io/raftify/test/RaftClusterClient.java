@@ -138,6 +138,8 @@ public final class RaftClusterClient {
     void start(NodeApplication application, TestTime time, String... properties) {
         List<String> all = new ArrayList<>(List.of(properties));
         all.add("raftify.enabled=true");
+        all.add("raftify.node-id=");
+        all.add("raftify.standalone=false");
         all.add("raftify.client.members=" + relays.stream().map(Relay::address).collect(Collectors.joining(",")));
         all.add("raftify.client.ssl.bundle=");
         all.add("raftify.client.allow-insecure=true");

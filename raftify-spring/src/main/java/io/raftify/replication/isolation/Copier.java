@@ -1,25 +1,24 @@
 package io.raftify.replication.isolation;
 
-import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.lang.Contract;
 
 /** Separates the values of one declared type from the replicated state. Thread-safe. */
 public final class Copier {
 
-    private final Declared type;
-    private final Nodes nodes;
-    private final Consumer<String> notCopied;
+    /** Passes every value on as it is. */
+    static final Copier NONE = new Copier(null);
 
-    Copier(Declared type, Nodes nodes, Consumer<String> notCopied) {
-        this.type = type;
-        this.nodes = nodes;
-        this.notCopied = notCopied;
+    private final @Nullable Function<Object, @Nullable Object> copy;
+
+    Copier(@Nullable Function<Object, @Nullable Object> copy) {
+        this.copy = copy;
     }
 
-    /** Whether the declared type guarantees that no value needs a copy. */
+    /** Whether no value needs a copy. */
     public boolean isImmutable() {
-        return type.immutable();
+        return copy == null;
     }
 
     /**
@@ -29,6 +28,6 @@ public final class Copier {
     @SuppressWarnings("unchecked")
     @Contract("!null -> !null")
     public <T> @Nullable T copy(@Nullable T value) {
-        return type.immutable() ? value : (T) DeepCopy.of(value, type, nodes, notCopied);
+        return value == null || copy == null ? value : (T) copy.apply(value);
     }
 }

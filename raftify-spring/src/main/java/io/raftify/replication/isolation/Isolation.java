@@ -6,6 +6,8 @@ import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,7 +52,16 @@ public final class Isolation {
         if (problem != null) {
             warn(source, problem);
         }
-        return new Copier(Declared.of(type, state), nodes, reason -> warn(source, reason));
+        return copierOf(source, type, value -> true);
+    }
+
+    /** Copies only the selected values, and warns only when one of them cannot be copied. */
+    Copier copierOf(String source, ResolvableType type, Predicate<Object> selected) {
+        Declared declared = Declared.of(type, state);
+        Consumer<String> notCopied = reason -> warn(source, reason);
+        return declared.immutable()
+                ? Copier.NONE
+                : new Copier(value -> selected.test(value) ? DeepCopy.of(value, declared, nodes, notCopied) : value);
     }
 
     /** Whether an object of this type can be given a reference to mutable state. */

@@ -30,14 +30,28 @@ public final class MethodIsolation {
     /** The parameters through which state can leave. */
     private final int[] outputs;
 
+    private MethodIsolation(Copier result, Copier other, Class<?>[] parameters, int[] outputs) {
+        this.result = result;
+        this.other = other;
+        this.parameters = parameters;
+        this.outputs = outputs;
+    }
+
     /** @param name of the method, for warnings */
-    public MethodIsolation(Isolation isolation, String name, Method method, Class<?> beanClass, ResolvableType result) {
-        this.result = isolation.copier("The result of " + name, result);
-        this.other = isolation.copier("An exception or argument of " + name, ResolvableType.forClass(Object.class));
-        this.parameters = method.getParameterTypes();
-        this.outputs = IntStream.range(0, parameters.length)
-                .filter(i -> isolation.mayHoldMutable(ResolvableType.forMethodParameter(method, i, beanClass)))
-                .toArray();
+    static MethodIsolation of(
+            Isolation isolation, String name, Method method, Class<?> beanClass, ResolvableType result) {
+        return new MethodIsolation(
+                isolation.copier("The result of " + name, result),
+                isolation.copier("An exception or argument of " + name, ResolvableType.forClass(Object.class)),
+                method.getParameterTypes(),
+                IntStream.range(0, method.getParameterCount())
+                        .filter(i -> isolation.mayHoldMutable(ResolvableType.forMethodParameter(method, i, beanClass)))
+                        .toArray());
+    }
+
+    /** Leaves exceptions and arguments alone. */
+    static MethodIsolation ofResultOnly(Copier result) {
+        return new MethodIsolation(result, Copier.NONE, new Class<?>[0], new int[0]);
     }
 
     public Copier result() {

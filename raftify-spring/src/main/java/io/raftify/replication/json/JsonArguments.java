@@ -3,6 +3,7 @@ package io.raftify.replication.json;
 import io.raftify.annotation.CommandContext;
 import io.raftify.replication.UnsupportedArgumentException;
 import io.raftify.replication.kotlin.SuspendFunctions;
+import io.raftify.replication.support.Compatibility;
 import io.raftify.replication.support.Declarations;
 import java.lang.reflect.Method;
 import java.lang.reflect.Parameter;
@@ -32,14 +33,16 @@ public final class JsonArguments {
     private static final int MAX_EXPONENT = 400;
 
     private final JsonMapper json;
+    private final boolean rejectsUnsettable;
     private final Set<Method> reported = ConcurrentHashMap.newKeySet();
 
-    public JsonArguments(JsonMapper json) {
+    public JsonArguments(JsonMapper json, Compatibility compatibility) {
         this.json = json;
+        this.rejectsUnsettable = !compatibility.isPreview3();
     }
 
     public @Nullable Object[] read(Method method, Class<?> beanClass, String arguments) {
-        UnknownJsonFields unknown = new UnknownJsonFields();
+        UnknownJsonFields unknown = new UnknownJsonFields(rejectsUnsettable);
         ObjectReader lenient = json.reader().withHandler(unknown);
         ObjectReader strict = lenient.without(DeserializationFeature.ACCEPT_FLOAT_AS_INT);
         @Nullable Object[] read;

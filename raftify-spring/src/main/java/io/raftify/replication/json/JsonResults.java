@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.raftify.replication.encoding.SealedTypes;
 import io.raftify.replication.encoding.SealedTypes.Subtype;
+import io.raftify.replication.support.Compatibility;
 import java.io.StringWriter;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
@@ -48,10 +49,12 @@ public final class JsonResults {
     static final String VALUE = "value";
 
     private final JsonMapper json;
+    private final boolean namesSubtypes;
     private final Map<List<Object>, ObjectWriter> writers = new ConcurrentHashMap<>();
 
-    public JsonResults(JsonMapper json) {
+    public JsonResults(JsonMapper json, Compatibility compatibility) {
         this.json = json;
+        this.namesSubtypes = !compatibility.isPreview3();
     }
 
     public String write(Method method, Class<?> beanClass, @Nullable Object result) {
@@ -90,7 +93,7 @@ public final class JsonResults {
                 }
             });
         }
-        return names.isEmpty()
+        return names.isEmpty() || !namesSubtypes
                 ? json.writer()
                 : json.rebuild()
                         .addModule(new SimpleModule("raftify-subtypes").setSerializerModifier(new Names(names)))

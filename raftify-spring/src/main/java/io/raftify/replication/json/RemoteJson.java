@@ -1,5 +1,6 @@
 package io.raftify.replication.json;
 
+import io.raftify.replication.support.Compatibility;
 import java.util.OptionalDouble;
 import java.util.regex.Pattern;
 import tools.jackson.core.StreamReadFeature;
@@ -20,20 +21,23 @@ public final class RemoteJson {
     private RemoteJson() {}
 
     /** Derives the mapper for remote calls. It never creates types that the JSON names. */
-    public static JsonMapper mapper(JsonMapper application) {
+    public static JsonMapper mapper(JsonMapper application, Compatibility compatibility) {
         JsonMapper plain = application.rebuild().deactivateDefaultTyping().build();
         JsonMapper.Builder builder = plain.rebuild();
+        builder.annotationIntrospector(
+                        AnnotationIntrospector.pair(builder.annotationIntrospector(), new FieldAccess(plain)))
+                .addModule(new SimpleModule("raftify-remote").setSerializerModifier(new LossyResults()))
+                .addModule(new SimpleModule("raftify-sealed").setDeserializerModifier(new SealedArguments()));
+        if (compatibility.isPreview3()) {
+            return builder.build();
+        }
         if (!plain.deserializationConfig().hasExplicitTimeZone()) {
             builder.disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE);
         }
         return builder.enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-                .annotationIntrospector(
-                        AnnotationIntrospector.pair(builder.annotationIntrospector(), new FieldAccess(plain)))
-                .addModule(new SimpleModule("raftify-remote")
+                .addModule(new SimpleModule("raftify-exact")
                         .addDeserializer(OptionalDouble.class, ExactScalars.optionalDoubles())
-                        .setDeserializerModifier(new ExactScalars())
-                        .setSerializerModifier(new LossyResults()))
-                .addModule(new SimpleModule("raftify-sealed").setDeserializerModifier(new SealedArguments()))
+                        .setDeserializerModifier(new ExactScalars()))
                 .addModule(new SimpleModule("raftify-unsettable")
                         .setDeserializerModifier(new FieldAccess.UnsettableFields()))
                 .build();

@@ -17,6 +17,7 @@ record Effect(
         Method method,
         Duration timeout,
         int concurrency,
+        boolean defaultConcurrency,
         boolean ordered,
         int maxAttempts) {
 

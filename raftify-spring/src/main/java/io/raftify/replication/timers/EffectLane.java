@@ -63,8 +63,20 @@ final class EffectLane {
         return !busy.isEmpty();
     }
 
-    /** Starts the effects that are due, as far as there are slots. */
-    void start(long now, long term) {
+    boolean hasDefaultConcurrency() {
+        return effect.defaultConcurrency();
+    }
+
+    int usedSlots() {
+        return busy.size();
+    }
+
+    /**
+     * Starts the effects that are due, as far as there are slots.
+     *
+     * @param slotsOfOthers how many of this task's slots other tasks are using
+     */
+    void start(long now, long term, int slotsOfOthers) {
         if (System.nanoTime() - pausedUntil < 0) {
             return;
         }
@@ -74,8 +86,9 @@ final class EffectLane {
             startFirst(now, term, onDisk);
             return;
         }
-        while (busy.size() < effect.concurrency()) {
-            List<TimerRow> rows = context.table().take(List.of(task()), now, effect.concurrency() - busy.size());
+        int slots = effect.concurrency() - slotsOfOthers;
+        while (busy.size() < slots) {
+            List<TimerRow> rows = context.table().take(List.of(task()), now, slots - busy.size());
             if (rows.isEmpty()) {
                 return;
             }

@@ -53,8 +53,16 @@ final class TaskAttributes {
         return number("maxAttempts", Integer.MAX_VALUE, Effect.UNLIMITED);
     }
 
+    private boolean isSerial() {
+        return declared.getBoolean("ordered") || isRecurring();
+    }
+
+    boolean hasDefaultConcurrency() {
+        return !isSerial() && text("concurrency").isEmpty();
+    }
+
     int concurrency() {
-        boolean serial = declared.getBoolean("ordered") || isRecurring();
+        boolean serial = isSerial();
         int concurrency = number("concurrency", MAX_CONCURRENCY, serial ? 1 : DEFAULT_CONCURRENCY);
         if (serial && concurrency > 1) {
             throw bean.refused(

@@ -188,6 +188,7 @@ public final class TaskHandlers {
                 invocable,
                 attributes.timeout(),
                 attributes.concurrency(),
+                attributes.hasDefaultConcurrency(),
                 declared.ordered(),
                 attributes.maxAttempts());
     }

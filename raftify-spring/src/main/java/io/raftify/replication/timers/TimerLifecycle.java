@@ -4,6 +4,7 @@ import io.raftify.node.NodeStoppedException;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.ReplicationSettings;
 import io.raftify.replication.model.StateGate;
+import io.raftify.replication.support.Compatibility;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -123,7 +124,8 @@ public final class TimerLifecycle
                     counts,
                     known.peers(),
                     known.plan(),
-                    drainTimeout);
+                    drainTimeout,
+                    Compatibility.of(context.getEnvironment()));
             runner = started;
             known.status().logMissingFormatLevel();
         }

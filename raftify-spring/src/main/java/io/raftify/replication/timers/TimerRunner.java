@@ -7,6 +7,7 @@ import io.raftify.node.RaftNodeListener;
 import io.raftify.node.ReadUnavailableException;
 import io.raftify.node.Role;
 import io.raftify.replication.model.StateGate;
+import io.raftify.replication.support.Compatibility;
 import io.raftify.replication.support.DaemonThreads;
 import io.raftify.replication.support.Waiting;
 import io.raftify.replication.wire.Series;
@@ -54,6 +55,10 @@ final class TimerRunner implements AutoCloseable {
     private final RowUpdates updates;
     private final TimerLane timers;
     private final Map<String, EffectLane> effects = new TreeMap<>();
+
+    /** The lanes for which the default concurrency is a total. */
+    private final Set<EffectLane> sharingSlots;
+
     private final Set<String> changingSeries = new HashSet<>();
     private final AtomicBoolean passQueued = new AtomicBoolean();
     private final TaskLog unexpected = new TaskLog();
@@ -85,7 +90,8 @@ final class TimerRunner implements AutoCloseable {
             TaskCounts counts,
             PeerTasks peers,
             SeriesPlan plan,
-            Duration drainTimeout) {
+            Duration drainTimeout,
+            Compatibility compatibility) {
         this.node = node;
         this.tasks = tasks;
         this.table = tasks.table();
@@ -97,6 +103,9 @@ final class TimerRunner implements AutoCloseable {
         RunnerContext context = new RunnerContext(tasks, proposer, updates, counts, thread, this::readTime, this::wake);
         this.timers = new TimerLane(context);
         tasks.effects().forEach(effect -> effects.put(effect.task(), new EffectLane(effect, context, executor)));
+        this.sharingSlots = effects.values().stream()
+                .filter(lane -> compatibility.isPreview3() && lane.hasDefaultConcurrency())
+                .collect(Collectors.toSet());
         plan.started(readTime());
         node.addListener(new RaftNodeListener() {
             @Override
@@ -242,12 +251,26 @@ final class TimerRunner implements AutoCloseable {
     }
 
     private void startEffects(List<String> ready, NodeStatus status) {
-        for (String task : ready) {
+        // Shared slots go to the task that has waited longest.
+        List<String> inTurn = sharingSlots.isEmpty()
+                ? ready
+                : ready.stream()
+                        .map(task -> Map.entry(task, nextTime(task)))
+                        .sorted(Map.Entry.comparingByValue())
+                        .map(Map.Entry::getKey)
+                        .toList();
+        for (String task : inTurn) {
             EffectLane lane = effects.get(task);
             if (lane != null && !draining && isTakenOver(task, status)) {
-                lane.start(now, term);
+                lane.start(now, term, slotsOfOthers(lane));
             }
         }
+    }
+
+    private int slotsOfOthers(EffectLane lane) {
+        return sharingSlots.contains(lane)
+                ? sharingSlots.stream().mapToInt(EffectLane::usedSlots).sum() - lane.usedSlots()
+                : 0;
     }
 
     private boolean isTakenOver(String task, NodeStatus status) {

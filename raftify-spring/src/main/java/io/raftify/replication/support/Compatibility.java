@@ -1,0 +1,46 @@
+package io.raftify.replication.support;
+
+import io.raftify.node.InvalidSettingException;
+import java.util.Locale;
+import org.jspecify.annotations.NullMarked;
+import org.springframework.core.env.PropertyResolver;
+
+/**
+ * The release whose behavior applies where two releases differ. Members may have different values, so it must never decide how an entry
+ * is applied, except through what the proposer writes into that entry.
+ *
+ * @since 0.1.0
+ */
+@NullMarked
+public enum Compatibility {
+    PREVIEW_3,
+    PREVIEW_4;
+
+    public static final String PROPERTY = "raftify.compatibility";
+
+    /** The setting of {@link #PREVIEW_3}, for messages. */
+    public static final String AS_PREVIEW_3 = PROPERTY + "=preview-3";
+
+    /**
+     * Reads the property.
+     *
+     * @throws InvalidSettingException if it names no known release
+     */
+    public static Compatibility of(PropertyResolver environment) {
+        String value = environment.getProperty(PROPERTY, "").strip();
+        return switch (value.toLowerCase(Locale.ROOT).replaceAll("[-_]", "")) {
+            case "", "preview4" -> PREVIEW_4;
+            case "preview3" -> PREVIEW_3;
+            default ->
+                throw new InvalidSettingException(
+                        PROPERTY,
+                        "The value '" + value + "' of " + PROPERTY
+                                + " names no release whose behavior is available. Write preview-3 for the behavior of that"
+                                + " release, or remove the property for the default, preview-4.");
+        };
+    }
+
+    public boolean isPreview3() {
+        return this == PREVIEW_3;
+    }
+}
