@@ -1,5 +1,7 @@
 package io.raftify.compatibility;
 
+import static org.awaitility.Awaitility.await;
+
 import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,12 +30,16 @@ final class Contract {
                     List.of("n1"),
                     "--spring.main.web-application-type=servlet",
                     "--raftify.storage.type=file",
-                    Features.OPTION);
+                    "--raftify.backup.location=" + work.resolve("backups").toAbsolutePath(),
+                    InvoiceDesk.OPTION);
             ApplicationContext context = cluster.context("n1");
             cluster.ledger("n1").post("key", BigDecimal.ONE, null);
             Features features = context.getBean(Features.class);
             features.use("key", Features.FOREVER);
             features.hold("key");
+            InvoiceDesk desk = context.getBean(InvoiceDesk.class);
+            desk.use("key");
+            await().atMost(LocalCluster.TIMEOUT).until(() -> desk.isSettled(1));
             RouteFacts.collect(context, facts);
             MeterFacts.collect(context, facts);
         }

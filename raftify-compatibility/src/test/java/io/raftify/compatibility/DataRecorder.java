@@ -8,6 +8,7 @@ import io.raftify.node.ClusterChange;
 import io.raftify.node.KeyPolicy;
 import io.raftify.node.PeerAddress;
 import io.raftify.node.RaftNode;
+import io.raftify.replication.PendingTimers;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.math.BigDecimal;
@@ -15,8 +16,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import tools.jackson.databind.json.JsonMapper;
@@ -35,46 +38,52 @@ final class DataRecorder {
 
     private DataRecorder() {}
 
-    /** The directory of a baseline's recording at format level 2. */
-    static String tablesDirectory(String store) {
-        return store + "-level-2";
+    /** The directory of a baseline's recording at a format level with tables. */
+    static String tablesDirectory(String store, int level) {
+        return store + "-level-" + level;
+    }
+
+    /** Adds the beans whose state is recorded at a format level with tables. */
+    static String beansOption(int level) {
+        return level >= 3 ? InvoiceDesk.OPTION : Features.OPTION;
     }
 
     /** Records format level 1. */
     static void record(String store, Path work, Path baseline) throws IOException {
-        record(work, baseline, false, "--raftify.storage.type=" + store, "--raftify.format.max-level=1");
+        record(work, baseline, 1, "--raftify.storage.type=" + store, "--raftify.format.max-level=1");
     }
 
     /**
-     * Records format level 2. Each of the {@link Features} is used before n1's last merge, before its last snapshot, and after that.
-     * Its tables file is the one from before that snapshot, as a crash before the next merge would leave it.
+     * Records a format level with tables. Each of the {@link Features}, and from level 3 the {@link InvoiceDesk}, is used before n1's
+     * last merge, before its last snapshot, and after that. Its tables file is the one from before that snapshot, as a crash before the
+     * next merge would leave it.
      */
-    static void recordTables(String store, Path work, Path baseline) throws IOException {
+    static void recordTables(String store, int level, Path work, Path baseline) throws IOException {
         record(
                 work,
                 baseline,
-                true,
-                Features.OPTION,
+                level,
+                beansOption(level),
                 Courier.UNAVAILABLE,
                 "--raftify.storage.type=" + store,
-                "--raftify.format.max-level=2");
+                "--raftify.format.max-level=" + level);
     }
 
-    private static void record(Path work, Path baseline, boolean withTables, String... options) throws IOException {
+    private static void record(Path work, Path baseline, int level, String... options) throws IOException {
         try (LocalCluster cluster = new LocalCluster(work)) {
             cluster.start("n1", List.of("n1"), options);
             Ledger ledger = cluster.ledger("n1");
             RaftNode node = cluster.node("n1");
-            Journal journal = withTables ? cluster.context("n1").getBean(Journal.class) : null;
+            Journal journal = level >= 2 ? cluster.context("n1").getBean(Journal.class) : null;
             Map<String, byte[]> mergedTables = Map.of();
             if (journal != null) {
                 journal.write(-100, 100);
                 node.setKeyPolicy(LASTING_KEYS, LocalCluster.TIMEOUT).join();
-                useFeatures(cluster, "merged");
+                useFeatures(cluster, level, "merged");
                 snapshot(node);
                 mergedTables = awaitMerge(work);
                 journal.write(100, 110);
-                useFeatures(cluster, "unmerged");
+                useFeatures(cluster, level, "unmerged");
             }
             cluster.start("n2", List.of("n1", "n2"), options);
             node.change(ClusterChange.add("n2", PeerAddress.parse(cluster.address("n2"))), LocalCluster.TIMEOUT)
@@ -90,11 +99,15 @@ final class DataRecorder {
             if (journal != null) {
                 journal.write(110, 120);
                 Files.write(baseline.resolve("journal.txt"), journal.content());
-                useFeatures(cluster, "logged");
+                useFeatures(cluster, level, "logged");
                 Features features = cluster.context("n1").getBean(Features.class);
                 Files.write(baseline.resolve("features.txt"), features.content(FEATURE_KEYS));
                 Files.write(baseline.resolve("effects.txt"), awaitAttempts(cluster));
             }
+            if (level >= 3) {
+                Files.write(baseline.resolve("invoices.txt"), invoices(cluster, "n1"));
+            }
+            assertThat(node.formatLevel()).isEqualTo(level);
             Ledger.Statement statement = ledger.statement();
             for (String id : LocalCluster.MEMBERS) {
                 assertThat(cluster.ledger(id).statement()).isEqualTo(statement);
@@ -105,9 +118,7 @@ final class DataRecorder {
             Files.writeString(
                     baseline.resolve("statement.json"), JsonMapper.shared().writeValueAsString(statement) + "\n");
 
-            // Copied from idle members, as a crash would leave them. Locks and RocksDB's diagnostics describe the
-            // machine.
-            Map<String, byte[]> files = Archives.read(work, name -> !name.matches(".*/(member\\.lock|LOCK|LOG.*)"));
+            Map<String, byte[]> files = copyIdleMembers(cluster, work);
             files.putAll(mergedTables);
             Archives.write(baseline.resolve("members.zip"), files);
 
@@ -118,10 +129,42 @@ final class DataRecorder {
         }
     }
 
-    private static void useFeatures(LocalCluster cluster, String key) {
+    /** Copies the directories as a crash would leave them. From level 3, each failed attempt of an effect adds a log entry. */
+    private static Map<String, byte[]> copyIdleMembers(LocalCluster cluster, Path work) {
+        Map<String, byte[]> files = new TreeMap<>();
+        await().atMost(LocalCluster.TIMEOUT).pollInSameThread().until(() -> {
+            long applied = LocalCluster.MEMBERS.stream()
+                    .mapToLong(id -> cluster.node(id).status().appliedIndex())
+                    .min()
+                    .orElseThrow();
+            files.clear();
+            // Locks and RocksDB's diagnostics describe the machine.
+            files.putAll(Archives.read(work, name -> !name.matches(".*/(member\\.lock|LOCK|LOG.*)")));
+            return cluster.node("n1").status().lastIndex() == applied;
+        });
+        return files;
+    }
+
+    /** Describes a member's invoices, dead letters and recurring tasks, and the stored outcomes of their commands. */
+    static List<String> invoices(LocalCluster cluster, String id) {
+        InvoiceDesk desk = cluster.context(id).getBean(InvoiceDesk.class);
+        List<String> content = new ArrayList<>(desk.invoices());
+        content.addAll(desk.tasks());
+        FEATURE_KEYS.forEach(key -> content.add("outcomes " + key + " " + desk.use(key)));
+        return content;
+    }
+
+    private static void useFeatures(LocalCluster cluster, int level, String key) {
         Features features = cluster.context("n1").getBean(Features.class);
         features.use(key, Features.FOREVER);
         features.hold(key);
+        if (level >= 3) {
+            InvoiceDesk desk = cluster.context("n1").getBean(InvoiceDesk.class);
+            PendingTimers timers = cluster.context("n1").getBean(PendingTimers.class);
+            int used = Math.toIntExact(timers.details("invoices.remind").deadLetters());
+            desk.use(key);
+            await().atMost(LocalCluster.TIMEOUT).until(() -> desk.isSettled(used + 1));
+        }
     }
 
     /** Returns n1's tables file once it has the rows of the first snapshot and no longer changes. */

@@ -2,6 +2,7 @@ package io.raftify.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftify.compatibility.StoredTablesDataTests.Recording;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -25,8 +26,8 @@ class DumpedDataTests {
         return StoredDataTests.withEachStore(Release.all().stream());
     }
 
-    static Stream<Arguments> recordingsWithTables() {
-        return StoredDataTests.withEachStore(StoredTablesDataTests.releases());
+    static Stream<Recording> recordingsWithInvoices() {
+        return StoredTablesDataTests.recordings().filter(recording -> recording.level() >= 3);
     }
 
     @ParameterizedTest
@@ -49,10 +50,9 @@ class DumpedDataTests {
     }
 
     @ParameterizedTest
-    @MethodSource("recordingsWithTables")
-    void storedMapsTimersLocksAndMetadataAreDumped(Release release, String store, @TempDir Path work)
-            throws IOException {
-        Path baseline = release.file(DataRecorder.tablesDirectory(store));
+    @MethodSource("io.raftify.compatibility.StoredTablesDataTests#recordings")
+    void storedMapsTimersLocksAndMetadataAreDumped(Recording recording, @TempDir Path work) throws IOException {
+        Path baseline = recording.directory();
         Archives.extract(baseline.resolve("members.zip"), work);
 
         String backup = dump(baseline.resolve("backup.zip"));
@@ -72,6 +72,14 @@ class DumpedDataTests {
                 .contains("\"task\":\"orders.expire\",\"key\":\"logged\"", "größe-logged", "\"name\":\"logged\"");
         assertThat(dump(work.resolve("n1")))
                 .contains("größe-merged", "größe-unmerged", "\"field\":\"numbers\",\"key\"");
+    }
+
+    @ParameterizedTest
+    @MethodSource("recordingsWithInvoices")
+    void sealedValuesAndDeadLettersAreDumped(Recording recording) {
+        assertThat(dump(recording.directory().resolve("backup.zip")))
+                .contains("Transfer", "\"iban\":\"DE02\"", "NOTES")
+                .contains("\"task\":\"invoices.remind\",\"key\":\"logged-3\"", "No address for logged-3");
     }
 
     private static String describe(JsonNode entry) {

@@ -18,6 +18,7 @@ import java.util.Optional;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.http.HttpStatus;
 import org.springframework.integration.metadata.ConcurrentMetadataStore;
 import org.springframework.web.bind.annotation.ExceptionHandler;
@@ -48,7 +49,9 @@ class Features {
     private final LockProvider shedLock;
     private final ConcurrentMetadataStore metadata;
     private final ProxyManager<String> buckets;
-    private final RaftLocksEndpoint endpoint;
+
+    /** A client has none. */
+    private final ObjectProvider<RaftLocksEndpoint> endpoint;
 
     Features(BeanFactory beans, ProxyManager<String> buckets) {
         this.ledger = beans.getBean(Ledger.class);
@@ -58,7 +61,7 @@ class Features {
         this.shedLock = beans.getBean(LockProvider.class);
         this.metadata = beans.getBean(ConcurrentMetadataStore.class);
         this.buckets = buckets;
-        this.endpoint = beans.getBean(RaftLocksEndpoint.class);
+        this.endpoint = beans.getBeanProvider(RaftLocksEndpoint.class);
     }
 
     /** Can be repeated with the same key; only the bucket counts it again. */
@@ -111,7 +114,8 @@ class Features {
             timers.earliest("orders.expire", PendingTimers.MAX_LISTED).stream()
                     .filter(row -> row.key().equals(key))
                     .forEach(row -> content.add(row.task() + " " + key + " " + row.due() + " " + row.index()));
-            JsonNode held = JsonMapper.shared().valueToTree(endpoint.locks(key).getBody());
+            JsonNode held = JsonMapper.shared()
+                    .valueToTree(endpoint.getObject().locks(key).getBody());
             if (!held.has("locks")) {
                 throw new Unavailable(held.toString());
             }

@@ -20,8 +20,6 @@ import tools.jackson.databind.JsonNode;
 @Tag("slow")
 class IndexRollbackTests {
 
-    private static final Release PREVIEW_3 = new Release("6886a1ca", 2);
-
     private final List<MemberProcess> members = new ArrayList<>();
     private int round;
 
@@ -37,7 +35,8 @@ class IndexRollbackTests {
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void indexIsNeverStale(int level) throws Exception {
-        Version released = new Version(ReleaseBuild.of(PREVIEW_3).applicationClassPath(), Tickets.Office.class, level);
+        Version released =
+                new Version(ReleaseBuild.of(Release.PREVIEW_3).applicationClassPath(), Tickets.Office.class, level);
         Version indexed = new Version(
                 Jvm.classPath().stream()
                         .filter(entry -> !entry.getFileName().toString().startsWith("mockito"))

@@ -43,8 +43,11 @@ class RecordRelease {
                 String.join("\n", Contract.describe(api.keySet(), Path.of("contract"))) + "\n");
         for (String store : Release.latest().stores()) {
             DataRecorder.record(store, Path.of(store), Files.createDirectories(baseline.resolve(store)));
-            String tables = DataRecorder.tablesDirectory(store);
-            DataRecorder.recordTables(store, Path.of(tables), Files.createDirectories(baseline.resolve(tables)));
+            for (int level : Release.latest().tableLevels()) {
+                String tables = DataRecorder.tablesDirectory(store, level);
+                DataRecorder.recordTables(
+                        store, level, Path.of(tables), Files.createDirectories(baseline.resolve(tables)));
+            }
         }
     }
 }

@@ -2,13 +2,18 @@ package io.raftify.compatibility;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** A release with a baseline in {@code releases/}, named by its git revision, and the highest format level that it supports. */
 record Release(String revision, int formatLevel) {
 
+    static final Release PREVIEW_2 = new Release("8d85181", 1);
+    static final Release PREVIEW_3 = new Release("6886a1ca", 2);
+    static final Release PREVIEW_4 = new Release("85fef847", 3);
+
     /** Oldest first. Entries are never removed. */
     static List<Release> all() {
-        return List.of(new Release("8d85181", 1), new Release("6886a1ca", 2));
+        return List.of(PREVIEW_2, PREVIEW_3, PREVIEW_4);
     }
 
     static Release latest() {
@@ -18,6 +23,16 @@ record Release(String revision, int formatLevel) {
     /** Tables, timers, locks and the {@code lmdb} store came with format level 2. */
     boolean hasTables() {
         return formatLevel >= 2;
+    }
+
+    /** Client mode, indexes and sealed types came in the release of format level 3. */
+    boolean hasClientMode() {
+        return formatLevel >= 3;
+    }
+
+    /** The format levels with tables that the release supports. */
+    List<Integer> tableLevels() {
+        return IntStream.rangeClosed(2, formatLevel).boxed().toList();
     }
 
     List<String> stores() {

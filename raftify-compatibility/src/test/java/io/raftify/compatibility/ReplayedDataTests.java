@@ -4,6 +4,7 @@ import static io.raftify.test.RaftifyAssertions.assertThatBean;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.raftify.compatibility.StoredTablesDataTests.Recording;
 import io.raftify.coordination.CoordinationState;
 import io.raftify.replication.PendingTimers;
 import java.nio.file.Path;
@@ -22,11 +23,14 @@ import org.springframework.context.annotation.Import;
 class ReplayedDataTests {
 
     @ParameterizedTest
-    @MethodSource("io.raftify.compatibility.StoredTablesDataTests#releases")
-    void dataOfAReleaseReplays(Release release, @TempDir Path work) throws Exception {
-        Archives.extract(release.file(DataRecorder.tablesDirectory("file")).resolve("members.zip"), work);
+    @MethodSource("io.raftify.compatibility.StoredTablesDataTests#defaults")
+    void dataOfAReleaseReplays(Recording recording, @TempDir Path work) throws Exception {
+        Archives.extract(recording.directory().resolve("members.zip"), work);
 
-        assertReplays(work.resolve("n1"), DataRecorder.FEATURE_KEYS);
+        assertReplays(
+                work.resolve("n1"),
+                DataRecorder.FEATURE_KEYS,
+                recording.level() >= 3 ? WithInvoices.class : OtherBeans.class);
     }
 
     @Test
@@ -44,13 +48,22 @@ class ReplayedDataTests {
             assertThat(cluster.node("n1").formatLevel()).isEqualTo(3);
         }
 
-        assertReplays(work.resolve("n1"), List.of("pending", "expired"));
+        assertReplays(work.resolve("n1"), List.of("pending", "expired"), OtherBeans.class);
     }
 
-    private static void assertReplays(Path data, List<String> keys) {
+    private static void assertReplays(Path data, List<String> keys, Class<?> otherBeans) {
         assertThatBean(Orders.class)
-                .with(OtherBeans.class, CoordinationState.class)
+                .with(otherBeans, CoordinationState.class)
                 .replays(data, orders -> assertThat(orders.all()).containsOnlyKeys(keys));
+    }
+
+    @Import({OtherBeans.class, Reminders.class})
+    static class WithInvoices {
+
+        @Bean
+        Invoices invoices() {
+            return new Invoices();
+        }
     }
 
     @Import(Courier.class)

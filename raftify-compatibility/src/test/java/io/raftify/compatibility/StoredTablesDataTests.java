@@ -14,6 +14,9 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -21,11 +24,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.scheduling.support.CronExpression;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Opens the data of format level 2 that {@link DataRecorder} recorded: stored maps, idempotency keys and the {@link Features}. */
+/**
+ * Opens the data with tables that {@link DataRecorder} recorded: stored maps, idempotency keys and the {@link Features}, and from format
+ * level 3 the {@link Invoices}.
+ */
 class StoredTablesDataTests {
 
     /** A test without any release fails, since it does not allow zero invocations. */
@@ -33,45 +39,64 @@ class StoredTablesDataTests {
         return Release.all().stream().filter(Release::hasTables);
     }
 
-    static Stream<Arguments> otherStores() {
-        return StoredDataTests.withEachStore(releases()).filter(each -> !each.get()[1].equals("file"));
+    static Stream<Recording> recordings() {
+        return releases()
+                .flatMap(release -> release.tableLevels().stream()
+                        .flatMap(
+                                level -> release.stores().stream().map(store -> new Recording(release, level, store))));
+    }
+
+    /** What a new cluster of each release stores by default. */
+    static Stream<Recording> defaults() {
+        return releases().map(release -> new Recording(release, release.formatLevel(), "file"));
+    }
+
+    static Stream<Recording> others() {
+        return recordings().filter(recording -> defaults().noneMatch(recording::equals));
+    }
+
+    record Recording(Release release, int level, String store) {
+
+        Path directory() {
+            return release.file(DataRecorder.tablesDirectory(store, level));
+        }
     }
 
     @ParameterizedTest
-    @MethodSource("releases")
-    void tablesOfAReleaseOpenWhole(Release release, @TempDir Path work) throws Exception {
-        assertOpensWhole(release.file(DataRecorder.tablesDirectory("file")), "file", work);
+    @MethodSource("defaults")
+    void tablesOfAReleaseOpenWhole(Recording recording, @TempDir Path work) throws Exception {
+        assertOpensWhole(recording.directory(), recording.level(), recording.store(), work);
     }
 
     @Tag("extended")
     @ParameterizedTest
-    @MethodSource("otherStores")
-    void tablesOpenWholeWithTheOtherStores(Release release, String store, @TempDir Path work) throws Exception {
-        assertOpensWhole(release.file(DataRecorder.tablesDirectory(store)), store, work);
+    @MethodSource("others")
+    void tablesOpenWholeWithTheOtherStoresAndLevels(Recording recording, @TempDir Path work) throws Exception {
+        assertOpensWhole(recording.directory(), recording.level(), recording.store(), work);
     }
 
     @Tag("slow")
     @Test
     void tablesOfThisBuildCanBeRecordedAsABaseline(@TempDir Path work) throws Exception {
         Path baseline = Files.createDirectory(work.resolve("baseline"));
-        DataRecorder.recordTables("file", work.resolve("recording"), baseline);
+        DataRecorder.recordTables("file", 3, work.resolve("recording"), baseline);
 
-        assertOpensWhole(baseline, "file", work);
+        assertOpensWhole(baseline, 3, "file", work);
     }
 
     /** The effects fail until the end, so that they are in the snapshots and the backup of the new level. */
     @Tag("slow")
     @ParameterizedTest
-    @MethodSource("releases")
-    void tablesStayWholeAtTheHighestLevel(Release release, @TempDir Path work) throws Exception {
-        Path baseline = release.file(DataRecorder.tablesDirectory("file"));
+    @MethodSource("defaults")
+    void tablesStayWholeAtTheHighestLevel(Recording recording, @TempDir Path work) throws Exception {
+        Path baseline = recording.directory();
+        String beans = DataRecorder.beansOption(recording.level());
         List<String> effects = Files.readAllLines(baseline.resolve("effects.txt"));
         Path members = work.resolve("members");
         Path backup = work.resolve("backup.zip");
         Archives.extract(baseline.resolve("members.zip"), members);
         try (LocalCluster cluster = new LocalCluster(members)) {
-            LocalCluster.MEMBERS.forEach(
-                    id -> cluster.start(id, LocalCluster.MEMBERS, Features.OPTION, Courier.UNAVAILABLE));
+            LocalCluster.MEMBERS.forEach(id -> cluster.start(id, LocalCluster.MEMBERS, beans, Courier.UNAVAILABLE));
             assertThat(DataRecorder.awaitAttempts(cluster)).isEqualTo(effects);
             RaftNode node = cluster.node("n1");
             PendingTimers timers = cluster.context("n1").getBean(PendingTimers.class);
@@ -88,8 +113,8 @@ class StoredTablesDataTests {
         }
 
         try (LocalCluster cluster = new LocalCluster(members)) {
-            LocalCluster.MEMBERS.forEach(id -> cluster.start(id, LocalCluster.MEMBERS, Features.OPTION));
-            assertWhole(cluster, LocalCluster.MEMBERS, baseline);
+            LocalCluster.MEMBERS.forEach(id -> cluster.start(id, LocalCluster.MEMBERS, beans));
+            assertWhole(cluster, LocalCluster.MEMBERS, baseline, recording.level());
             assertThat(cluster.node("n3").formatLevel()).isEqualTo(3);
         }
 
@@ -100,9 +125,9 @@ class StoredTablesDataTests {
         raftify("describe", "log", members.resolve("n1").toString());
         raftify("verify", members.resolve("n1").toString());
         try (LocalCluster cluster = new LocalCluster(work.resolve("restored"))) {
-            cluster.start("n1", LocalCluster.MEMBERS, Features.OPTION);
+            cluster.start("n1", LocalCluster.MEMBERS, beans);
             cluster.node("n1").recover().get(LocalCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-            assertWhole(cluster, List.of("n1"), baseline);
+            assertWhole(cluster, List.of("n1"), baseline, recording.level());
             assertThat(cluster.node("n1").formatLevel()).isEqualTo(3);
         }
     }
@@ -116,24 +141,24 @@ class StoredTablesDataTests {
         return output.toString();
     }
 
-    private static void assertOpensWhole(Path baseline, String store, Path work) throws Exception {
+    private static void assertOpensWhole(Path baseline, int level, String store, Path work) throws Exception {
         Path members = baseline.resolve("members.zip");
         assertThat(Stream.of(DataRecorder.TABLES_FILE, "n1/snapshots/.*").map(files -> journalRowsIn(members, files)))
                 .as("merged, unmerged and logged rows")
                 .containsExactly(List.of(98), List.of(105));
 
-        String[] options = {Features.OPTION, "--raftify.storage.type=" + store};
+        String[] options = {DataRecorder.beansOption(level), "--raftify.storage.type=" + store};
         Archives.extract(members, work.resolve("members"));
         try (LocalCluster cluster = new LocalCluster(work.resolve("members"))) {
             LocalCluster.MEMBERS.forEach(id -> cluster.start(id, LocalCluster.MEMBERS, options));
-            assertWhole(cluster, LocalCluster.MEMBERS, baseline);
+            assertWhole(cluster, LocalCluster.MEMBERS, baseline, level);
         }
 
         Archives.extract(baseline.resolve("backup.zip"), work.resolve("restored/n1"));
         try (LocalCluster cluster = new LocalCluster(work.resolve("restored"))) {
             cluster.start("n1", LocalCluster.MEMBERS, options);
             cluster.node("n1").recover().get(LocalCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-            assertWhole(cluster, List.of("n1"), baseline);
+            assertWhole(cluster, List.of("n1"), baseline, level);
         }
     }
 
@@ -149,7 +174,8 @@ class StoredTablesDataTests {
         }
     }
 
-    private static void assertWhole(LocalCluster cluster, List<String> members, Path baseline) throws IOException {
+    private static void assertWhole(LocalCluster cluster, List<String> members, Path baseline, int level)
+            throws IOException {
         Ledger.Statement recorded =
                 JsonMapper.shared().readValue(baseline.resolve("statement.json"), Ledger.Statement.class);
         for (String id : members) {
@@ -164,12 +190,61 @@ class StoredTablesDataTests {
                     .hasSize(4 * DataRecorder.FEATURE_KEYS.size())
                     .isEqualTo(Files.readAllLines(baseline.resolve("features.txt")));
             assertThat(features.consumedTokens()).as(id).isEqualTo(DataRecorder.FEATURE_KEYS.size());
+            if (level >= 3) {
+                assertThat(DataRecorder.invoices(cluster, id))
+                        .as(id)
+                        .contains("buyer ann [logged-1, logged-3, merged-1, merged-3, unmerged-1, unmerged-3]")
+                        .isEqualTo(Files.readAllLines(baseline.resolve("invoices.txt")));
+            }
         }
         StoredDataTests.assertOnlyNewKeysAreApplied(cluster.ledger("n1"), recorded);
         assertFeaturesContinue(
                 cluster.context("n1").getBean(Features.class),
                 cluster.context("n1").getBean(Orders.class),
                 Files.readAllLines(baseline.resolve("effects.txt")));
+        if (level >= 3) {
+            assertInvoicesContinue(cluster, members);
+        }
+    }
+
+    private static void assertInvoicesContinue(LocalCluster cluster, List<String> members) {
+        Invoices invoices = cluster.context("n1").getBean(Invoices.class);
+        PendingTimers timers = cluster.context("n1").getBean(PendingTimers.class);
+        List<String> deadLetters = timers.deadLetters("invoices.remind", PendingTimers.MAX_LISTED).stream()
+                .map(dead -> dead.row().key() + " " + dead.id())
+                .toList();
+        assertThat(deadLetters).hasSameSizeAs(DataRecorder.FEATURE_KEYS);
+        members.forEach(id -> cluster.context(id).getBean(Reminders.class).accept());
+        assertThat(timers.retryDeadLetters("invoices.remind")).isEqualTo(deadLetters.size());
+        await("the dead letters run in order, with their original ids")
+                .atMost(LocalCluster.TIMEOUT)
+                .untilAsserted(
+                        () -> assertThat(invoices.runs("invoices.remind")).isEqualTo(deadLetters));
+
+        // Both series started together.
+        ZonedDateTime start =
+                Instant.parse(invoices.runs("invoices.audit").get(0)).atZone(ZoneId.of(Invoices.ZONE));
+        CronExpression monthly = CronExpression.parse(Invoices.MONTHLY);
+        await("each month since the recording is closed once")
+                .atMost(LocalCluster.TIMEOUT)
+                .untilAsserted(() -> {
+                    Instant now = timers.time().orElseThrow();
+                    List<Instant> due = Stream.iterate(
+                                    monthly.next(start),
+                                    time -> !time.toInstant().isAfter(now),
+                                    monthly::next)
+                            .map(ZonedDateTime::toInstant)
+                            .toList();
+                    assertThat(invoices.runs("invoices.close"))
+                            .map(Instant::parse)
+                            .isEqualTo(due);
+                    assertThat(timers.details("invoices.close").nextRun())
+                            .isEqualTo(monthly.next(now.atZone(start.getZone())).toInstant());
+                });
+
+        InvoiceDesk desk = cluster.context("n1").getBean(InvoiceDesk.class);
+        desk.use("new");
+        assertThat(desk.invoices()).contains("buyer 円 [logged-2, merged-2, new-2, unmerged-2]");
     }
 
     private static void assertFeaturesContinue(Features features, Orders orders, List<String> effects) {

@@ -30,7 +30,6 @@ import tools.jackson.databind.json.JsonMapper;
 @Tag("slow")
 class TasksUpgradeTests {
 
-    private static final Release PREVIEW_3 = new Release("6886a1ca", 2);
     private static final String UPGRADE = "/actuator/raft/upgrade";
 
     private final List<MemberProcess> members = new ArrayList<>();
@@ -56,7 +55,7 @@ class TasksUpgradeTests {
     @ParameterizedTest
     @ValueSource(ints = {2, 1})
     void timersAndEffectsArriveWholeAtLevel3(int level) throws Exception {
-        List<Path> released = ReleaseBuild.of(PREVIEW_3).applicationClassPath();
+        List<Path> released = ReleaseBuild.of(Release.PREVIEW_3).applicationClassPath();
         Path work = Path.of("target", "tasks-upgrade", "level-" + level).toAbsolutePath();
         FileSystemUtils.deleteRecursively(work);
         Files.createDirectories(work);

@@ -21,8 +21,6 @@ import org.springframework.util.FileSystemUtils;
 @Tag("slow")
 class ValuesUpgradeTests {
 
-    private static final Release PREVIEW_3 = new Release("6886a1ca", 2);
-
     private final List<MemberProcess> members = new ArrayList<>();
     private final List<Path> current = Jvm.classPath().stream()
             .filter(entry -> !entry.getFileName().toString().startsWith("mockito"))
@@ -39,7 +37,7 @@ class ValuesUpgradeTests {
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void bucketsAndMetadataArriveWholeAtLevel3(int level) throws Exception {
-        List<Path> released = ReleaseBuild.of(PREVIEW_3).applicationClassPath();
+        List<Path> released = ReleaseBuild.of(Release.PREVIEW_3).applicationClassPath();
         Path work = Path.of("target", "values-upgrade", "level-" + level).toAbsolutePath();
         FileSystemUtils.deleteRecursively(work);
         Files.createDirectories(work);
