@@ -79,7 +79,7 @@ monitoring:
   enabled: false
   # The labels by which your Prometheus selects them.
   labels: {}
-  # Prefix of each runbook_url: the address of your copy of the repository, with a trailing slash.
+  # Prefix of each runbook_url and of the console's links: the address of your copy of the repository, with a trailing slash.
   runbookUrl: ""
 
 # Each list holds NetworkPolicy peers. An empty list admits nobody.

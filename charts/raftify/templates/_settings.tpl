@@ -15,6 +15,9 @@ management.server.port: {{ int ($values.http.managementPort | default $values.ht
 raftify.standalone: false
 # The volume's top directory is owned by root.
 raftify.data-dir: /data/member
+{{- with .Values.monitoring.runbookUrl }}
+management.endpoint.raftconsole.troubleshooting-url: {{ print . "docs/troubleshooting.md" | quote }}
+{{- end }}
 {{- if eq .Values.tls "none" }}
 raftify.transport.allow-insecure: true
 {{- else }}

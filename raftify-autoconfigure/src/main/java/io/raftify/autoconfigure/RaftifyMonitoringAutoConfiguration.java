@@ -26,6 +26,7 @@ import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.Environment;
 
 /** Auto-configuration for observations, the slow-call log and the console. */
 @AutoConfiguration(
@@ -83,7 +84,8 @@ public final class RaftifyMonitoringAutoConfiguration {
                 ObjectProvider<ReplicatedStateMachine> stateMachine,
                 ActivityHistory history,
                 ObjectProvider<HeapWatch> heap,
-                ObjectProvider<PathMappedEndpoints> endpoints) {
+                ObjectProvider<PathMappedEndpoints> endpoints,
+                Environment environment) {
             HeapWatch watch = heap.getIfAvailable();
             return new RaftConsoleEndpoint(
                     node,
@@ -91,7 +93,8 @@ public final class RaftifyMonitoringAutoConfiguration {
                     stateMachine.getIfAvailable(),
                     history,
                     () -> watch == null ? null : watch.warning(),
-                    endpoints);
+                    endpoints,
+                    environment.getProperty(RaftConsoleEndpoint.TROUBLESHOOTING_URL));
         }
     }
 }

@@ -4,6 +4,7 @@ import io.raftify.actuate.Quorum;
 import io.raftify.actuate.Readiness;
 import io.raftify.actuate.TablesDescriptor;
 import io.raftify.node.Impairment;
+import io.raftify.node.InvalidSettingException;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.PeerStatus;
 import io.raftify.node.RaftNode;
@@ -41,6 +42,9 @@ import tools.jackson.databind.json.JsonMapper;
 @WebEndpoint(id = "raftconsole", defaultAccess = Access.READ_ONLY)
 public final class RaftConsoleEndpoint {
 
+    /** The property that gives the address of docs/troubleshooting.md, to which the findings link. */
+    public static final String TROUBLESHOOTING_URL = "management.endpoint.raftconsole.troubleshooting-url";
+
     /** Not the application's, whose settings could rename the fields. */
     private static final JsonMapper JSON = new JsonMapper();
 
@@ -53,6 +57,7 @@ public final class RaftConsoleEndpoint {
     private final ActivityHistory history;
     private final Supplier<@Nullable String> heapWarning;
     private final ObjectProvider<PathMappedEndpoints> endpoints;
+    private final @Nullable String troubleshootingUrl;
     private final RecentCommands commands;
 
     /** The parts that the page loads. */
@@ -96,14 +101,26 @@ public final class RaftConsoleEndpoint {
             @Nullable ReplicatedStateMachine stateMachine,
             ActivityHistory history,
             Supplier<@Nullable String> heapWarning,
-            ObjectProvider<PathMappedEndpoints> endpoints) {
+            ObjectProvider<PathMappedEndpoints> endpoints,
+            @Nullable String troubleshootingUrl) {
         this.node = node;
         this.statistics = statistics;
         this.stateMachine = stateMachine;
         this.history = history;
         this.heapWarning = heapWarning;
         this.endpoints = endpoints;
+        this.troubleshootingUrl = StringUtils.hasText(troubleshootingUrl) ? checked(troubleshootingUrl.strip()) : null;
         this.commands = new RecentCommands(node, stateMachine != null);
+    }
+
+    private static String checked(String url) {
+        if (!url.matches("(?i)https?://[^\\s#/][^\\s#]*")) {
+            throw new InvalidSettingException(
+                    TROUBLESHOOTING_URL,
+                    "The console cannot link to '" + url + "'. Set " + TROUBLESHOOTING_URL
+                            + " to the http or https address of the page Troubleshooting, without a '#' part.");
+        }
+        return url;
     }
 
     /** Returns the page, or one of its parts. */
@@ -197,9 +214,12 @@ public final class RaftConsoleEndpoint {
         return members;
     }
 
-    /** The exposed siblings, relative to the page. */
+    /** The exposed siblings, relative to the page, and the troubleshooting guide. */
     private Map<String, String> links() {
         Map<String, String> links = new TreeMap<>();
+        if (troubleshootingUrl != null) {
+            links.put("troubleshooting", troubleshootingUrl);
+        }
         endpoints.ifUnique(mapped -> {
             String own = Objects.requireNonNullElse(mapped.getRootPath(EndpointId.of("raftconsole")), "");
             String up = "../".repeat(Math.max(0, StringUtils.tokenizeToStringArray(own, "/").length - 1));

@@ -74,14 +74,21 @@ function showVerdict(tone, text) {
   document.title = `${text} · ${byId('cluster').textContent}`;
 }
 
-function findingCard({severity, title, detail, action, runbook}) {
+// The heading of a section of the troubleshooting guide, as a link if the guide's address is known.
+function guideSection(heading, guide) {
+  if (!guide) return heading;
+  const hash = heading.toLowerCase().replace(/[^a-z0-9 _-]/g, '').replaceAll(' ', '-');
+  return Object.assign(element('a', '', heading), {href: guide, hash, target: '_blank', rel: 'noreferrer'});
+}
+
+function findingCard({severity, title, detail, action, runbook}, guide) {
   return element('div', `card finding ${severity.toLowerCase()}`,
-    element('h3', '', title, runbook && element('small', '', `Troubleshooting guide: ${runbook}`)),
+    element('h3', '', title, runbook && element('small', '', 'Troubleshooting guide: ', guideSection(runbook, guide))),
     element('p', '', detail),
     action && element('p', '', element('strong', '', 'What to do: '), ...withCode(action)));
 }
 
-function showFindings({findings: ofMember, failuresTolerated}) {
+function showFindings({findings: ofMember, failuresTolerated, links}) {
   const findings = [...ofMember, ...timerFindings].sort((one, other) => SEVERITIES.indexOf(one.severity) - SEVERITIES.indexOf(other.severity));
   const [tone, text] = {CRITICAL: ['critical', 'Critical'], WARNING: ['warning', 'Degraded']}[findings[0]?.severity] ?? ['good', 'Healthy'];
   showVerdict(tone, text);
@@ -90,7 +97,7 @@ function showFindings({findings: ofMember, failuresTolerated}) {
     title: 'No problems found',
     detail: `All members are reachable, and the cluster tolerates ${counted(failuresTolerated, 'failure', 'failures')}.`,
   };
-  show('findings', ...(findings.length > 0 ? findings : [healthy]).map(findingCard));
+  show('findings', ...(findings.length > 0 ? findings : [healthy]).map(each => findingCard(each, links.troubleshooting)));
 }
 
 function memberCard(member, data) {

@@ -8,6 +8,8 @@ import io.raftify.replication.ReplicatedStateMachine;
 import io.raftify.testnode.SingleMemberNode;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
@@ -32,6 +34,24 @@ class ConsoleAccessTests {
                 assertThat(context).doesNotHaveBean(RaftConsoleEndpoint.class).doesNotHaveBean(ActivityHistory.class));
         runner.withPropertyValues(EXPOSED, "management.endpoints.access.max-permitted=NONE")
                 .run(context -> assertThat(context).doesNotHaveBean(RaftConsoleEndpoint.class));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"docs/troubleshooting.md", "javascript:void(0)", "https://", "https://docs.example.com/a#b"})
+    void troubleshootingUrlMustBeTheAddressOfAPage(String url) {
+        runner.withPropertyValues(EXPOSED, RaftConsoleEndpoint.TROUBLESHOOTING_URL + "=" + url)
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .rootCause()
+                        .hasMessageContainingAll(url, RaftConsoleEndpoint.TROUBLESHOOTING_URL));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "https://docs.example.com/troubleshooting.html"})
+    void troubleshootingUrlMayBeEmptyOrAWebAddress(String url) {
+        runner.withPropertyValues(EXPOSED, RaftConsoleEndpoint.TROUBLESHOOTING_URL + "=" + url)
+                .run(context -> assertThat(context).hasSingleBean(RaftConsoleEndpoint.class));
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -18,6 +18,7 @@ import tools.jackson.databind.JsonNode;
 @Tag("slow")
 class ConsoleTests {
 
+    private static final String GUIDE = "https://docs.example.com/troubleshooting.html";
     private static final String MARKUP = "<img src=x onerror=alert(1)>";
 
     @Test
@@ -25,7 +26,10 @@ class ConsoleTests {
         try (LocalTool driver = new LocalTool("chromedriver", "--port={port}");
                 Browser browser = new Browser(driver);
                 MembersInOneJvm members = new MembersInOneJvm(
-                        3, work, "--management.endpoints.web.path-mapping.raftconsole=cluster/console")) {
+                        3,
+                        work,
+                        "--management.endpoints.web.path-mapping.raftconsole=cluster/console",
+                        "--management.endpoint.raftconsole.troubleshooting-url=" + GUIDE)) {
             members.startAll();
             String url = members.url("n1");
             browser.open(url + "/actuator/cluster/console");
@@ -64,6 +68,10 @@ class ConsoleTests {
             members.stop("n3");
             browser.awaitText("body", "Degraded", "The quorum is at risk", "n3 is unreachable");
             browser.screenshot("console-degraded");
+            assertThat(browser.evaluate("[...document.querySelectorAll('#findings a')].map(link => link.href)")
+                            .values())
+                    .map(JsonNode::asString)
+                    .contains(GUIDE + "#a-member-is-unreachable");
 
             members.stop("n2");
             browser.awaitText(
