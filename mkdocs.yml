@@ -25,6 +25,8 @@ theme:
   font: false
   features: [content.code.copy, navigation.footer, search.highlight]
 
+extra_css: [site.css]
+
 markdown_extensions:
   - pymdownx.superfences
   - sane_lists
