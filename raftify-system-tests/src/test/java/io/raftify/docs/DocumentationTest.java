@@ -94,12 +94,15 @@ class DocumentationTest {
     void everyTestThatIsNamedExists() throws IOException {
         Map<String, String> tests = new HashMap<>();
         try (Stream<Path> modules = Files.list(ROOT)) {
-            for (Path sources : modules.map(module -> module.resolve("src/test/java"))
+            for (Path sources : modules.flatMap(
+                            module -> Stream.of(module.resolve("src/test/java"), module.resolve("src/test/kotlin")))
                     .filter(Files::exists)
                     .toList()) {
                 try (Stream<Path> files = Files.walk(sources)) {
                     for (Path file : files.filter(Files::isRegularFile).toList()) {
-                        tests.put(file.getFileName().toString(), Files.readString(file));
+                        tests.put(
+                                file.getFileName().toString().replaceFirst("\\.(java|kt)$", ""),
+                                Files.readString(file));
                     }
                 }
             }
@@ -109,7 +112,7 @@ class DocumentationTest {
         for (Path page : pages()) {
             Matcher named = TEST.matcher(Files.readString(page));
             while (named.find()) {
-                String test = tests.getOrDefault(named.group(1) + ".java", "");
+                String test = tests.getOrDefault(named.group(1), "");
                 if (test.contains(named.group(2) == null ? "class " : "void " + named.group(2))) {
                     found++;
                 } else {
