@@ -131,7 +131,7 @@ class OperatorCommandsTests {
             await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(member.succeeds("status").out())
                             .contains("level 1", "pending", "raftify upgrade"));
-            assertThat(member.succeeds("upgrade").out()).contains("level 3").doesNotContain("Nothing changed");
+            assertThat(member.succeeds("upgrade").out()).contains("level 4").doesNotContain("Nothing changed");
             member.succeeds("backup", backup);
         }
         DataDirectories.succeeds("restore", backup, directory.resolve("new"));
@@ -139,7 +139,7 @@ class OperatorCommandsTests {
             RaftHealthIndicator health = member.context().getBean(RaftHealthIndicator.class);
             assertThat(health.health().getDetails().get("restored")).asString().contains("raftify recover");
             assertThat(member.succeeds("status").out())
-                    .contains("level 3", "raftify recover")
+                    .contains("level 4", "raftify recover")
                     .doesNotContain("pending");
             member.succeeds("recover", "--keep=n1");
             assertThat(health.health().getDetails()).doesNotContainKey("restored");

@@ -218,7 +218,7 @@ class OperatorMistakesTests {
             assertThat(identity.lines()).anyMatch(line -> line.contains("raftify add n2"));
             assertThat(transport.lines()).anyMatch(line -> line.contains("raftify add"));
 
-            assertRejected(add(cluster, "n2"), "format level 3");
+            assertRejected(add(cluster, "n2"), "format level 4");
             assertThat(cluster.leader().status().peers()).isEmpty();
         }
     }

@@ -165,12 +165,14 @@ final class ReplicationParts {
         ApplicationBuild build =
                 ApplicationBuild.of(beanFactory, found.commands(), found.beans(), codecs, state.format());
         tasks.names().forEach(task -> build.names().put(TaskHandlers.announcedName(task), ""));
-        analysis = new Analysis(build, scopes, new StoredWriteRules(found.beans()));
+        StoredWriteRules storedWrites = new StoredWriteRules(found.beans(), compatibility);
+        analysis = new Analysis(build, scopes, storedWrites);
         if (remote.get() != null) {
             client.start(found.beans());
         }
         catalog.publish(found);
         admission.announce();
+        context.node().ifAvailable(storedWrites::announce);
         afterStart.forEach(Runnable::run);
     }
 

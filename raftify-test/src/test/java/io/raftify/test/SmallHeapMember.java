@@ -7,6 +7,7 @@ import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.replication.BulkChange;
+import io.raftify.replication.StoredIndex;
 import io.raftify.replication.StoredMap;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -38,6 +39,8 @@ final class SmallHeapMember {
         }
     }
 
+    record ByA(String a) {}
+
     static class Texts {
 
         @ReplicatedState
@@ -45,6 +48,11 @@ final class SmallHeapMember {
 
         @ReplicatedState
         private final StoredMap<Integer, Form> forms = StoredMap.create();
+
+        @ReplicatedState
+        private final StoredMap<Integer, Form> indexed = StoredMap.create();
+
+        final StoredIndex<ByA, Integer, Form> byA = indexed.index(ByA.class);
 
         @ReplicatedState
         private BulkChange<Integer> change = new BulkChange<>();
@@ -62,6 +70,19 @@ final class SmallHeapMember {
             for (int key = from; key < from + count; key++) {
                 forms.put(key, new Form(text, text, text, text, text, text, text, Collections.nCopies(lines, text)));
             }
+        }
+
+        @ReplicatedCommand("texts.index")
+        public void index(int count, char letter) {
+            String text = String.valueOf(letter).repeat(72);
+            for (int key = 0; key < count; key++) {
+                indexed.put(key, new Form(text, text, text, text, text, text, text, List.of()));
+            }
+        }
+
+        @ReplicatedCommand("texts.clear")
+        public void clear(int from, int to) {
+            texts.subMap(from, to).clear();
         }
 
         @ReplicatedCommand("texts.replace-all")
@@ -87,6 +108,7 @@ final class SmallHeapMember {
                 Texts texts = context.getBean(Texts.class);
                 rewrite(texts);
                 runLargestCommands(texts);
+                runMostWrites(texts);
                 assertThatIllegalStateException().isThrownBy(texts::replaceAll);
             }
             try (ConfigurableApplicationContext context = start(arguments)) {
@@ -117,6 +139,20 @@ final class SmallHeapMember {
             // Each call is one step.
         }
         assertThat(texts.lengths()).containsExactly(PAGE_LENGTH + 1);
+    }
+
+    /** Each uses the whole allowance for small writes, or is rejected beyond it. */
+    private static void runMostWrites(Texts texts) {
+        texts.put(10_000_000, 390_000, 72, 's');
+        texts.put(10_000_000, 390_000, 72, 't');
+        texts.clear(10_000_000, 10_390_000);
+        texts.put(10_000_000, 190_000, 328, 'u');
+        texts.fill(10_000_000, 117_000, 0);
+        texts.index(117_000, 'i');
+        texts.index(69_000, 'j');
+        assertThatIllegalStateException()
+                .isThrownBy(() -> texts.put(20_000_000, 1_000_000, 72, 'x'))
+                .withMessageContaining("smallest heap");
     }
 
     /** Each is just within the bound, and follows others that have filled the overlays. */

@@ -81,7 +81,7 @@ final class StateFile {
 
     private void readLevel() throws IOException {
         level = Math.max(FormatLevel.BASE, -file.intAt(HEADER_BYTES));
-        if (level > FormatLevel.STORED_TASKS) {
+        if (level > FormatLevel.HIGHEST) {
             throw new DumpException("Not dumped: the snapshot has format level " + level
                     + ", which this version cannot read. Use the CLI of the release that wrote it.");
         }

@@ -29,6 +29,9 @@ public final class FormatLevel {
     /** Adds timers, effects and the values of the coordination adapters in LMDB. */
     public static final int STORED_TASKS = 3;
 
+    /** Lets the proposer of a command widen the limit of its writes to stored maps. */
+    public static final int HIGHEST = 4;
+
     /** The format version of entries and snapshots that name a level. Releases without levels reject it. */
     public static final int LEVELED_VERSION = 2;
 
@@ -44,7 +47,7 @@ public final class FormatLevel {
 
     /** The highest level that this member can apply. Called for every report to a peer, so it must be cheap. */
     public static int supportedByThisMember(StateMachine stateMachine) {
-        return STORED_TASKS;
+        return HIGHEST;
     }
 
     public int supported() {

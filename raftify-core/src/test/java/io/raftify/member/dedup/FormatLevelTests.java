@@ -35,7 +35,7 @@ class FormatLevelTests {
             cluster.follower().write("first");
             cluster.awaitAgreement("first");
             for (TestCluster.Member member : cluster.running()) {
-                assertThat(member.node.formatStatus()).isEqualTo(new FormatStatus(3, 3, false, List.of()));
+                assertThat(member.node.formatStatus()).isEqualTo(new FormatStatus(4, 4, false, List.of()));
                 assertThat(member.logged()).allMatch(entry -> entry.isEmpty() || entry.contains("first"));
             }
             assertThat(cluster.follower().node.upgradeFormat(DEADLINE).join()).isFalse();
@@ -112,9 +112,9 @@ class FormatLevelTests {
             TestCluster.Member leader = cluster.leader();
             assertThat(leader.node.formatLevel()).isEqualTo(1);
             cluster.start("n3");
-            await().atMost(DEADLINE).until(leader.node::formatStatus, new FormatStatus(1, 3, true, List.of())::equals);
+            await().atMost(DEADLINE).until(leader.node::formatStatus, new FormatStatus(1, 4, true, List.of())::equals);
             leader.write("complete");
-            assertThat(leader.node.formatLevel()).isEqualTo(3);
+            assertThat(leader.node.formatLevel()).isEqualTo(4);
         }
     }
 
@@ -122,9 +122,9 @@ class FormatLevelTests {
     void unsupportedLevelIsRejectedBeforeAnythingChanges() throws IOException {
         Ledger ledger = new Ledger();
         ExactlyOnce state = new ExactlyOnce(ledger);
-        assertThatThrownBy(() -> state.apply(1, 1, entry(4)))
+        assertThatThrownBy(() -> state.apply(1, 1, entry(5)))
                 .isInstanceOf(UnsupportedEntryException.class)
-                .hasMessageContaining("needs format level 4");
+                .hasMessageContaining("needs format level 5");
         assertThat(ledger.lines()).isEmpty();
         assertThat(state.logTime()).isZero();
 

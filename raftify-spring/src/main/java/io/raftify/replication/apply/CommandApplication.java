@@ -149,6 +149,8 @@ public final class CommandApplication {
                 command.method().command(),
                 new ValueSize(rules.getValueWidth(), rules.getElementWidth()),
                 rules.getIndexes(),
+                // Release 85fef847 may apply the entry too. Below its level, the limit only warns.
+                formatLevel.getAsInt() == WriteBudget.FORMAT_LEVEL ? 0 : rules.getSmallWriteBytes(),
                 consequence);
         boolean reversible = consequence == Consequence.ROLLBACK;
         maps.begin(reversible || (command.atomic() && !command.migrated()));
@@ -168,7 +170,10 @@ public final class CommandApplication {
     }
 
     private Consequence consequenceOfExcess(Prepared command) {
-        if (formatLevel.getAsInt() < WriteBudget.FORMAT_LEVEL || command.migrated()) {
+        int level = formatLevel.getAsInt();
+        boolean unlimited = level > WriteBudget.FORMAT_LEVEL
+                && command.envelope().getStoredWrites().getUnlimited();
+        if (level < WriteBudget.FORMAT_LEVEL || unlimited || command.migrated()) {
             return Consequence.WARNING;
         }
         return command.atomic() || command.envelope().getStoredWrites().getReversible()

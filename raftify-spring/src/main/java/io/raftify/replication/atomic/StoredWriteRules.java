@@ -1,11 +1,14 @@
 package io.raftify.replication.atomic;
 
+import io.raftify.node.RaftNode;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.bytecode.CallGraph;
 import io.raftify.replication.encoding.ImmutableTypes;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.stored.RangeMap;
 import io.raftify.replication.stored.ValueSize;
+import io.raftify.replication.stored.WriteBudget;
+import io.raftify.replication.support.Compatibility;
 import io.raftify.replication.wire.CommandEnvelope;
 import io.raftify.replication.wire.StoredWrites;
 import java.lang.reflect.Field;
@@ -24,7 +27,7 @@ import org.springframework.util.ReflectionUtils;
 
 /**
  * Decides how a command's writes to stored maps are measured, and whether it can be rolled back if they are too large. Both depend on
- * the application's version, so the proposer records them in the entry.
+ * the application's version and on the members' heaps and settings, so the proposer records them in the entry.
  *
  * <p>A command that is not atomic has no copy of the heap state. It is rolled back only if it reaches no mutable object there: undoing
  * its writes alone would lose, for example, the entries that it moved from a heap map to a stored one.
@@ -41,11 +44,15 @@ public final class StoredWriteRules {
     /** The commands that reach no mutable object, with the conditions under which that holds. */
     private final Map<String, List<CommandReach.Assumption>> reversible = new HashMap<>();
 
+    private final SmallestHeap heap = new SmallestHeap();
+    private final boolean unlimited;
+
     private ValueSize sizes = ValueSize.NARROW;
     private int indexes;
     private boolean hasStoredMaps;
 
-    public StoredWriteRules(Collection<ReplicatedBean> beans) {
+    public StoredWriteRules(Collection<ReplicatedBean> beans, Compatibility compatibility) {
+        this.unlimited = compatibility.isPreview3();
         List<ReplicatedBean> application = beans.stream()
                 .filter(bean -> !ReplicatedBean.isLibrary(bean.type()))
                 .toList();
@@ -87,6 +94,11 @@ public final class StoredWriteRules {
         }
     }
 
+    /** Tells the other members how large this one's heap is. To be called before the member starts. */
+    public void announce(RaftNode node) {
+        heap.announce(node);
+    }
+
     /** Records the rules in an envelope. */
     public void describe(ReplicatedMethod method, CommandEnvelope.Builder envelope) {
         if (hasStoredMaps && !ReplicatedBean.isLibrary(method.beanClass())) {
@@ -95,6 +107,8 @@ public final class StoredWriteRules {
                     .setValueWidth(sizes.valueWidth())
                     .setElementWidth(sizes.elementWidth())
                     .setIndexes(indexes)
+                    .setSmallWriteBytes(WriteBudget.smallWriteBytes(heap.bytes()))
+                    .setUnlimited(unlimited)
                     .setReversible(
                             assumptions != null && assumptions.stream().allMatch(CommandReach.Assumption::holds)));
         }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** Tracks what the running command does to the stored maps, and keeps all other code from changing them. */
 final class CommandChanges {
 
-    /** The only limit below the format level of the {@link WriteBudget}. */
+    /** Also applies where the {@link WriteBudget} only warns. */
     static final int MAX_WRITES = 1_000_000;
 
     private final StateAccess access;
@@ -60,13 +60,16 @@ final class CommandChanges {
                     "The StoredMap '" + field
                             + "' cannot be changed outside a command: the change would not be replicated. Mark the method @ReplicatedCommand and call it through the bean.");
         }
+        WriteBudget budget = WriteBudget.current();
         if (writes == MAX_WRITES) {
+            if (budget != null) {
+                budget.countWriteBeyond(field, MAX_WRITES);
+            }
             throw new IllegalStateException(
                     "The write to '" + field + "' was rejected: a command may write to stored maps " + MAX_WRITES
                             + " times. Split the work into commands for ranges of keys.");
         }
         writes++;
-        WriteBudget budget = WriteBudget.current();
         if (budget != null) {
             budget.countWrite(field);
         }

@@ -1,5 +1,6 @@
 package io.raftify.replication.stored;
 
+import io.raftify.replication.support.Compatibility;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -8,6 +9,9 @@ import org.slf4j.LoggerFactory;
  * Bounds the size of one command's writes to stored maps, which stay in the heap until it ends. It is open on the apply thread while
  * the command's method runs. The limits and messages are part of the log format, so a message names nothing that an application
  * version can change.
+ *
+ * <p>Above {@link #FORMAT_LEVEL}, the entry grants an allowance for small writes. It covers the overhead of each write and the first bytes
+ * of each value, so long texts and large collections keep their fixed limit.
  */
 public final class WriteBudget implements AutoCloseable {
 
@@ -24,6 +28,14 @@ public final class WriteBudget implements AutoCloseable {
 
     /** A row of the overlay and its undo action. */
     private static final int WRITE_BYTES = 256;
+
+    /** How much of a value is small, beyond the width of a record. */
+    private static final int SMALL_BYTES = 256;
+
+    /** The part of a heap that {@link #MAX_BYTES} and the member itself need. */
+    private static final long RESERVED_HEAP_BYTES = 128 << 20;
+
+    private static final String IN_STEPS = "Run the work in steps with BulkChange or BulkImport.";
 
     private static final int SHORT_KEY_BYTES = 128;
 
@@ -45,17 +57,33 @@ public final class WriteBudget implements AutoCloseable {
     private final int furtherIndexes;
 
     private final Consequence consequence;
+    private final long allowance;
     private long bytes;
+
+    /** The part of {@link #bytes} that the allowance can cover. */
+    private long smallBytes;
+
     private boolean replacedOversized;
     private boolean exceeded;
     private @Nullable String rejection;
 
-    /** @param indexes the most that one map has in the version that proposed the command */
-    public WriteBudget(String command, ValueSize sizes, int indexes, Consequence consequence) {
+    /**
+     * Creates the budget of one command.
+     *
+     * @param indexes the most that one map has in the version that proposed the command
+     * @param allowance the bytes of small writes that do not count toward the limit
+     */
+    public WriteBudget(String command, ValueSize sizes, int indexes, long allowance, Consequence consequence) {
+        this.allowance = allowance;
         this.furtherIndexes = Math.max(0, indexes - 1);
         this.command = command;
         this.sizes = sizes;
         this.consequence = consequence;
+    }
+
+    /** The allowance that a heap of this size has room for. Only a proposer calls this, so it is not part of the log format. */
+    public static long smallWriteBytes(long heapBytes) {
+        return Math.max(0, heapBytes - RESERVED_HEAP_BYTES) / 2;
     }
 
     /** The budget of the command that this thread runs. */
@@ -90,6 +118,13 @@ public final class WriteBudget implements AutoCloseable {
         add(field, WRITE_BYTES);
     }
 
+    /** Makes the limit on the number of writes a rejection like the others, which a command cannot catch. */
+    void countWriteBeyond(String field, int maxWrites) {
+        if (consequence != Consequence.WARNING) {
+            exceed(field, "it writes to stored maps more than " + maxWrites + " times", IN_STEPS);
+        }
+    }
+
     void countValue(String field, Object value) {
         long size = sizes.of(value);
         if (size > MAX_VALUE_BYTES) {
@@ -111,16 +146,23 @@ public final class WriteBudget implements AutoCloseable {
     }
 
     private void add(String field, long size) {
-        bytes += size + furtherIndexes * Math.min(size, INDEXED_BYTES) / 2;
-        if (bytes > MAX_BYTES) {
+        bytes += withIndexes(size);
+        smallBytes += withIndexes(Math.min(size, (long) sizes.valueWidth() + SMALL_BYTES));
+        if (bytes - Math.min(smallBytes, allowance) > MAX_BYTES) {
             exceed(
                     field,
-                    "its writes to stored maps exceed 32 MiB, counting the values that they replace or remove",
-                    "Run the work in steps with BulkChange or BulkImport.");
+                    allowance > 0 && smallBytes > allowance
+                            ? "it makes more writes to stored maps than the smallest heap of a member has room for"
+                            : "its writes to stored maps exceed 32 MiB, counting the values that they replace or remove",
+                    IN_STEPS);
         }
         if (rejection != null) {
             throw new IllegalStateException(rejection);
         }
+    }
+
+    private long withIndexes(long size) {
+        return size + furtherIndexes * Math.min(size, INDEXED_BYTES) / 2;
     }
 
     private void exceed(String field, String cause, String action) {
@@ -130,17 +172,21 @@ public final class WriteBudget implements AutoCloseable {
         exceeded = true;
         if (consequence == Consequence.WARNING) {
             log.warn(
-                    "The command '{}' may exhaust the heap while it writes to '{}': {}. {} After 'raftify upgrade', such a command is rejected.",
+                    "The command '{}' may exhaust the heap while it writes to '{}': {}. {} After 'raftify upgrade', such a command is rejected, except with {}.",
                     command,
                     field,
                     cause,
-                    action);
+                    action,
+                    Compatibility.AS_PREVIEW_3);
             return;
         }
         String state = consequence == Consequence.ROLLBACK
                 ? "It changed nothing."
                 : "Its earlier changes remain, because it is not atomic and may have changed objects in the heap.";
         rejection = "The command was rejected: " + cause + ". " + state + " " + action;
-        log.warn("The command '{}' reached a limit while writing to '{}'. {}", command, field, rejection);
+        log.warn("The command '{}' reached a limit while writing to '{}'. {}{}", command, field, rejection,
+                allowance == 0 && smallBytes > bytes / 2
+                        ? " From format level 4, a heap above 128 MiB allows more small writes: run 'raftify upgrade'."
+                        : "");
     }
 }
