@@ -50,6 +50,7 @@ final class LockClient implements AutoCloseable {
     private final LockTable table;
     private final Claims claims;
     private final Origin origin;
+    private final boolean limitsRequests;
     private final LeaseRenewal renewal;
     private final LocalQueues queues = new LocalQueues();
     private final OpenLeases leases = new OpenLeases();
@@ -59,6 +60,12 @@ final class LockClient implements AutoCloseable {
     private volatile boolean stopping;
 
     LockClient(LockTable table, Claims claims, Origin origin) {
+        this(table, claims, origin, true);
+    }
+
+    /** @param limitsRequests whether the caller's wait also limits its request, which otherwise has the timeout of any command */
+    LockClient(LockTable table, Claims claims, Origin origin, boolean limitsRequests) {
+        this.limitsRequests = limitsRequests;
         this.table = table;
         this.claims = claims;
         this.origin = origin;
@@ -197,13 +204,9 @@ final class LockClient implements AutoCloseable {
 
         /** Returns whether the claim got a ticket. */
         private boolean submit(Claim claim, Change request) throws InterruptedException {
-            Duration left = Duration.ofNanos(stopping ? 0 : Math.max(0, left()));
             long status;
             try {
-                status = ProposalOptions.withDeadline(
-                        left.compareTo(MIN_PATIENCE) > 0 ? left : MIN_PATIENCE,
-                        waitNanos > 0 && !stopping ? left.plus(MAX_OVERRUN) : null,
-                        () -> send(request).get(0));
+                status = withinWait(() -> send(request).get(0));
             } catch (RuntimeException failure) {
                 if (failure instanceof OutcomeUnknownException unknown) {
                     if (origin.client()) {
@@ -229,6 +232,17 @@ final class LockClient implements AutoCloseable {
                             ? "it already has " + LockTable.MAX_WAITERS + " waiters"
                             : "the cluster already has " + LockTable.MAX_TICKETS + " lock holders and waiters")
                     + ". Retry later, and look for unclosed leases with 'raftify locks'.");
+        }
+
+        private long withinWait(Supplier<Long> request) {
+            if (!limitsRequests) {
+                return request.get();
+            }
+            Duration left = Duration.ofNanos(stopping ? 0 : Math.max(0, left()));
+            return ProposalOptions.withDeadlineAfterElection(
+                    left.compareTo(MIN_PATIENCE) > 0 ? left : MIN_PATIENCE,
+                    waitNanos > 0 && !stopping ? left.plus(MAX_OVERRUN) : null,
+                    request);
         }
 
         private @Nullable HeldLease hold(@Nullable Claim claim, Runnable leaveQueue) {

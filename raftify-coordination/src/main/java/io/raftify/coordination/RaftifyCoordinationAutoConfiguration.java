@@ -91,8 +91,9 @@ public final class RaftifyCoordinationAutoConfiguration extends CoordinationStat
     }
 
     @Bean
-    LockClient raftifyLockClient(LockTable table, Claims claims, Origin origin) {
-        return new LockClient(table, claims, origin);
+    LockClient raftifyLockClient(LockTable table, Claims claims, Origin origin, Environment environment) {
+        return new LockClient(
+                table, claims, origin, !Compatibility.of(environment).isPreview3());
     }
 
     @Bean

@@ -18,9 +18,11 @@ public final class ProposalOptions {
     private final boolean priority;
     private final Duration patience;
     private final @Nullable Duration timeout;
+    private final boolean outlastsElection;
     private volatile boolean committed;
 
-    private ProposalOptions(boolean priority, Duration patience, @Nullable Duration timeout) {
+    private ProposalOptions(boolean priority, Duration patience, @Nullable Duration timeout, boolean outlastsElection) {
+        this.outlastsElection = outlastsElection;
         this.priority = priority;
         this.patience = patience;
         this.timeout = timeout;
@@ -33,7 +35,17 @@ public final class ProposalOptions {
      * @param timeout the call fails after this time in any case; null keeps the command's timeout, which is never extended
      */
     public static <T> T withDeadline(Duration patience, @Nullable Duration timeout, Supplier<T> call) {
-        return new ProposalOptions(false, patience, timeout).around(call);
+        return new ProposalOptions(false, patience, timeout, false).around(call);
+    }
+
+    /**
+     * Like {@link #withDeadline}, but on a member both times are extended by up to four election timeouts while a majority of the voters
+     * answers and has no leader.
+     *
+     * @since 0.1.0
+     */
+    public static <T> T withDeadlineAfterElection(Duration patience, @Nullable Duration timeout, Supplier<T> call) {
+        return new ProposalOptions(false, patience, timeout, true).around(call);
     }
 
     /**
@@ -45,7 +57,7 @@ public final class ProposalOptions {
      *     every command that is proposed afterwards
      */
     public static <T> Optional<T> withPriority(Duration patience, Supplier<T> call) {
-        ProposalOptions options = new ProposalOptions(true, patience, null);
+        ProposalOptions options = new ProposalOptions(true, patience, null, false);
         try {
             return Optional.of(options.around(call));
         } catch (OutcomeUnknownException late) {
@@ -77,6 +89,15 @@ public final class ProposalOptions {
     /** Whether these are the options of {@link #withPriority}. */
     public boolean hasPriority() {
         return priority;
+    }
+
+    /**
+     * Whether these are the options of {@link #withDeadlineAfterElection}.
+     *
+     * @since 0.1.0
+     */
+    public boolean outlastsElection() {
+        return outlastsElection;
     }
 
     /** The patience that the caller has given, counted from the proposal. */

@@ -35,7 +35,9 @@ public record CallParts(
         Calls.Leader own = new ProposalQueue(new LogAdmission(self, consensus, apply, peers.time(), format));
         Calls commands =
                 new Calls(context, apply.applied()::known, peers.time()::proposalMillis, own, lostMajority, pending);
-        Proposals proposals = new Proposals(commands, reads.rounds(), consensus, asking, pending);
+        ElectionProbe election =
+                new ElectionProbe(peers.watch(), context.settings().electionTimeout());
+        Proposals proposals = new Proposals(commands, reads.rounds(), election, consensus, asking, pending);
         return new CallParts(asking, lostMajority, pending, reads, format, commands, proposals);
     }
 

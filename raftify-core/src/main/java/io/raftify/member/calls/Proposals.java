@@ -27,11 +27,19 @@ public final class Proposals {
 
     private final Calls calls;
     private final ReadRounds rounds;
+    private final ElectionProbe election;
     private final Consensus consensus;
     private final Executor asking;
     private final Pending pending;
 
-    Proposals(Calls calls, ReadRounds rounds, Consensus consensus, Executor asking, Pending pending) {
+    Proposals(
+            Calls calls,
+            ReadRounds rounds,
+            ElectionProbe election,
+            Consensus consensus,
+            Executor asking,
+            Pending pending) {
+        this.election = election;
         this.calls = calls;
         this.rounds = rounds;
         this.consensus = consensus;
@@ -46,12 +54,14 @@ public final class Proposals {
             return calls.propose(command, key, timeout);
         }
         long committedBefore = options.hasPriority() ? consensus.latestCommitIndex() : 0;
-        CompletableFuture<byte[]> result =
-                calls.propose(command, null, false, options.hasPriority(), options.limit(timeout));
+        Duration limit = options.limit(timeout);
+        // A limit that an election can extend is enforced by the watch.
+        CompletableFuture<byte[]> result = calls.propose(
+                command, null, false, options.hasPriority(), options.outlastsElection() ? timeout : limit);
         if (result instanceof Calls.Call call) {
             Watch watch = options.hasPriority()
                     ? new CommitWatch(call, options, committedBefore)
-                    : new QuorumWatch(call, options);
+                    : new QuorumWatch(call, options, limit);
             pending.add(watch);
             var unused = call.whenComplete((answer, failure) -> watch.close());
         }
@@ -82,33 +92,75 @@ public final class Proposals {
     /** Tells a missing quorum from a slow command: a read round needs neither a disk nor an apply thread. */
     private final class QuorumWatch extends Watch implements ReadRounds.Waiter {
 
+        private final boolean outlastsElection;
+        private final long limit;
         private volatile boolean asked;
+        private volatile boolean confirmed;
         private boolean checking;
+        private long checkedSince;
         private long deadline;
 
-        QuorumWatch(Calls.Call call, ProposalOptions options) {
+        /** How long the call has waited for an election beyond its patience. */
+        private long extension;
+
+        QuorumWatch(Calls.Call call, ProposalOptions options, Duration limit) {
             super(call, options);
+            this.outlastsElection = options.outlastsElection();
+            this.limit = TimeUnit.NANOSECONDS.convert(limit);
         }
 
         @Override
         public void look(long now) {
+            if (outlastsElection && now - begun - extension >= limit) {
+                call.abandon("it had no result within " + TimeUnit.NANOSECONDS.toMillis(now - begun) + " ms");
+            } else if (!confirmed) {
+                checkQuorum(now);
+            }
+        }
+
+        private void checkQuorum(long now) {
             long delay = Math.max(MIN_QUORUM_CHECK_DELAY_NANOS, patience - QUORUM_CHECK_NANOS);
             if (!checking && now - begun >= delay) {
                 checking = true;
+                checkedSince = now;
                 // From now, so that a pause of this process before the check does not count against the quorum.
                 deadline = now + Math.max(0, patience - delay);
             }
-            if (checking && now - deadline >= 0) {
-                call.abandon("no quorum answered within " + TimeUnit.NANOSECONDS.toMillis(patience) + " ms");
-            } else if (checking && !asked) {
+            if (!checking) {
+                return;
+            }
+            if (now - deadline >= 0 && !extendForElection(now)) {
+                call.abandon(
+                        "no quorum answered within " + TimeUnit.NANOSECONDS.toMillis(patience + extension) + " ms");
+                return;
+            }
+            if (!asked) {
                 asked = true;
                 rounds.join(this);
             }
+            if (outlastsElection && !confirmed) {
+                election.ask(now);
+            }
+        }
+
+        private boolean extendForElection(long now) {
+            if (!outlastsElection
+                    || extension >= election.longestElectionNanos()
+                    || !election.votersAnsweredSince(checkedSince)) {
+                return false;
+            }
+            checkedSince = now;
+            deadline = now + QUORUM_CHECK_NANOS;
+            extension = deadline - begun - patience;
+            return true;
         }
 
         @Override
         public void index(long index, long askedAt) {
-            close();
+            confirmed = true;
+            if (!outlastsElection) {
+                close();
+            }
         }
 
         @Override

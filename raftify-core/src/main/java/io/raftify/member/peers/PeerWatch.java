@@ -173,6 +173,14 @@ public final class PeerWatch {
         return members.now().isMajority(this::isHeard);
     }
 
+    /** Whether a majority of the voters, which may include this member, has answered since a time of the monotonic clock. */
+    public boolean majorityAnsweredSince(long nanos) {
+        return members.now().isMajority(voter -> {
+            Heard heard = reports.get(voter);
+            return (voter.equals(self) || (heard != null && heard.at - nanos >= 0)) && !isReentering(voter);
+        });
+    }
+
     /** Like {@link #reachesMajority}, without the members that do not vote because they lost their disks. */
     public boolean reachesVotingMajority() {
         return members.now().isMajority(voter -> isHeard(voter) && !isReentering(voter));
