@@ -206,7 +206,7 @@ public final class ReplicationConfiguration {
         all.add(cbor);
         return new ReplicatedBeans(new ReplicationParts(
                 new ReplicationParts.Context(beanFactory, node, settings, observers, listeners),
-                new Codecs(own != null ? own : cbor, all),
+                new Codecs(own != null ? own : cbor, all, compatibility),
                 format,
                 proxied,
                 new RollbackPolicy(environment),

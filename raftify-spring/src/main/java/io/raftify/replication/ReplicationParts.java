@@ -234,7 +234,8 @@ final class ReplicationParts {
 
     private CommandCaller newCommandCaller() {
         CommandWriter writer = new CommandWriter(
-                codecs.primary(),
+                codecs,
+                catalog,
                 state,
                 admission,
                 analysis().scopes(),

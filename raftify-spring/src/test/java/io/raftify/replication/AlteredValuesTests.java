@@ -190,7 +190,9 @@ class AlteredValuesTests {
         public void take(@Nullable Page page, @Nullable Price price, @Nullable Plain text) {}
 
         @ReplicatedCommand("ordered")
-        public void ordered(SortedSet<String> names, Queue<Integer> jobs) {}
+        public String ordered(SortedSet<String> names, Queue<Integer> jobs) {
+            return names + " " + jobs.peek();
+        }
 
         @SuppressWarnings("NonApiType") // Unlike a Set, it is deserialized in another order.
         @ReplicatedCommand("unordered")
@@ -331,7 +333,7 @@ class AlteredValuesTests {
             assertThatThrownBy(() -> site.render("a&b"))
                     .isInstanceOf(OutcomeUnknownException.class)
                     .hasMessageContainingAll("was applied", ESCAPES);
-            assertThatThrownBy(site::ranking).hasMessageContainingAll("was applied", "comparator");
+            assertThat(List.copyOf(site.ranking())).containsExactly("b", "a");
         });
     }
 
@@ -448,7 +450,7 @@ class AlteredValuesTests {
 
         @ReplicatedCommand("names")
         public void names(SortedSet<String> names) {
-            calls++;
+            calls += names.headSet("m").size();
         }
     }
 

@@ -111,8 +111,7 @@ class SmallWritesTests {
             // As with heaps of 2 GB, whatever the heap of this test is.
             command.getStoredWritesBuilder().setSmallWriteBytes(960L * MIB);
 
-            assertThat(sizeAfter(command.build(), 4, ""))
-                    .isEqualTo(times == 1_000_000 ? 1 : 0);
+            assertThat(sizeAfter(command.build(), 4, "")).isEqualTo(times == 1_000_000 ? 1 : 0);
         }
     }
 

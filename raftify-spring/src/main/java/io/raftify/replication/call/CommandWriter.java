@@ -14,6 +14,7 @@ import io.raftify.replication.atomic.StoredWriteRules;
 import io.raftify.replication.codec.CborCommandCodec;
 import io.raftify.replication.codec.Codecs;
 import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.model.BeanCatalog;
 import io.raftify.replication.model.Signatures;
 import io.raftify.replication.observe.CallerTrace;
 import io.raftify.replication.state.ApplicationState;
@@ -46,7 +47,9 @@ public final class CommandWriter {
         }
     }
 
+    private final Codecs codecs;
     private final CommandCodec codec;
+    private final SortedArguments sortedArguments;
     private final ApplicationState state;
     private final CommandAdmission admission;
     private final AtomicScopes scopes;
@@ -55,13 +58,16 @@ public final class CommandWriter {
     private final KeyedCalls keyed = new KeyedCalls(new CborFormat());
 
     public CommandWriter(
-            CommandCodec codec,
+            Codecs codecs,
+            BeanCatalog catalog,
             ApplicationState state,
             CommandAdmission admission,
             AtomicScopes scopes,
             StoredWriteRules storedWrites,
             ApplicationBuild build) {
-        this.codec = codec;
+        this.codecs = codecs;
+        this.codec = codecs.primary();
+        this.sortedArguments = new SortedArguments(catalog);
         this.state = state;
         this.admission = admission;
         this.scopes = scopes;
@@ -75,7 +81,7 @@ public final class CommandWriter {
         byte[] payload;
         CallKey key;
         try {
-            payload = Codecs.encodeExactly(codec, method, written);
+            payload = codecs.encodeExactly(method, written, sortedArguments);
             key = key(method, written, payload);
         } catch (IllegalArgumentException unwritable) {
             throw new UnsupportedArgumentException(unwritable);

@@ -151,8 +151,8 @@ final class RemoteCaller {
                             codec.equals(CborCommandCodec.ID)
                                     ? forms.kotlinSchema(signature).text()
                                     : "")
-                    .setPayload(UnsafeByteOperations.unsafeWrap(
-                            Codecs.encodeExactly(codecs.primary(), signature, Signatures.written(signature, declared))))
+                    .setPayload(UnsafeByteOperations.unsafeWrap(codecs.encodeExactly(
+                            signature, Signatures.written(signature, declared), Codecs.Tolerance.NONE)))
                     .build();
         }
 

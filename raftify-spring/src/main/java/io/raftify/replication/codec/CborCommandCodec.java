@@ -11,12 +11,15 @@ import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.ValueChecks;
 import java.io.ByteArrayOutputStream;
 import java.lang.reflect.Type;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
+import org.springframework.util.function.SingletonSupplier;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
@@ -33,6 +36,7 @@ public final class CborCommandCodec implements CommandCodec {
     private final CborFormat format;
     private final CborFormat bounded;
     private final CborFormat strict;
+    private final Supplier<CborFormat> inWrittenOrder;
 
     /** Built once per type: finding writer and reader costs more than using them. */
     private final Map<Type, Values> values = new ConcurrentHashMap<>();
@@ -43,6 +47,7 @@ public final class CborCommandCodec implements CommandCodec {
         this.format = format;
         this.bounded = format.forArguments();
         this.strict = format.withoutCoercions();
+        this.inWrittenOrder = SingletonSupplier.of(format::inWrittenOrder);
     }
 
     @Override
@@ -115,12 +120,17 @@ public final class CborCommandCodec implements CommandCodec {
     }
 
     /** @throws IllegalArgumentException if an argument was decoded as another value */
-    public static void requireSameArguments(
-            ReplicatedMethod method, @Nullable Object[] given, @Nullable Object[] decoded) {
+    static void requireSameArguments(
+            ReplicatedMethod method, @Nullable Object[] given, @Nullable Object[] decoded, Codecs.Tolerance tolerance) {
         for (int i = 0; i < decoded.length; i++) {
             try {
                 ValueChecks.requireSame(given[i], decoded[i]);
             } catch (UnfitValueException changed) {
+                Object original = given[i];
+                Object copy = decoded[i];
+                if (original != null && copy != null && tolerance.accepts(method, i, original, copy)) {
+                    continue;
+                }
                 throw new IllegalArgumentException(
                         "Argument " + (i + 1) + " of " + method + " would not arrive as it is: " + changed.getMessage(),
                         changed);
@@ -138,6 +148,21 @@ public final class CborCommandCodec implements CommandCodec {
             return "";
         } catch (UnfitValueException changed) {
             return String.valueOf(changed.getMessage());
+        }
+    }
+
+    /** Decodes a result that has lost a comparator. Empty unless it then is serialized exactly as before. */
+    public Optional<Object> decodeResultInWrittenOrder(ReplicatedMethod method, byte[] payload) {
+        try {
+            CborFormat.check(payload);
+            Object value = inWrittenOrder
+                    .get()
+                    .reader(ResolvableType.forType(method.resultType()))
+                    .readValue(payload);
+            return Arrays.equals(encodeResult(method, value), payload) ? Optional.ofNullable(value) : Optional.empty();
+        } catch (RuntimeException otherProblem) {
+            // The caller reports the problem that it knows already.
+            return Optional.empty();
         }
     }
 

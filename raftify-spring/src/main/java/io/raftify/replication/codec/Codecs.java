@@ -2,23 +2,46 @@ package io.raftify.replication.codec;
 
 import io.raftify.replication.CommandCodec;
 import io.raftify.replication.ReplicatedMethod;
+import io.raftify.replication.encoding.Differences;
 import io.raftify.replication.encoding.Waiver;
+import io.raftify.replication.support.Compatibility;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The codec that writes, and all that can be read. */
 public final class Codecs {
 
+    /** Decides on an argument that would arrive as another value. */
+    @FunctionalInterface
+    public interface Tolerance {
+
+        Tolerance NONE = (method, argument, given, decoded) -> false;
+
+        boolean accepts(ReplicatedMethod method, int argument, Object given, Object decoded);
+    }
+
+    private static final Logger log = LoggerFactory.getLogger(Codecs.class);
+
     private final CommandCodec primary;
+    private final Compatibility compatibility;
+    private final Set<String> reordered = ConcurrentHashMap.newKeySet();
     private final Map<String, CommandCodec> byId = new LinkedHashMap<>();
 
     private final Waiver waiver = new Waiver();
 
     /** @param primary writes; @param others read what they wrote before */
     public Codecs(CommandCodec primary, List<CommandCodec> others) {
+        this(primary, others, Compatibility.PREVIEW_4);
+    }
+
+    public Codecs(CommandCodec primary, List<CommandCodec> others, Compatibility compatibility) {
+        this.compatibility = compatibility;
         this.primary = primary;
         byId.put(primary.id(), primary);
         for (CommandCodec other : others) {
@@ -36,13 +59,30 @@ public final class Codecs {
      *
      * @throws IllegalArgumentException if an argument would not arrive as it is
      */
-    public static byte[] encodeExactly(CommandCodec codec, ReplicatedMethod method, @Nullable Object[] arguments) {
-        byte[] payload = codec.encodeCall(method, arguments);
-        @Nullable Object[] decoded = codec.decodeCall(method, payload);
-        if (codec instanceof CborCommandCodec) {
-            CborCommandCodec.requireSameArguments(method, arguments, decoded);
+    public byte[] encodeExactly(ReplicatedMethod method, @Nullable Object[] arguments, Tolerance tolerance) {
+        byte[] payload = primary.encodeCall(method, arguments);
+        @Nullable Object[] decoded = primary.decodeCall(method, payload);
+        if (primary instanceof CborCommandCodec) {
+            CborCommandCodec.requireSameArguments(
+                    method,
+                    arguments,
+                    decoded,
+                    (unused, argument, given, copy) -> tolerance.accepts(method, argument, given, copy)
+                            || (Differences.onlyInOrder(given, copy)
+                                    && acceptsLostOrder("Argument " + (argument + 1) + " of the " + method)));
         }
         return payload;
+    }
+
+    /** Whether a value may arrive in another order. If so, warns once. */
+    public boolean acceptsLostOrder(String value) {
+        if (compatibility.isPreview3() && reordered.add(value)) {
+            log.warn(
+                    "{} loses its order, because a comparator is not serialized. {} accepts that. If the order matters, use a List or a LinkedHashMap.",
+                    value,
+                    Compatibility.AS_PREVIEW_3);
+        }
+        return compatibility.isPreview3();
     }
 
     /** For entries whose proposer did not ask for exact values. */

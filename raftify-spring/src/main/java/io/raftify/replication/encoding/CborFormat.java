@@ -122,6 +122,11 @@ public final class CborFormat {
                 .build());
     }
 
+    /** Reads sorted sets and maps in the order in which they were written. */
+    public CborFormat inWrittenOrder() {
+        return new CborFormat(mapper.rebuild().addModule(WrittenOrder.module()).build());
+    }
+
     /** Sets a final field only through a constructor, as preview 3 does. */
     public CborFormat withoutFinalFields() {
         return new CborFormat(mapper.rebuild()

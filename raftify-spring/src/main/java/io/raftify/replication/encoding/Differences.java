@@ -45,6 +45,10 @@ public final class Differences {
 
     private static final int HASHED_LEVELS = 4;
 
+    /** Stored outcomes contain this text, so it must not change. */
+    private static final String REORDERED =
+            " would have another order, because a comparator is not serialized or a constructor reorders it; use a List or a LinkedHashMap";
+
     /** The serialized fields of an application's class. */
     private static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
         @Override
@@ -59,11 +63,37 @@ public final class Differences {
     /** Objects whose comparison is in progress, which ends a cycle. */
     private @Nullable Set<Object> enclosing;
 
-    private Differences() {}
+    private final boolean anyOrder;
+
+    private Differences(boolean anyOrder) {
+        this.anyOrder = anyOrder;
+    }
 
     /** The first difference as a clause that names the field and contains no value; null if there is none. */
     public static @Nullable String between(@Nullable Object original, @Nullable Object copy) {
-        return new Differences().compare(original, copy, null);
+        return new Differences(false).compare(original, copy, null);
+    }
+
+    /** Whether two values are the same except for the order of any collections in them. */
+    public static boolean onlyInOrder(Object original, Object copy) {
+        return new Differences(true).compare(original, copy, null) == null;
+    }
+
+    /** Whether two collections or two maps have exactly the same elements, in any order. */
+    public static boolean onlyInOwnOrder(Object original, Object copy) {
+        Differences exact = new Differences(false);
+        if (original instanceof Map<?, ?> one && copy instanceof Map<?, ?> other) {
+            return one.size() == other.size() && exact.haveSameElements(pairs(one), pairs(other));
+        }
+        return original instanceof Collection<?> one
+                && copy instanceof Collection<?> other
+                && one.size() == other.size()
+                && exact.haveSameElements(one, other);
+    }
+
+    /** Whether a clause of {@link #between} reports another order. */
+    public static boolean isOfOrder(String difference) {
+        return difference.endsWith(REORDERED);
     }
 
     /** The clause for a field that its class's constructor changes. */
@@ -90,7 +120,7 @@ public final class Differences {
         if (original instanceof Object[] one && copy instanceof Object[] other) {
             return compareElements(Arrays.asList(one), Arrays.asList(other), in);
         }
-        if (losesComparator(original, copy)) {
+        if (!anyOrder && losesComparator(original, copy)) {
             return reordered(original instanceof Map<?, ?> ? "a map" : "a collection", in);
         }
         if (original instanceof Collection<?> one && copy instanceof Collection<?> other) {
@@ -167,7 +197,9 @@ public final class Differences {
         if (inOrder == null || !haveSameElements(original, copy)) {
             return inOrder;
         }
-        return copy instanceof Set<?> && !(copy instanceof SortedSet<?>) ? null : reordered("a collection", in);
+        return anyOrder || (copy instanceof Set<?> && !(copy instanceof SortedSet<?>))
+                ? null
+                : reordered("a collection", in);
     }
 
     private @Nullable String compareInOrder(Collection<?> original, Collection<?> copy, @Nullable Field in) {
@@ -256,7 +288,7 @@ public final class Differences {
             String type = key == null ? "null" : key.getClass().getSimpleName();
             return describe("a " + type + " key of a map", in) + " would become another key; use String keys";
         }
-        if (copy instanceof SortedMap<?, ?>) {
+        if (!anyOrder && copy instanceof SortedMap<?, ?>) {
             return reordered("a map", in);
         }
         return haveSameElements(pairs(original), pairs(copy))
@@ -315,8 +347,7 @@ public final class Differences {
     }
 
     private static String reordered(String what, @Nullable Field in) {
-        return describe(what, in)
-                + " would have another order, because a comparator is not serialized or a constructor reorders it; use a List or a LinkedHashMap";
+        return describe(what, in) + REORDERED;
     }
 
     private static String describe(String what, @Nullable Field in) {

@@ -4,10 +4,13 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftify.node.OutcomeUnknownException;
 import io.raftify.replication.CommandCodec;
 import io.raftify.replication.ReplicatedMethod;
+import io.raftify.replication.codec.CborCommandCodec;
 import io.raftify.replication.codec.Codecs;
+import io.raftify.replication.encoding.Differences;
 import io.raftify.replication.encoding.WrittenForms;
 import io.raftify.replication.support.SessionPosition;
 import io.raftify.replication.wire.CommandOutcome;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Turns what came back from the log into what a caller gets. */
@@ -51,9 +54,12 @@ public final class OutcomeReader {
         if (outcome.hasException()) {
             throw BusinessExceptions.tell(method, outcome.getException(), thrown);
         }
-        if (!outcome.getResultProblem().isEmpty()) {
-            throw new OutcomeUnknownException("The " + method + " was applied, but its outcome cannot be read: "
-                    + outcome.getResultProblem() + ".");
+        String problem = outcome.getResultProblem();
+        if (!problem.isEmpty()
+                && !(Differences.isOfOrder(problem) && codecs.acceptsLostOrder("The result of the " + method))) {
+            return inWrittenOrder(method, outcome)
+                    .orElseThrow(() -> new OutcomeUnknownException(
+                            "The " + method + " was applied, but its outcome cannot be read: " + problem + "."));
         }
         CommandCodec codec = codecs.find(outcome.getCodec());
         if (codec == null) {
@@ -72,6 +78,14 @@ public final class OutcomeReader {
             unknown.initCause(unreadable);
             throw unknown;
         }
+    }
+
+    private Optional<Object> inWrittenOrder(ReplicatedMethod method, CommandOutcome outcome) {
+        return Differences.isOfOrder(outcome.getResultProblem())
+                        && codecs.find(outcome.getCodec()) instanceof CborCommandCodec cbor
+                        && outcome.getResultForm() == forms.of(method.resultType(), cbor.id())
+                ? cbor.decodeResultInWrittenOrder(method, outcome.getValue().toByteArray())
+                : Optional.empty();
     }
 
     private static String writtenBy(ReplicatedMethod method, CommandOutcome outcome) {

@@ -184,7 +184,11 @@ public final class WriteBudget implements AutoCloseable {
                 ? "It changed nothing."
                 : "Its earlier changes remain, because it is not atomic and may have changed objects in the heap.";
         rejection = "The command was rejected: " + cause + ". " + state + " " + action;
-        log.warn("The command '{}' reached a limit while writing to '{}'. {}{}", command, field, rejection,
+        log.warn(
+                "The command '{}' reached a limit while writing to '{}'. {}{}",
+                command,
+                field,
+                rejection,
                 allowance == 0 && smallBytes > bytes / 2
                         ? " From format level 4, a heap above 128 MiB allows more small writes: run 'raftify upgrade'."
                         : "");
