@@ -83,7 +83,7 @@ class FormatLevelRollbackTests {
                                 .asInt()))
                 .containsExactly(1, 2, 3);
         assertThat(member.call("GET", "/ledger").path("receipts").size()).isEqualTo(3);
-        assertThat(level(member)).isEqualTo(3);
+        assertThat(level(member)).isEqualTo(4);
     }
 
     private static int level(MemberProcess member) {

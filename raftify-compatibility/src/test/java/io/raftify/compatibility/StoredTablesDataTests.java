@@ -115,7 +115,7 @@ class StoredTablesDataTests {
         try (LocalCluster cluster = new LocalCluster(members)) {
             LocalCluster.MEMBERS.forEach(id -> cluster.start(id, LocalCluster.MEMBERS, beans));
             assertWhole(cluster, LocalCluster.MEMBERS, baseline, recording.level());
-            assertThat(cluster.node("n3").formatLevel()).isEqualTo(3);
+            assertThat(cluster.node("n3").formatLevel()).isEqualTo(4);
         }
 
         Path restored = work.resolve("restored/n1");
@@ -128,7 +128,7 @@ class StoredTablesDataTests {
             cluster.start("n1", LocalCluster.MEMBERS, beans);
             cluster.node("n1").recover().get(LocalCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             assertWhole(cluster, List.of("n1"), baseline, recording.level());
-            assertThat(cluster.node("n1").formatLevel()).isEqualTo(3);
+            assertThat(cluster.node("n1").formatLevel()).isEqualTo(4);
         }
     }
 

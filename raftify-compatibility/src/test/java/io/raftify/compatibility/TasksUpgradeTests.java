@@ -148,7 +148,7 @@ class TasksUpgradeTests {
         start(member, released, Courier.UNAVAILABLE);
         await().atMost(LocalCluster.TIMEOUT)
                 .untilAsserted(() -> assertThat(log(member).substring(earlier))
-                        .contains("needs format level 3, but this member supports only level 2"));
+                        .contains("needs format level 4, but this member supports only level 2"));
         member.stop(true);
     }
 
