@@ -130,6 +130,11 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         return origin.lastCommand();
     }
 
+    /** See {@link CommandWatch#isStuck}. */
+    boolean isStuck() {
+        return watch.isStuck();
+    }
+
     /** Passes the index of the last command to the action between two commands, unless one is running or the state is wrong. */
     void ifIdle(LongConsumer action) {
         if (inProgress() == null) {

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,39 +31,72 @@ record ShutdownSnapshot(
 
     @Override
     public void run() {
-        if (settings.directory() == null || settings.shutdownTimeout().isZero() || !isStateSound()) {
+        Role role = node.status().role();
+        if (settings.directory() == null
+                || settings.shutdownTimeout().isZero()
+                || role == Role.STOPPED
+                || role == Role.REMOVED) {
             return;
         }
         try {
-            catchUp();
-            closeRecord.run();
-            if (isStateSound() && machine.lastCommand() > node.status().snapshotIndex()) {
-                long index = node.snapshot().get(settings.shutdownTimeout().toMillis(), TimeUnit.MILLISECONDS);
-                log.info("Wrote a snapshot up to entry {} before shutting down", index);
+            String omitted = write();
+            if (omitted != null) {
+                warn(omitted);
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             warn("the shutdown was interrupted");
         } catch (TimeoutException late) {
-            warn("it takes longer than raftify.snapshot.shutdown-timeout ("
-                    + settings.shutdownTimeout().toMillis() + " ms)");
+            warn(tooSlow());
         } catch (ExecutionException failed) {
-            warn(String.valueOf(failed.getCause()));
+            String doubt = doubt();
+            warn(doubt != null ? doubt : String.valueOf(failed.getCause()));
         }
     }
 
-    /** A snapshot would make a doubtful state permanent, and would wait behind a command that is stuck. */
-    private boolean isStateSound() {
+    /** Returns why a snapshot that is needed was not written; null if there is no such reason. */
+    private @Nullable String write() throws InterruptedException, ExecutionException, TimeoutException {
+        String doubt = doubt();
+        if (doubt != null) {
+            return doubt;
+        }
+        if (machine.isStuck()) {
+            return "a command has been in progress for longer than raftify.proposal.timeout";
+        }
+        catchUp();
+        long deadline = System.nanoTime() + settings.shutdownTimeout().toNanos();
+        // The record is closed between two commands. A longer timeout of the read lets this wait end first.
+        node.awaitApplied(node.applyingIndex(), settings.shutdownTimeout().plus(CATCH_UP_WAIT))
+                .get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+        closeRecord.run();
+        doubt = doubt();
+        if (doubt == null && machine.lastCommand() > node.status().snapshotIndex()) {
+            long index = node.snapshot().get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+            log.info("Wrote a snapshot up to entry {} before shutting down", index);
+        }
+        return doubt;
+    }
+
+    /** Why the state is doubtful, which a snapshot would make permanent; null if it is not. */
+    private @Nullable String doubt() {
         NodeStatus status = node.status();
+        if (status.failure() != null) {
+            return "the member has failed";
+        }
+        if (status.parked() != null) {
+            return "the member is parked";
+        }
+        if (machine.refusal() != null || admission.differentStart() != null) {
+            return "the member's state may differ from the other members'";
+        }
+        return machine.canSnapshot() ? null : "the replay of the log is not verified yet";
+    }
+
+    private String tooSlow() {
         CommandInProgress running = machine.inProgress();
-        return status.role() != Role.STOPPED
-                && status.role() != Role.REMOVED
-                && status.failure() == null
-                && status.parked() == null
-                && machine.refusal() == null
-                && machine.canSnapshot()
-                && admission.differentStart() == null
-                && (running == null || running.duration().compareTo(CATCH_UP_WAIT) < 0);
+        return (running == null ? "it" : "the command '" + running.command() + "'")
+                + " takes longer than raftify.snapshot.shutdown-timeout ("
+                + settings.shutdownTimeout().toMillis() + " ms)";
     }
 
     /** A follower learns that the last acknowledged command is committed only with the next heartbeat. */

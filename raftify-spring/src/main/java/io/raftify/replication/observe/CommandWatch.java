@@ -26,6 +26,7 @@ public final class CommandWatch implements AutoCloseable {
             "A query that scans stored maps runs beside commands if it is a @ReplicatedQuery(snapshot = true).";
 
     private volatile @Nullable Running running;
+    private volatile long patienceNanos = Long.MAX_VALUE;
     private final Stalls stalls = new Stalls();
 
     private final ScheduledExecutorService clock = DaemonThreads.executor("raftify-command-watchdog", 1);
@@ -36,6 +37,7 @@ public final class CommandWatch implements AutoCloseable {
      * @param patience with a command, after which its callers have left
      */
     public void begin(Duration patience) {
+        patienceNanos = patience.toNanos();
         long millis = Math.max(1, patience.toMillis());
         var unused = clock.scheduleWithFixedDelay(() -> report(patience), millis, millis, TimeUnit.MILLISECONDS);
     }
@@ -100,6 +102,12 @@ public final class CommandWatch implements AutoCloseable {
                 ? null
                 : new CommandInProgress(
                         now.method.command(), now.index, Duration.ofNanos(System.nanoTime() - now.since));
+    }
+
+    /** Whether a command has been running, or waiting for queries, for longer than its callers wait. */
+    public boolean isStuck() {
+        Running now = running;
+        return now != null && System.nanoTime() - now.since >= patienceNanos;
     }
 
     private void report(Duration patience) {
