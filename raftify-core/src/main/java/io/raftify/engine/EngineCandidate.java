@@ -3,10 +3,11 @@ package io.raftify.engine;
 import com.alipay.sofa.jraft.core.Elections;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.core.State;
+import io.raftify.member.consensus.Replica;
 import java.util.Set;
 
 /** The engine's node as {@link Succession} sees it. */
-record EngineCandidate(NodeImpl node) implements Succession.Candidate {
+record EngineCandidate(NodeImpl node, Replica replica) implements Succession.Candidate {
 
     @Override
     public Set<String> voters() {
@@ -18,11 +19,14 @@ record EngineCandidate(NodeImpl node) implements Succession.Candidate {
         return EngineInternals.log(node).getLastLogIndex();
     }
 
-    /** A member with entries left to apply skips its turn: as the leader, it could serve nobody until it has caught up. */
+    @Override
+    public boolean isBusy() {
+        return node.getLastAppliedLogIndex() < EngineInternals.commitIndex(node) || replica.isInLongQuery();
+    }
+
     @Override
     public void stand(long term) {
-        if (node.getNodeState() == State.STATE_FOLLOWER
-                && node.getLastAppliedLogIndex() >= EngineInternals.commitIndex(node)) {
+        if (node.getNodeState() == State.STATE_FOLLOWER) {
             Elections.standInTerm(node, term);
         }
     }

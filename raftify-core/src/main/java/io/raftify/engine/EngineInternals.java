@@ -3,6 +3,7 @@ package io.raftify.engine;
 import com.alipay.sofa.jraft.core.BallotBox;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.storage.LogManager;
+import com.alipay.sofa.jraft.storage.SnapshotExecutor;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.Set;
@@ -16,8 +17,21 @@ final class EngineInternals {
     private static final VarHandle LOG_MANAGER = field("logManager", LogManager.class);
     private static final VarHandle BALLOT_BOX = field("ballotBox", BallotBox.class);
     private static final VarHandle READ_LOCK = field("readLock", Lock.class);
+    private static final VarHandle WRITE_LOCK = field("writeLock", Lock.class);
+    private static final VarHandle SNAPSHOTS = field("snapshotExecutor", SnapshotExecutor.class);
 
     private EngineInternals() {}
+
+    /** The reentrant lock under which the engine handles a request. */
+    static Lock writeLock(NodeImpl node) {
+        return (Lock) WRITE_LOCK.get(node);
+    }
+
+    /** Whether a leader's snapshot is being downloaded or loaded. */
+    static boolean isInstalling(NodeImpl node) {
+        SnapshotExecutor snapshots = (SnapshotExecutor) SNAPSHOTS.get(node);
+        return snapshots != null && snapshots.isInstallingSnapshot();
+    }
 
     /** The engine's view of the log, which includes the appends and truncations that are not on disk yet. */
     static LogManager log(NodeImpl node) {

@@ -49,6 +49,11 @@ final class InboundCalls implements AutoCloseable {
 
         /** @return the answer, or null if it is given to {@code done} later */
         @Nullable Message handle(NodeImpl node, AppendEntriesRequest request, RpcRequestClosure done);
+
+        /** Like {@link #handle}, for the snapshot that a leader sends in place of appends. */
+        default @Nullable Message install(NodeImpl node, InstallSnapshotRequest request, RpcRequestClosure done) {
+            return node.handleInstallSnapshot(request, done);
+        }
     }
 
     private final String memberId;
@@ -130,7 +135,7 @@ final class InboundCalls implements AutoCloseable {
             responder.refuse(notYet);
             return;
         }
-        PeerAnswer answer = new PeerAnswer(peer, responder, rules, storedTerm);
+        PeerAnswer answer = new PeerAnswer(peer, responder, rules, storedTerm, promise.length());
         try {
             Message ready = dispatch(peer, kind, request, new RpcRequestClosure(answer));
             if (ready != null) {
@@ -160,7 +165,7 @@ final class InboundCalls implements AutoCloseable {
             return vote.getPreVote() ? preVote(peer, vote) : vote(kind, vote);
         }
         if (request instanceof InstallSnapshotRequest install) {
-            return node.handleInstallSnapshot(install, done);
+            return appends.install(node, install, done);
         }
         if (request instanceof TimeoutNowRequest timeoutNow) {
             promise.handedOver(timeoutNow.getTerm());

@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.Elections;
 import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.core.Replicators;
 import com.alipay.sofa.jraft.entity.EnumOutter;
 import com.alipay.sofa.jraft.entity.EnumOutter.ReadOnlyType;
 import com.alipay.sofa.jraft.entity.LogEntry;
@@ -66,6 +67,7 @@ final class JRaftConsensus implements Consensus {
     private final DirectReads directReads;
     private final LeaderPromise promise;
     private final SuccessionTimer successionTimer;
+    private final EarlyHandOver earlyHandOver;
     private final EngineStateMachine stateMachine;
     private final MemberServices services;
     private final SnapshotHooks hooks = new SnapshotHooks();
@@ -109,16 +111,18 @@ final class JRaftConsensus implements Consensus {
         this.directReads = new DirectReads(parts, node, lease, meta::getTerm);
         this.promise = new LeaderPromise(
                 settings.electionTimeout(), meta::getTerm, parts.rules()::lostDisk, parts.transport()::appearsDown);
-        Succession succession =
-                new Succession(nodeId, settings.electionTimeout(), promise, meta::getTerm, new EngineCandidate(node));
+        Succession succession = new Succession(
+                nodeId, settings.electionTimeout(), promise, meta::getTerm, new EngineCandidate(node, parts.replica()));
         this.successionTimer = new SuccessionTimer(nodeId, succession, settings.electionTimeout());
+        this.earlyHandOver = new EarlyHandOver(node, settings.electionTimeout());
         this.services = new MemberServices(parts, meta, lease, promise, succession);
         this.stateMachine = new EngineStateMachine(nodeId, parts.replica(), lease, services.log(), hooks);
         services.beforeSnapshots(() -> hooks.install(node, stateMachine::appliedIndex));
         this.senders = DefaultFixedThreadsExecutorGroupFactory.INSTANCE.newExecutorGroup(
                 SENDERS, "raftify-" + nodeId + "-append-answers", 32_768, true);
-        this.inbound =
-                new InboundCalls(nodeId, node, parts.rules(), promise, succession, throttled(appends), meta::getTerm);
+        InboundCalls.AppendHandler guarded =
+                new CompactedPrefix(throttled(appends), hooks.requests()::appliedIndex, meta::getTerm);
+        this.inbound = new InboundCalls(nodeId, node, parts.rules(), promise, succession, guarded, meta::getTerm);
         this.question = ReadIndexRequest.newBuilder()
                 .setGroupId(node.getGroupId())
                 .setServerId(peerId.toString())
@@ -171,7 +175,12 @@ final class JRaftConsensus implements Consensus {
             NonVoters.resetCommitIndex(node);
         }
         beganAsLearner = node.getCurrentConf().getLearners().contains(self);
-        promise.begin();
+        PromiseRecord record = new PromiseRecord(parts.store(), settings.electionTimeout());
+        Duration longest = record.raise();
+        promise.begin(longest);
+        if (longest.compareTo(settings.electionTimeout()) > 0) {
+            successionTimer.after(longest, record::lower);
+        }
         parts.transport().onPeerDown(successionTimer::wake);
         successionTimer.wake();
     }
@@ -209,7 +218,7 @@ final class JRaftConsensus implements Consensus {
     @Override
     public Role role() {
         return switch (node.getNodeState()) {
-            case STATE_LEADER -> Role.LEADER;
+            case STATE_LEADER -> earlyHandOver.isInProgress(storedTerm()) ? Role.TRANSFERRING : Role.LEADER;
             case STATE_TRANSFERRING -> Role.TRANSFERRING;
             case STATE_CANDIDATE -> Role.CANDIDATE;
             case STATE_FOLLOWER -> Role.FOLLOWER;
@@ -262,7 +271,11 @@ final class JRaftConsensus implements Consensus {
 
     @Override
     public void propose(byte[] entry, Consumer<Outcome> ended) {
-        Proposal.hand(node, entry, ended);
+        if (earlyHandOver.isInProgress(storedTerm())) {
+            ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, "the leadership is being transferred"));
+        } else {
+            Proposal.hand(node, entry, ended);
+        }
     }
 
     @Override
@@ -297,8 +310,40 @@ final class JRaftConsensus implements Consensus {
 
     @Override
     public @Nullable String transferTo(String peer) {
-        Status asked = node.transferLeadershipTo(EngineNames.peerId(peer));
-        return asked.isOk() ? null : String.valueOf(asked.getErrorMsg());
+        PeerId successor = EngineNames.peerId(peer);
+        long term = storedTerm();
+        Status asked = node.transferLeadershipTo(successor);
+        boolean early = asked.getRaftError() == RaftError.EBUSY
+                && role() == Role.LEADER
+                && lease.leadingTerm() != term
+                && parts.replica().isInLongQuery();
+        return asked.isOk() || (early && earlyHandOver.begin(successor, term))
+                ? null
+                : String.valueOf(asked.getErrorMsg());
+    }
+
+    @Override
+    public boolean wasHandedOver(long term) {
+        return promise.wasHandedOver(term);
+    }
+
+    @Override
+    public Replication replication(String peer) {
+        PeerId id = EngineNames.peerId(peer);
+        if (!Replicators.exists(node, id)) {
+            return Replication.NONE;
+        }
+        return Replicators.isStuck(node, id) ? Replication.STUCK : Replication.RUNNING;
+    }
+
+    @Override
+    public void restartReplication(String peer) {
+        Replicators.restart(node, EngineNames.peerId(peer));
+    }
+
+    @Override
+    public boolean isInstalling() {
+        return EngineInternals.isInstalling(node);
     }
 
     @Override

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
  * {@link LeaderPromise}: whoever takes an append of a leader helps nobody else into leadership for an election timeout
  * from then on. So while a quorum has taken one that was sent less than an election timeout ago, nobody else can have been
  * elected. The lease ends after nine tenths of that, so the clock of a follower may run up to a tenth faster than the
- * leader's.
+ * leader's. Election timeouts can differ, so each response states the length of its promise, and the shorter of the two counts.
  *
  * <p>Ours and not the engine's, which counts a peer whose replicator has just started as if it had answered, and whose
  * followers keep a candidate from asking for votes but not from getting them.
@@ -42,7 +42,7 @@ final class LeaderLease {
     private long leadingTerm;
     private long handedOverTerm;
     private long answeredTerm;
-    private final Map<String, Moment> answered = new HashMap<>();
+    private final Map<String, Grant> answered = new HashMap<>();
 
     /** By two clocks: the monotonic one may stand still while a machine sleeps, the other one can be set. */
     private record Moment(long monotonicNanos, long wallMillis) {
@@ -53,6 +53,9 @@ final class LeaderLease {
                     now.monotonicNanos - monotonicNanos, TimeUnit.MILLISECONDS.toNanos(now.wallMillis - wallMillis));
         }
     }
+
+    /** A peer's part in the lease: it lasts so many nanoseconds from the moment at which the append was sent. */
+    private record Grant(Moment sent, long nanos) {}
 
     /**
      * @param members those of the newest configuration, this one included; may block. Two that follow each other differ by one member, so
@@ -72,12 +75,16 @@ final class LeaderLease {
             LongSupplier wall) {
         this.self = self;
         this.members = members;
-        this.length = electionTimeout.toNanos() / 10 * 9;
+        this.length = leaseFor(electionTimeout);
         this.storedTerm = storedTerm;
         this.monotonic = monotonic;
         this.wall = wall;
         this.inUseFor = electionTimeout.toNanos() * IN_USE_TIMEOUTS;
         this.inUseUntil = monotonic.getAsLong();
+    }
+
+    private static long leaseFor(Duration promise) {
+        return promise.toNanos() / 10 * 9;
     }
 
     /** An append about to be sent, until the peer has answered it. */
@@ -98,13 +105,17 @@ final class LeaderLease {
             return waived;
         }
 
-        /** The peer has answered in this term: only in the leader's own has it taken the append. */
-        void answered(long termOfPeer) {
+        /**
+         * The peer has answered in this term: only in the leader's own has it taken the append.
+         *
+         * @param promise the peer's election timeout; zero from an earlier release, whose response then does not count
+         */
+        void answered(long termOfPeer, Duration promise) {
             if (waived) {
                 return;
             }
             if (termOfPeer == term) {
-                taken(peer, term, at);
+                taken(peer, term, new Grant(at, Math.min(length, leaseFor(promise))));
             }
         }
     }
@@ -114,13 +125,16 @@ final class LeaderLease {
         return new Sent(peer, term);
     }
 
-    private synchronized void taken(String peer, long term, Moment at) {
+    private synchronized void taken(String peer, long term, Grant grant) {
         if (term > answeredTerm) {
             answeredTerm = term;
             answered.clear();
         }
         if (term == answeredTerm) {
-            answered.merge(peer, at, (one, other) -> other.monotonicNanos - one.monotonicNanos >= 0 ? other : one);
+            answered.merge(
+                    peer,
+                    grant,
+                    (one, other) -> other.sent.monotonicNanos - one.sent.monotonicNanos >= 0 ? other : one);
         }
     }
 
@@ -165,8 +179,8 @@ final class LeaderLease {
         }
         long agreed = 1
                 + answered.entrySet().stream()
-                        .filter(sent -> others.contains(sent.getKey())
-                                && sent.getValue().elapsedAt(now) < length)
+                        .filter(grant -> others.contains(grant.getKey())
+                                && grant.getValue().sent.elapsedAt(now) < grant.getValue().nanos)
                         .count();
         return agreed > (others.size() + 1) / 2 && storedTerm.getAsLong() == term;
     }

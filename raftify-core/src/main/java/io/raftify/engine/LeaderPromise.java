@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * promise for an append without one (decision 50).
  *
  * <p>A promise is not on stable storage. So a member that comes back, with its disk or without, keeps the one it may have
- * given just before, for an election timeout from its start.
+ * given just before, for an election timeout from its start, or for its previous one if that was longer ({@link PromiseRecord}).
  */
 final class LeaderPromise {
 
@@ -63,11 +63,19 @@ final class LeaderPromise {
         this.started = monotonic.getAsLong();
     }
 
-    /** The stored term is known, and from now on others are heard. */
-    void begin() {
+    Duration length() {
+        return Duration.ofNanos(length);
+    }
+
+    /**
+     * The stored term is known, and from now on others are heard.
+     *
+     * @param longest the longest promise that this member may have given before it started; at least {@link #length}
+     */
+    void begin(Duration longest) {
         // A member that never was in any term has promised nothing.
         if (storedTerm.getAsLong() > 0) {
-            promise(started);
+            promise(started + longest.toNanos() - length);
         }
     }
 
@@ -101,7 +109,12 @@ final class LeaderPromise {
 
     /** Whether this member's request for votes is one that a leader told it to make. */
     boolean askedByLeader(RequestVoteRequest own) {
-        return !own.getPreVote() && own.getTerm() == handedOverTerm + 1;
+        return !own.getPreVote() && wasHandedOver(own.getTerm());
+    }
+
+    /** Whether the leader of the previous term told this member to take over. */
+    boolean wasHandedOver(long term) {
+        return term == handedOverTerm + 1;
     }
 
     /** Why this member helps nobody into leadership just now; null if it may. */
@@ -109,7 +122,7 @@ final class LeaderPromise {
         long remaining = remainingNanos();
         return remaining > 0
                 ? "a leader was heard, or may have been before this member started, "
-                        + TimeUnit.NANOSECONDS.toMillis(length - remaining) + " ms ago"
+                        + TimeUnit.NANOSECONDS.toMillis(Math.max(0, length - remaining)) + " ms ago"
                 : null;
     }
 

@@ -25,7 +25,6 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -125,7 +124,7 @@ final class MemberRpcClient implements RpcClient {
         LeaderLease.Sent sent = request instanceof AppendEntriesRequest append
                 ? current.lease().sending(endpoint.getIp(), append.getTerm())
                 : null;
-        UnaryOperator<Object> reading = reading(current, sent, request);
+        Reading reading = reading(current, sent, request);
         InvokeCallback given = isHeartbeat(request) ? oneAtATime(callback) : callback;
         MemberTransport.Callback onAnswer = (answer, failure) -> complete(sentAs, reading, given, answer, failure);
         Duration timeout = Duration.ofMillis(timeoutMs);
@@ -174,13 +173,17 @@ final class MemberRpcClient implements RpcClient {
         return new RemotingException(unformatted(why));
     }
 
+    private interface Reading {
+        /** @param promise how long the peer is bound by an append that it has accepted; zero if it does not say */
+        Object apply(Object answer, Duration promise);
+    }
+
     /** What becomes of an answer before the engine sees it. To be asked for before the request is sent. */
-    private static UnaryOperator<Object> reading(
-            MemberServices services, LeaderLease.@Nullable Sent sent, Object request) {
+    private static Reading reading(MemberServices services, LeaderLease.@Nullable Sent sent, Object request) {
         if (sent != null) {
-            return answer -> {
+            return (answer, promise) -> {
                 if (answer instanceof AppendEntriesResponse taken) {
-                    sent.answered(taken.getTerm());
+                    sent.answered(taken.getTerm(), promise);
                 }
                 return answer;
             };
@@ -188,18 +191,18 @@ final class MemberRpcClient implements RpcClient {
         if (request instanceof RequestVoteRequest vote && vote.getPreVote()) {
             // A leader was heard meanwhile: the engine would begin an election all the same, and end that leader's
             // term.
-            return answer -> answer instanceof RequestVoteResponse granted
+            return (answer, promise) -> answer instanceof RequestVoteResponse granted
                             && granted.getGranted()
                             && services.promise().refusal() != null
                     ? granted.toBuilder().setGranted(false).build()
                     : answer;
         }
-        return answer -> answer;
+        return (answer, promise) -> answer;
     }
 
     private static void complete(
             MessageKind kind,
-            UnaryOperator<Object> reading,
+            Reading reading,
             InvokeCallback callback,
             @Nullable ByteString answer,
             @Nullable CallFailure failure) {
@@ -212,7 +215,8 @@ final class MemberRpcClient implements RpcClient {
                     : failed(message);
         } else {
             try {
-                result = reading.apply(parse(kind, answer));
+                EngineAnswer parsed = EngineAnswer.parseFrom(answer);
+                result = reading.apply(parse(kind, parsed), Duration.ofMillis(parsed.getPromiseMillis()));
             } catch (InvalidProtocolBufferException notOurs) {
                 error = failed("The answer could not be read: " + notOurs.getMessage());
             }
@@ -231,8 +235,7 @@ final class MemberRpcClient implements RpcClient {
         }
     }
 
-    private static Object parse(MessageKind kind, ByteString bytes) throws InvalidProtocolBufferException {
-        EngineAnswer answer = EngineAnswer.parseFrom(bytes);
+    private static Object parse(MessageKind kind, EngineAnswer answer) throws InvalidProtocolBufferException {
         if (answer.hasError()) {
             return ErrorResponse.newBuilder()
                     .setErrorCode(answer.getError().getCode())

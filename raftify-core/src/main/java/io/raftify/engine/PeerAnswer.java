@@ -12,6 +12,7 @@ import io.raftify.member.consensus.PeerRules;
 import io.raftify.member.wire.EngineAnswer;
 import io.raftify.member.wire.EngineError;
 import io.raftify.transport.MemberTransport;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 
@@ -22,13 +23,20 @@ final class PeerAnswer implements RpcContext {
     private final MemberTransport.Responder responder;
     private final PeerRules rules;
     private final LongSupplier storedTerm;
+    private final Duration promise;
     private final AtomicBoolean answered = new AtomicBoolean();
 
-    PeerAnswer(String peer, MemberTransport.Responder responder, PeerRules rules, LongSupplier storedTerm) {
+    PeerAnswer(
+            String peer,
+            MemberTransport.Responder responder,
+            PeerRules rules,
+            LongSupplier storedTerm,
+            Duration promise) {
         this.peer = peer;
         this.responder = responder;
         this.rules = rules;
         this.storedTerm = storedTerm;
+        this.promise = promise;
     }
 
     /** For a request whose handling failed, perhaps after it was answered. */
@@ -49,6 +57,9 @@ final class PeerAnswer implements RpcContext {
                     EngineError.newBuilder().setCode(error.getErrorCode()).setText(error.getErrorMsg()));
         } else {
             answer.setMessage(UnsafeByteOperations.unsafeWrap(((Message) response).toByteArray()));
+        }
+        if (response instanceof AppendEntriesResponse) {
+            answer.setPromiseMillis(Math.toIntExact(promise.toMillis()));
         }
         // Asked last: whatever failed while the answer was being made must stop it (guard G2).
         String refusal = rules.silence();

@@ -32,6 +32,12 @@ final class SnapshotRequests {
         return caller != null && caller.getLastAppliedIndex() < caller.getLastCommittedIndex();
     }
 
+    /** The engine's applied index, read without its lock. It includes entries without a command. */
+    long appliedIndex() {
+        FSMCaller caller = queue;
+        return caller == null ? 0 : caller.getLastAppliedIndex();
+    }
+
     /** Replaces {@link FSMCaller#onSnapshotSave}. The engine has one request at a time. */
     boolean submit(FSMCaller caller, SaveSnapshotClosure done) {
         Request request = new Request(caller, done);

@@ -15,6 +15,10 @@ import org.jspecify.annotations.Nullable;
 final class Succession {
 
     private static final int TURNS = 4;
+
+    /** A busy voter leaves these first turns to the others. It takes the rest, because it may have the only log that can win. */
+    private static final int TURNS_OF_OTHERS = 2;
+
     private static final int STEPS_PER_ELECTION_TIMEOUT = 16;
 
     /** This member's engine. The methods may block, so they are never called under the monitor. */
@@ -23,6 +27,9 @@ final class Succession {
         Set<String> voters();
 
         long lastIndex();
+
+        /** Whether commands would have to wait if this member led. */
+        boolean isBusy();
 
         /** Starts a pre-vote, unless the term has changed. */
         void stand(long term);
@@ -79,6 +86,7 @@ final class Succession {
         Set<String> voters = candidate.voters();
         long step = timeout / STEPS_PER_ELECTION_TIMEOUT;
         long round = step * Math.max(1, voters.size() - 1);
+        boolean early;
         synchronized (this) {
             if (!vacancy.scheduled) {
                 long ahead = voters.stream()
@@ -92,12 +100,15 @@ final class Succession {
                 return vacancy.nextTurn - now;
             }
             vacancy.nextTurn = now + round;
+            early = TURNS - vacancy.turnsLeft < TURNS_OF_OTHERS;
             vacancy.over = vacancy.turnsLeft-- == 0 || !voters.contains(self);
             if (vacancy.over || vacancy.yielded) {
                 return round;
             }
         }
-        candidate.stand(vacancy.after.term());
+        if (!early || !candidate.isBusy()) {
+            candidate.stand(vacancy.after.term());
+        }
         return round;
     }
 

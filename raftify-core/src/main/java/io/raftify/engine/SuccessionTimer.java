@@ -44,6 +44,11 @@ final class SuccessionTimer implements AutoCloseable {
         }
     }
 
+    /** Runs an action that may wait for the disk, unless the member stops before. */
+    void after(Duration delay, Runnable action) {
+        var unused = thread.schedule(action, delay.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
     private void check() {
         woken.set(false);
         if (next != null) {

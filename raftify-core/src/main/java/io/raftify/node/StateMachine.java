@@ -1,6 +1,7 @@
 package io.raftify.node;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Set;
 
 /**
@@ -60,6 +61,16 @@ public interface StateMachine {
     /** Whether a scheduled snapshot may be taken now; it is postponed while this is false. Called from any thread. */
     default boolean canSnapshot() {
         return true;
+    }
+
+    /**
+     * Whether a query on this member would make the next command wait for longer than {@code patience}. Such a member lets others lead.
+     * Called from any thread; it may block for that long, which is a few milliseconds or zero.
+     *
+     * @since 0.1.0
+     */
+    default boolean isBlockedByQuery(Duration patience) {
+        return false;
     }
 
     /**

@@ -11,6 +11,7 @@ final class IdleCandidate implements Succession.Candidate {
     static final long LAST_INDEX = 100;
 
     final List<Long> stoodIn = new ArrayList<>();
+    boolean busy;
 
     /** For a member that has never lost a leader. */
     static Succession succession() {
@@ -27,6 +28,11 @@ final class IdleCandidate implements Succession.Candidate {
     @Override
     public long lastIndex() {
         return LAST_INDEX;
+    }
+
+    @Override
+    public boolean isBusy() {
+        return busy;
     }
 
     @Override

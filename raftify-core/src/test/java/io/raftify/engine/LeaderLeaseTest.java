@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class LeaderLeaseTest {
 
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final long TERM = 5;
 
     private long millis = 1_000;
@@ -28,7 +29,7 @@ class LeaderLeaseTest {
         return new LeaderLease(
                 "n1",
                 () -> this.others,
-                Duration.ofSeconds(1),
+                TIMEOUT,
                 () -> storedTerm,
                 () -> TimeUnit.MILLISECONDS.toNanos(millis),
                 () -> millis + wallAhead);
@@ -37,7 +38,7 @@ class LeaderLeaseTest {
     private LeaderLease held() {
         LeaderLease lease = lease("n2", "n3");
         lease.leads(TERM);
-        lease.sending("n2", TERM).answered(TERM);
+        lease.sending("n2", TERM).answered(TERM, TIMEOUT);
         return lease;
     }
 
@@ -49,8 +50,33 @@ class LeaderLeaseTest {
         assertThat(lease.holds()).isTrue();
         millis += 1;
         assertThat(lease.holds()).isFalse();
-        lease.sending("n3", TERM).answered(TERM);
+        lease.sending("n3", TERM).answered(TERM, TIMEOUT);
         assertThat(lease.holds()).isTrue();
+    }
+
+    @Test
+    void eachResponseCountsForTheShorterOfTheTwoElectionTimeouts() {
+        LeaderLease lease = lease("n2", "n3");
+        lease.leads(TERM);
+        lease.sending("n2", TERM).answered(TERM, Duration.ofMillis(300));
+        millis += 269;
+        assertThat(lease.holds()).isTrue();
+        millis += 1;
+        assertThat(lease.holds()).isFalse();
+
+        lease.sending("n3", TERM).answered(TERM, Duration.ofSeconds(3));
+        millis += 899;
+        assertThat(lease.holds()).isTrue();
+        millis += 1;
+        assertThat(lease.holds()).isFalse();
+    }
+
+    @Test
+    void aResponseThatStatesNoPromiseDoesNotCount() {
+        LeaderLease lease = lease("n2", "n3");
+        lease.leads(TERM);
+        lease.sending("n2", TERM).answered(TERM, Duration.ZERO);
+        assertThat(lease.holds()).isFalse();
     }
 
     @Test
@@ -60,10 +86,10 @@ class LeaderLeaseTest {
         LeaderLease.Sent waived = lease.sending("n2", TERM);
         assertThat(waived.waived()).isTrue();
         assertThat(lease.holds()).isFalse();
-        waived.answered(TERM);
+        waived.answered(TERM, TIMEOUT);
         assertThat(lease.holds()).isFalse();
 
-        lease.sending("n2", TERM).answered(TERM);
+        lease.sending("n2", TERM).answered(TERM, TIMEOUT);
         assertThat(lease.holds()).isTrue();
         millis += 9_999;
         assertThat(lease.sending("n2", TERM).waived()).isFalse();
@@ -77,7 +103,7 @@ class LeaderLeaseTest {
         lease.leads(TERM);
         LeaderLease.Sent sent = lease.sending("n2", TERM);
         millis += 800;
-        sent.answered(TERM);
+        sent.answered(TERM, TIMEOUT);
         assertThat(lease.holds()).isTrue();
         millis += 100;
         assertThat(lease.holds()).isFalse();
@@ -89,8 +115,8 @@ class LeaderLeaseTest {
         lease.leads(TERM);
         LeaderLease.Sent early = lease.sending("n2", TERM);
         millis += 800;
-        lease.sending("n2", TERM).answered(TERM);
-        early.answered(TERM);
+        lease.sending("n2", TERM).answered(TERM, TIMEOUT);
+        early.answered(TERM, TIMEOUT);
         millis += 800;
         assertThat(lease.holds()).isTrue();
     }
@@ -99,10 +125,10 @@ class LeaderLeaseTest {
     void the_newest_answers_of_a_majority_must_be_recent_together() {
         LeaderLease lease = lease("n2", "n3", "n4", "n5");
         lease.leads(TERM);
-        lease.sending("n2", TERM).answered(TERM);
+        lease.sending("n2", TERM).answered(TERM, TIMEOUT);
         assertThat(lease.holds()).as("two of five").isFalse();
         millis += 600;
-        lease.sending("n3", TERM).answered(TERM);
+        lease.sending("n3", TERM).answered(TERM, TIMEOUT);
         assertThat(lease.holds()).as("three of five").isTrue();
         millis += 300;
         assertThat(lease.holds()).as("one of them too long ago").isFalse();
@@ -112,8 +138,8 @@ class LeaderLeaseTest {
     void a_peer_in_a_later_term_has_taken_nothing_and_a_stranger_does_not_count() {
         LeaderLease lease = lease("n2", "n3");
         lease.leads(TERM);
-        lease.sending("n2", TERM).answered(TERM + 1);
-        lease.sending("n9", TERM).answered(TERM);
+        lease.sending("n2", TERM).answered(TERM + 1, TIMEOUT);
+        lease.sending("n9", TERM).answered(TERM, TIMEOUT);
         assertThat(lease.holds()).isFalse();
     }
 
@@ -123,9 +149,9 @@ class LeaderLeaseTest {
         storedTerm = TERM + 1;
         lease.leads(TERM + 1);
         assertThat(lease.holds()).isFalse();
-        lease.sending("n2", TERM + 1).answered(TERM + 1);
+        lease.sending("n2", TERM + 1).answered(TERM + 1, TIMEOUT);
         assertThat(lease.holds()).isTrue();
-        lease.sending("n3", TERM).answered(TERM);
+        lease.sending("n3", TERM).answered(TERM, TIMEOUT);
         assertThat(lease.holds()).as("an answer that was on its way").isTrue();
     }
 
@@ -146,11 +172,11 @@ class LeaderLeaseTest {
         lease.handsOver(TERM);
         assertThat(lease.holds()).isFalse();
         lease.leads(TERM);
-        lease.sending("n2", TERM).answered(TERM);
+        lease.sending("n2", TERM).answered(TERM, TIMEOUT);
         assertThat(lease.holds()).isFalse();
         storedTerm = TERM + 2;
         lease.leads(TERM + 2);
-        lease.sending("n2", TERM + 2).answered(TERM + 2);
+        lease.sending("n2", TERM + 2).answered(TERM + 2, TIMEOUT);
         assertThat(lease.holds()).isTrue();
     }
 
@@ -159,7 +185,7 @@ class LeaderLeaseTest {
         LeaderLease lease = held();
         wallAhead = 60_000;
         assertThat(lease.holds()).as("the monotonic clock stood still").isFalse();
-        lease.sending("n2", TERM).answered(TERM);
+        lease.sending("n2", TERM).answered(TERM, TIMEOUT);
         assertThat(lease.holds()).isTrue();
         wallAhead = 0;
         assertThat(lease.holds()).isTrue();
@@ -184,12 +210,12 @@ class LeaderLeaseTest {
 
         others = Set.of("n2");
         assertThat(lease.holds()).as("one of two").isFalse();
-        lease.sending("n2", TERM).answered(TERM);
+        lease.sending("n2", TERM).answered(TERM, TIMEOUT);
         assertThat(lease.holds()).as("two of two").isTrue();
         others = Set.of("n2", "n3", "n4");
         assertThat(lease.holds()).as("two of four").isFalse();
         others = Set.of("n3", "n4");
-        lease.sending("n2", TERM).answered(TERM);
+        lease.sending("n2", TERM).answered(TERM, TIMEOUT);
         assertThat(lease.holds()).as("one of three, and one that was removed").isFalse();
     }
 }

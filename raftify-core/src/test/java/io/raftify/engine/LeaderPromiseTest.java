@@ -48,14 +48,14 @@ class LeaderPromiseTest {
     void a_member_that_comes_back_keeps_what_it_may_have_promised_and_a_new_one_has_promised_nothing() {
         LeaderPromise restarted = promise();
         millis += 300;
-        restarted.begin();
+        restarted.begin(Duration.ofSeconds(1));
         assertThat(restarted.refusal()).isNotNull();
         millis += 700;
         assertThat(restarted.refusal()).isNull();
 
         storedTerm = 0;
         LeaderPromise fresh = promise();
-        fresh.begin();
+        fresh.begin(Duration.ofSeconds(1));
         assertThat(fresh.refusal()).isNull();
         lostDisk = true;
         assertThat(fresh.refusal()).as("it was not new after all").isNotNull();

@@ -7,6 +7,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.raftify.transport.MemberTransport;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class PeerAnswerTest {
@@ -55,7 +56,8 @@ class PeerAnswerTest {
                 end[0] = reason;
             }
         };
-        new PeerAnswer("n2", responder, new OpenRules(), () -> STORED_TERM).sendResponse(response);
+        new PeerAnswer("n2", responder, new OpenRules(), () -> STORED_TERM, Duration.ofSeconds(1))
+                .sendResponse(response);
         return end[0];
     }
 }

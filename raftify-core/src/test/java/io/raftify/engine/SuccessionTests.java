@@ -56,6 +56,14 @@ class SuccessionTests {
     }
 
     @Test
+    void aBusyVoterStandsOnlyAfterTheOthersHadTwoTurns() {
+        leaderDown = true;
+        Follower busy = new Follower("n1", true);
+        busy.candidate.busy = true;
+        assertThat(busy.turns()).containsExactly(425L, 625L);
+    }
+
+    @Test
     void aSilentLeaderAndALeaseAreAwaitedForOneTimeout() {
         assertThat(new Follower("n1", true).turns()).startsWith(1_625L);
         leaderDown = true;
@@ -71,7 +79,7 @@ class SuccessionTests {
         assertThat(bound.turns()).startsWith(1_625L);
 
         Follower restarted = new Follower("n1", true);
-        restarted.promise.begin();
+        restarted.promise.begin(TIMEOUT);
         assertThat(restarted.turns()).startsWith(1_625L);
     }
 

@@ -36,6 +36,7 @@ import io.raftify.replication.upgrade.AppliedCommands.Applied;
 import io.raftify.replication.wire.CommandEnvelope;
 import io.raftify.replication.wire.CommandOutcome;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -171,6 +172,11 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
     public boolean canSnapshot() {
         History guarded = history;
         return guarded == null || !guarded.isUnverified();
+    }
+
+    @Override
+    public boolean isBlockedByQuery(Duration patience) {
+        return gate.isBlockedByQuery(patience);
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.raftify.replication.ReplicatedBeans;
 import io.raftify.replication.ReplicatedFields;
 import io.raftify.replication.wire.CommandOutcome;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -81,6 +82,11 @@ final class PartialChanges implements StateMachine {
     @Override
     public void useFormatLevel(int level) {
         next.useFormatLevel(level);
+    }
+
+    @Override
+    public boolean isBlockedByQuery(Duration patience) {
+        return next.isBlockedByQuery(patience);
     }
 
     @Override

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,8 @@ import org.slf4j.LoggerFactory;
 public final class Applier {
 
     private static final Logger log = LoggerFactory.getLogger(Applier.class);
+
+    private static final Duration LONG_QUERY = Duration.ofMillis(25);
 
     private final String self;
     private final ExactlyOnce state;
@@ -219,6 +222,11 @@ public final class Applier {
             case DIVERGED, NEEDS_OPERATOR -> agreement.detail();
             case NO_DIFFERENCE, UNDECIDED -> null;
         };
+    }
+
+    /** See {@link Replica#isInLongQuery}. */
+    public boolean isInLongQuery() {
+        return state.stateMachine().isBlockedByQuery(LONG_QUERY);
     }
 
     boolean isSnapshotDue() {

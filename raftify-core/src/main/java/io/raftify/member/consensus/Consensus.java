@@ -144,6 +144,33 @@ public interface Consensus {
      */
     @Nullable String transferTo(String peer);
 
+    /** Whether the previous leader asked this member to stand for election in this term. */
+    default boolean wasHandedOver(long term) {
+        return false;
+    }
+
+    /** What a leader's engine knows about its replication to a peer. */
+    enum Replication {
+        /** This member does not lead, or sends that peer nothing. */
+        NONE,
+        RUNNING,
+        /** It cannot continue without {@link #restartReplication}. */
+        STUCK
+    }
+
+    /** May block. */
+    default Replication replication(String peer) {
+        return Replication.NONE;
+    }
+
+    /** Discards what this leader knows about the peer's log, and probes it again. May block. */
+    default void restartReplication(String peer) {}
+
+    /** Whether this member is downloading or loading a leader's snapshot. */
+    default boolean isInstalling() {
+        return false;
+    }
+
     /**
      * Makes one member something else than it is, if this member leads; one change at a time. One that is to vote gets what it lacks first.
      *

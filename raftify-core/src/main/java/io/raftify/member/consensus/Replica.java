@@ -91,6 +91,11 @@ public interface Replica {
         return ReplicaTables.NONE;
     }
 
+    /** Whether a query would delay the next command noticeably. May block briefly. */
+    default boolean isInLongQuery() {
+        return false;
+    }
+
     /** The engine cannot go on. */
     void failed(String reason);
 }

@@ -4,11 +4,14 @@ import io.raftify.member.calls.CallParts;
 import io.raftify.member.common.MemberContext;
 import io.raftify.member.consensus.Consensus;
 import io.raftify.member.peers.PeerParts;
+import java.util.function.BooleanSupplier;
 
 /** The parts that change the membership and transfer leadership. */
-public record ChangeParts(LeadershipTransfer transfer, ChangeCoordinator coordinator, MembershipChanges requests) {
+public record ChangeParts(
+        LeadershipTransfer transfer, BusyLeader busyLeader, ChangeCoordinator coordinator, MembershipChanges requests) {
 
-    public static ChangeParts create(MemberContext context, Consensus consensus, PeerParts peers, CallParts calls) {
+    public static ChangeParts create(
+            MemberContext context, Consensus consensus, PeerParts peers, CallParts calls, BooleanSupplier inLongQuery) {
         LeadershipTransfer transfer = new LeadershipTransfer(
                 context.self(),
                 consensus,
@@ -18,7 +21,11 @@ public record ChangeParts(LeadershipTransfer transfer, ChangeCoordinator coordin
         ChangeSteps steps = new ChangeSteps(
                 context, consensus, peers, transfer, calls.commands()::appendNothing, calls.format()::level);
         ChangeCoordinator coordinator = new ChangeCoordinator(context, consensus, peers, steps);
-        return new ChangeParts(transfer, coordinator, new MembershipChanges(context, peers, coordinator));
+        return new ChangeParts(
+                transfer,
+                new BusyLeader(consensus, transfer, inLongQuery),
+                coordinator,
+                new MembershipChanges(context, peers, coordinator));
     }
 
     public void close() {

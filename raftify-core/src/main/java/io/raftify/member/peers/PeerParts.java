@@ -14,6 +14,7 @@ public record PeerParts(
         PeerWatch watch,
         ApplyBacklog backlog,
         LogRetention retention,
+        ReplicationWatch replication,
         PeerProbe probe) {
 
     public static PeerParts create(
@@ -52,11 +53,14 @@ public record PeerParts(
                 context.store(),
                 apply.room(),
                 apply.applier().checkpoints());
+        ReplicationWatch replication = new ReplicationWatch(
+                consensus, watch, members, context.settings().electionTimeout());
         PeerProbe probe = new PeerProbe(
                 context.settings(),
                 watch,
                 consensus,
                 () -> Math.max(apply.engineApplied(consensus), apply.applied().known()));
-        return new PeerParts(members, identity, time, clockWarnings, incompatible, watch, backlog, retention, probe);
+        return new PeerParts(
+                members, identity, time, clockWarnings, incompatible, watch, backlog, retention, replication, probe);
     }
 }

@@ -13,6 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Checks with fresh reports whether peers keep up with this member, before it makes the cluster depend on them. Blocks. */
@@ -60,13 +62,22 @@ public final class PeerProbe {
         return !firstCaughtUp(List.of(peer)).passed().isEmpty();
     }
 
-    /** Waits briefly for the first of the peers to apply what this member has applied now. */
+    /** Waits briefly for the first of the peers to apply what this member has applied now. One that is in a query comes last. */
     public Result firstCaughtUp(List<String> candidates) throws InterruptedException {
         long index = applied.getAsLong();
-        return probe(
+        Result result = probe(
                 candidates,
                 report -> impediment(report) == null && !report.getReentering() && report.getAppliedIndex() >= index,
-                passed -> !passed.isEmpty());
+                passed -> passed.size() == candidates.size() || !passed.stream().allMatch(this::isInQuery));
+        Map<Boolean, List<String>> inQuery =
+                result.passed().stream().collect(Collectors.partitioningBy(this::isInQuery));
+        return new Result(
+                Stream.of(false, true).map(inQuery::get).flatMap(List::stream).toList(), result.answered());
+    }
+
+    private boolean isInQuery(String peer) {
+        MemberReport report = peers.report(peer);
+        return report != null && report.getInQuery();
     }
 
     /** Waits briefly for enough of the peers to have in their logs what is committed now, and returns those that do. */

@@ -137,7 +137,7 @@ public final class RunningMember implements Replica, PeerRules {
         this.keys = new KeyRetentionWatch(self, applier.state()::keys, peers.time()::millis);
         this.calls = CallParts.create(context, consensus, apply, peers, formatLimit);
         this.keyCleanup = new KeyCleanup(apply.room(), keys, calls.commands());
-        this.changes = ChangeParts.create(context, consensus, peers, calls);
+        this.changes = ChangeParts.create(context, consensus, peers, calls, applier::isInLongQuery);
         this.recovery = RecoveryParts.create(context, consensus, apply, snapshots, peers, calls.commands());
         this.compaction = CompactionParts.create(context, consensus, apply, snapshots, peers, calls, keys::retention);
         this.view = new StatusView(
@@ -269,8 +269,10 @@ public final class RunningMember implements Replica, PeerRules {
             } else if (applier.checkpoints().isHandOverDue()) {
                 changes.transfer().leadNoMore("unable to write checkpoints");
             }
+            changes.busyLeader().check();
             Consensus.State state = consensus.state();
             peers.backlog().check(state);
+            peers.replication().check(state);
             peers.retention().check(consensus.role() == Role.LEADER, state, applier.snapshotIndex());
             recovery.renewal().check(applier.snapshotIndex(), applier.appliedIndex());
             recovery.backups().replaceDamagedSnapshot();
@@ -336,6 +338,7 @@ public final class RunningMember implements Replica, PeerRules {
             warnings.put("diverged", divergence);
         }
         warnings.compute("checkFailing", (name, none) -> apply.room().warning());
+        warnings.compute("peerStalled", (name, none) -> peers.replication().warning());
         warnings.compute("reserveOpen", (name, none) -> apply.room().reserve().warning());
         warnings.compute("certificateNotRenewed", (name, none) -> transport.certificateWarning());
         return warnings;
@@ -538,6 +541,11 @@ public final class RunningMember implements Replica, PeerRules {
     }
 
     @Override
+    public boolean isInLongQuery() {
+        return applier.isInLongQuery();
+    }
+
+    @Override
     public void failed(String reason) {
         failStop.fail(reason);
     }
@@ -550,6 +558,7 @@ public final class RunningMember implements Replica, PeerRules {
     @Override
     public @Nullable String refusalOfIncoming(String peer, PeerMessage request) {
         peers.retention().received(peer, request);
+        peers.replication().received(peer, request);
         String refusal = refusalAfterRecovery(request);
         refusal = refusal != null ? refusal : members.refusalOfIncoming(peer, request);
         refusal = refusal != null ? refusal : peers.identity().refusalOfIncoming(peer, request);

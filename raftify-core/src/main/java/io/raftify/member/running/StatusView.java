@@ -24,6 +24,7 @@ import io.raftify.node.PeerStatus;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.Role;
 import io.raftify.storage.MemberStore;
+import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -171,6 +172,8 @@ final class StatusView {
                 .setLastIndex(lastIndex)
                 .setCommitIndex(status.commitIndex())
                 .setAppliedIndex(status.appliedIndex())
+                .setInstalling(consensus.isInstalling())
+                .setInQuery(applier.state().stateMachine().isBlockedByQuery(Duration.ZERO))
                 .setDiskFull(status.storage().full() != null)
                 .putAllMembers(members.addresses())
                 .addAllLearners(members.now().learners())

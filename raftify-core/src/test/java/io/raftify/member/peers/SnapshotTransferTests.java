@@ -4,14 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.raftify.engine.EngineFacts;
-import io.raftify.member.Ledger;
 import io.raftify.member.LoggedWarnings;
+import io.raftify.member.SlowToRestore;
 import io.raftify.member.TestCluster;
-import io.raftify.node.CommittedCommand;
-import io.raftify.node.StateMachine;
-import io.raftify.node.StateSnapshot;
-import io.raftify.node.StoredSnapshot;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -50,7 +45,7 @@ class SnapshotTransferTests {
         for (int i = 0; i < 3; i++) {
             writeAndSnapshot("before " + i);
         }
-        cluster.withStateMachines(member -> new SlowToRestore(member.ledger));
+        cluster.withStateMachines(member -> new SlowToRestore(member.ledger, restores, mayRestore));
     }
 
     @AfterEach
@@ -118,31 +113,5 @@ class SnapshotTransferTests {
     private long writeAndSnapshot(String line) throws Exception {
         leader.write(line);
         return leader.node.snapshot().get(30, TimeUnit.SECONDS);
-    }
-
-    private final class SlowToRestore implements StateMachine {
-
-        private final Ledger ledger;
-
-        SlowToRestore(Ledger ledger) {
-            this.ledger = ledger;
-        }
-
-        @Override
-        public byte[] apply(CommittedCommand command) {
-            return ledger.apply(command);
-        }
-
-        @Override
-        public StateSnapshot snapshot() {
-            return ledger.snapshot();
-        }
-
-        @Override
-        public void restore(StoredSnapshot snapshot) throws IOException {
-            restores.incrementAndGet();
-            assertThat(mayRestore.orTimeout(1, TimeUnit.MINUTES).join()).isTrue();
-            ledger.restore(snapshot);
-        }
     }
 }

@@ -108,6 +108,22 @@ public final class StateGate implements StateAccess {
         }
     }
 
+    /** Whether readers keep a command out for longer than this. New readers wait meanwhile, as they would for a command. */
+    public boolean isBlockedByQuery(Duration patience) {
+        try {
+            if (lock.getReadLockCount() == 0) {
+                return false;
+            }
+            if (lock.writeLock().tryLock(patience.toNanos(), TimeUnit.NANOSECONDS)) {
+                lock.writeLock().unlock();
+                return false;
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+        return lock.getReadLockCount() > 0;
+    }
+
     /** Runs what only reads, beside other readers; waits for the command in progress. */
     public <T> T shared(Supplier<T> work) {
         lock.readLock().lock();
