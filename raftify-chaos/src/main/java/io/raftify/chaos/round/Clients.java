@@ -1,5 +1,6 @@
 package io.raftify.chaos.round;
 
+import io.raftify.chaos.history.Fate;
 import io.raftify.chaos.history.History;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ final class Clients {
 
     private static final int LONGEST_BURST = 4;
     private static final Duration HANGS = Duration.ofSeconds(20);
+    private static final Duration AFTER_HEALING = Duration.ofSeconds(15);
 
     private final Subject subject;
     private final Duration deadline;
@@ -123,7 +125,11 @@ final class Clients {
         }
     }
 
-    private CompletableFuture<?> call(int client, String member, Workload.Numbered numbered) {
+    private CompletableFuture<Reply> call(int client, String member, Workload.Numbered numbered) {
+        return call(client, member, numbered, deadline);
+    }
+
+    private CompletableFuture<Reply> call(int client, String member, Workload.Numbered numbered, Duration deadline) {
         long invoked = System.nanoTime();
         return subject.call(member, numbered.id(), numbered.action(), deadline)
                 .whenComplete((reply, offence) -> {
@@ -139,8 +145,26 @@ final class Clients {
                         numbered.ended(client, member, invoked - begin, System.nanoTime() - begin, reply, offence)));
     }
 
-    /** A linearizable read of every object at every member, after the faults; each is part of the history. */
-    void readEverything() {
+    /**
+     * Heals the subject. All members must become ready without a command, and then a write must succeed through each caller. Last, every
+     * object is read everywhere. The calls are part of the history.
+     */
+    void healAndCheck() {
+        subject.recover();
+        for (String caller : subject.callers()) {
+            await(
+                    call(-1, caller, workload.write(), AFTER_HEALING).thenAccept(reply -> {
+                        if (reply.fate() != Fate.RETURNED) {
+                            offences.add("a write at " + caller + " failed after healing: " + reply.reason());
+                        }
+                    }),
+                    caller);
+        }
+        subject.recover(); // The judge needs those writes on every member.
+        readEverything();
+    }
+
+    private void readEverything() {
         List<CompletableFuture<?>> ends = new ArrayList<>();
         for (String member : subject.callers()) {
             workload.reads().forEach(read -> ends.add(call(-1, member, read)));

@@ -86,8 +86,7 @@ public final class OperatorRound {
         } finally {
             history = clients.stop();
         }
-        cluster.recover();
-        clients.readEverything();
+        clients.healAndCheck();
         offences.addAll(clients.offences());
         offences.addAll(Judge.offences(cluster, leaders, history));
         return new Round.Outcome(seed, actions, history, leaders.terms(), offences);

@@ -86,8 +86,7 @@ public record Round(long seed, Plan plan, Duration duration) {
             pause(between(Duration.ZERO, plan.longest(), random), end);
         }
         History history = clients.stop();
-        subject.recover();
-        clients.readEverything();
+        clients.healAndCheck();
         offences.addAll(clients.offences());
         offences.addAll(Judge.offences(subject, leaders, history));
         return new Outcome(seed, begun, history, leaders.terms(), offences);

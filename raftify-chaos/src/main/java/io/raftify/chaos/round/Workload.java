@@ -87,6 +87,13 @@ public final class Workload {
                 });
     }
 
+    /** A command, which shows that a healed cluster accepts writes. */
+    public Numbered write() {
+        return new Numbered(
+                ids.incrementAndGet(),
+                new Action(ObjectKind.COUNTER, key(ObjectKind.COUNTER, 0), Verb.ADD, Action.NONE, "1"));
+    }
+
     /** A linearizable read of every object. */
     public List<Numbered> reads() {
         List<Numbered> reads = new ArrayList<>();

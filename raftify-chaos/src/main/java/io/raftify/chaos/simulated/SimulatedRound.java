@@ -1,9 +1,11 @@
 package io.raftify.chaos.simulated;
 
+import io.raftify.chaos.history.Fate;
 import io.raftify.chaos.history.History;
 import io.raftify.chaos.round.Fault;
 import io.raftify.chaos.round.Judge;
 import io.raftify.chaos.round.Leaders;
+import io.raftify.chaos.round.Reply;
 import io.raftify.chaos.round.Round;
 import io.raftify.chaos.round.Workload;
 import java.time.Duration;
@@ -12,7 +14,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /** Calls and faults that a seed decides, each in its place in time. Of a bad round, faults are left out for as long as it stays bad. */
 public final class SimulatedRound implements LongFunction<Round.Outcome> {
@@ -80,6 +84,8 @@ public final class SimulatedRound implements LongFunction<Round.Outcome> {
             }
             clients.stopping = true;
             cluster.recover();
+            clients.writeEverywhere();
+            simulation.runUntil(simulation.now() + DEADLINE.multipliedBy(2).toNanos());
             clients.readEverything();
             simulation.runUntil(simulation.now() + DEADLINE.multipliedBy(2).toNanos());
             if (clients.underWay != 0) {
@@ -120,12 +126,12 @@ public final class SimulatedRound implements LongFunction<Round.Outcome> {
                 if (!stopping) {
                     List<String> members = cluster.members();
                     String member = members.get(simulation.random().nextInt(members.size()));
-                    call(client, member, workload.next(simulation.random()), () -> later(client));
+                    call(client, member, workload.next(simulation.random()), reply -> later(client));
                 }
             });
         }
 
-        private void call(int client, String member, Workload.Numbered numbered, Runnable then) {
+        private void call(int client, String member, Workload.Numbered numbered, Consumer<@Nullable Reply> then) {
             long invoked = simulation.now();
             underWay++;
             var unused = cluster.call(member, numbered.id(), numbered.action(), DEADLINE)
@@ -136,13 +142,23 @@ public final class SimulatedRound implements LongFunction<Round.Outcome> {
                         }
                         history.add(numbered.ended(
                                 client, member, invoked - begun, simulation.now() - begun, reply, offence));
-                        then.run();
+                        then.accept(reply);
                     });
+        }
+
+        void writeEverywhere() {
+            for (String member : cluster.members()) {
+                call(-1, member, workload.write(), reply -> {
+                    if (reply != null && reply.fate() != Fate.RETURNED) {
+                        offences.add("a write at " + member + " failed after healing: " + reply.reason());
+                    }
+                });
+            }
         }
 
         void readEverything() {
             for (String member : cluster.members()) {
-                workload.reads().forEach(read -> call(-1, member, read, () -> {}));
+                workload.reads().forEach(read -> call(-1, member, read, reply -> {}));
             }
         }
     }
