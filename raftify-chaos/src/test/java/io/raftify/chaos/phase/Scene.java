@@ -1,0 +1,50 @@
+package io.raftify.chaos.phase;
+
+import java.util.List;
+
+/** A running cluster before a member enters its phase, with the roles at that time. */
+record Scene(PhaseCluster cluster, Host leader, Host member, Host third, Snapshots snapshots) {
+
+    private static final int COMMANDS = 30;
+
+    /** The third member's newest snapshot, beside the leader's. */
+    enum Snapshots {
+        OLDER(List.of(true, true, false, false)),
+        NEWER(List.of(false, true, true, true)),
+        NONE(List.of(false, false, false, false));
+
+        /** Whether it takes one after each batch of commands. The leader does after all but the last. */
+        private final List<Boolean> taken;
+
+        Snapshots(List<Boolean> taken) {
+            this.taken = taken;
+        }
+    }
+
+    static Scene begin(PhaseCluster cluster, Snapshots snapshots) {
+        cluster.hosts().forEach(Host::start);
+        cluster.awaitReady(cluster.hosts());
+        Host leader = cluster.leader();
+        Host third = cluster.firstOtherThan(leader);
+        return new Scene(cluster, leader, cluster.firstOtherThan(leader, third), third, snapshots);
+    }
+
+    /** Sends commands, and leaves the members with unequal snapshots. The member itself takes none. */
+    void advance() {
+        for (int batch = 0; batch < snapshots.taken.size(); batch++) {
+            cluster.write(leader, COMMANDS);
+            if (batch < snapshots.taken.size() - 1) {
+                cluster.snapshot(leader);
+            }
+            if (snapshots.taken.get(batch)) {
+                cluster.snapshot(third);
+            }
+        }
+        cluster.awaitReady(cluster.hosts().stream().filter(Host::isRunning).toList());
+    }
+
+    void advanceWithoutMember() {
+        member.stop();
+        advance();
+    }
+}
