@@ -145,6 +145,7 @@ class CatchUpTests {
 
         cluster.awaitAgreement("fourth");
         assertThat(leader.transport().calls(EngineFacts.INSTALL_SNAPSHOT)).isGreaterThan(offers);
+        assertThat(member.transport().calls(EngineFacts.GET_FILE)).isZero();
         assertThat(stalls.lines()).isEmpty();
     }
 
