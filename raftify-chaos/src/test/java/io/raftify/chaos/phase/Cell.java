@@ -82,25 +82,32 @@ record Cell(Phase phase, Fault fault, Target target, Scene.Snapshots snapshots, 
             awaitReaction(cluster, victim, member);
             held.hold().release();
             if (leavesMajority()) {
+                boolean newcomer = phase == Phase.JOIN || phase == Phase.PROMOTION;
                 List<Host> majority = cluster.hosts().stream()
-                        .filter(host -> !host.equals(victim) && (phase != Phase.PROMOTION || !host.equals(member)))
-                        .filter(host -> phase != Phase.JOIN || !host.equals(member))
+                        .filter(host -> !host.equals(victim) && !(newcomer && host.equals(member)))
                         .toList();
                 cluster.awaitReady(majority);
                 cluster.write(majority.get(0), 5);
             }
 
-            for (Host host : cluster.hosts()) {
-                if (host.isRunning()) {
-                    host.run().heal();
-                } else {
-                    host.stop();
-                    host.start();
-                }
-            }
+            heal(cluster, victim);
             cluster.awaitReady(cluster.hosts());
             cluster.hosts().forEach(host -> cluster.write(host, 1));
             cluster.assertAgreement();
+        }
+    }
+
+    private void heal(PhaseCluster cluster, Host victim) {
+        if (victim.isRunning()) {
+            victim.run().heal();
+        }
+        for (Host host : cluster.hosts()) {
+            if (!host.isRunning()) {
+                host.stop();
+                host.start();
+            } else if (fault == Fault.CUT_OFF) {
+                host.run().resetConnection(victim);
+            }
         }
     }
 

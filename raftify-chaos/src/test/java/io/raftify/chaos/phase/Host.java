@@ -53,6 +53,11 @@ final class Host {
             networks.forEach(network -> PhaseCluster.NAMES.forEach(network::cut));
         }
 
+        /** Calls in flight to the peer fail, as they do when a connection has timed out. */
+        void resetConnection(Host peer) {
+            networks.get(networks.size() - 1).breakStream(peer.name);
+        }
+
         void pause() {
             pause.begin();
         }

@@ -27,7 +27,7 @@ final class PhaseCluster implements AutoCloseable {
     /** For every wait, including that for all members to be ready. */
     static final Duration BOUND = Duration.ofSeconds(45);
 
-    static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
+    static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(2);
     static final List<String> NAMES = List.of("n1", "n2", "n3", "n4");
 
     private final String name;

@@ -1,5 +1,6 @@
 package io.raftify.chaos.phase;
 
+import io.raftify.node.ClusterChange;
 import java.util.List;
 
 /** A running cluster before a member enters its phase, with the roles at that time. */
@@ -40,6 +41,8 @@ record Scene(PhaseCluster cluster, Host leader, Host member, Host third, Snapsho
                 cluster.snapshot(third);
             }
         }
+        // A stall of the machine may have moved the leadership.
+        cluster.await(leader.node().change(ClusterChange.lead(leader.name), PhaseCluster.BOUND));
         cluster.awaitReady(cluster.hosts().stream().filter(Host::isRunning).toList());
     }
 

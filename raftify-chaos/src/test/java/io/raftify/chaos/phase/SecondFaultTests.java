@@ -27,7 +27,7 @@ class SecondFaultTests {
 
     /** A cell mostly waits for timeouts, so several run at once. */
     private final ExecutorService clusters =
-            Executors.newFixedThreadPool(Integer.getInteger("chaos.phase.clusters", 4));
+            Executors.newFixedThreadPool(Integer.getInteger("chaos.phase.clusters", 6));
 
     @TempDir
     Path directory;
