@@ -180,16 +180,38 @@ class LogOnSmallDisksTest {
     @Test
     void the_log_makes_room_when_others_fill_the_disk() throws Exception {
         startMembers(1);
-        overwrite(1, 25);
-        // Until the member measures again, it would admit commands for space that is gone.
-        try (LoggedWarnings log = new LoggedWarnings(DiskRoom.class)) {
-            disks.get("n1").leave(MIN_FREE - (1 << 20));
-            await().atMost(DEADLINE).until(() -> !log.lines().isEmpty());
-        }
+        overwrite(1, 15); // Too little for a snapshot, so only the shortage compacts the log.
+        causeShortage(1 << 20);
 
         overwrite(1, 100);
 
         awaitSameValues();
+    }
+
+    @Tag("slow")
+    @Test
+    void a_short_log_makes_room_if_that_ends_the_shortage() throws Exception {
+        startMembers(1);
+        RaftNode node = members.get("n1").node;
+        overwrite(1, 1);
+        node.snapshot().get();
+        overwrite(1, 1);
+        // The file store holds these 400 kB in a single file.
+        causeShortage(VALUE_BYTES / 2);
+
+        overwrite(1, 20);
+
+        awaitSameValues();
+    }
+
+    /** Takes a fixed amount. Filling up to a level would also take what the member frees meanwhile, and leave it nothing to free. */
+    private void causeShortage(long missingBytes) throws IOException {
+        SmallDisk disk = disks.get("n1");
+        // Until the member measures again, it would admit commands for space that is gone.
+        try (LoggedWarnings log = new LoggedWarnings(DiskRoom.class)) {
+            disk.take(disk.free() - MIN_FREE + missingBytes);
+            await().atMost(DEADLINE).until(() -> !log.lines().isEmpty());
+        }
     }
 
     /** The last value of each key. */

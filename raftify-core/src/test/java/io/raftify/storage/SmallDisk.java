@@ -47,6 +47,11 @@ public final class SmallDisk implements AutoCloseable {
         }
     }
 
+    /** Takes so many bytes, whatever others write or delete meanwhile. */
+    public void take(long bytes) throws IOException {
+        Files.write(ballast, new byte[Math.toIntExact(bytes)]);
+    }
+
     public void makeRoom() throws IOException {
         Files.deleteIfExists(ballast);
     }

@@ -191,7 +191,9 @@ public final class DiskRoom implements SnapshotSchedule.Room {
         }
         long since = before == null ? now : before.since;
         shortage = new Shortage(reason, forLog < needed / 2, since);
-        takenByLog = free >= leastForSnapshots() && store.status().sizeBytes() > reserve / 8;
+        // Even a short log is worth a snapshot if that ends the shortage: no command would make it longer.
+        long worthCompacting = forLog < needed ? Math.min(reserve / 8, needed - forLog) : reserve / 8;
+        takenByLog = free >= leastForSnapshots() && store.status().sizeBytes() > worthCompacting;
     }
 
     /**

@@ -368,7 +368,9 @@ final class LogFiles implements Closeable {
         writing = true;
         repair();
         LogFile file = files.peekLast();
-        if (file == null || file.end() >= fullAt || (sealed && file.end() > 0)) {
+        // Only whole files give their space back, so a compaction that leaves no entry also ends the last file.
+        boolean emptied = kept != null && kept.first() > bounds.last() && file != null && file.hasAnyOf(bounds);
+        if (file == null || file.end() >= fullAt || emptied || (sealed && file.end() > 0)) {
             file = LogFile.create(nextFile());
             files.add(file);
         }
