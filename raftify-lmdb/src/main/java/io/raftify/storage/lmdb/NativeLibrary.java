@@ -2,11 +2,13 @@ package io.raftify.storage.lmdb;
 
 import io.raftify.node.NodeStartException;
 import io.raftify.storage.DurableFiles;
+import io.raftify.storage.ExtractionDirectory;
 import io.raftify.storage.OwnerOnly;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.apache.commons.io.FileUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -78,8 +80,8 @@ final class NativeLibrary {
     private static void delete(Path directory) {
         try {
             for (Path file : DurableFiles.list(directory)) {
-                if (String.valueOf(file.getFileName()).matches("(lmdbjava-|jffi).*")
-                        && !file.toFile().delete()) {
+                if (String.valueOf(file.getFileName()).matches("(lmdbjava-|jffi|raftify-native-).*")
+                        && !FileUtils.deleteQuietly(file.toFile())) {
                     log.debug("{} is in use, and is left for the next start to delete", file);
                 }
             }
@@ -89,7 +91,29 @@ final class NativeLibrary {
         }
     }
 
+    /** lmdbjava would delete its library only at a regular exit. jffi deletes its own as soon as it is loaded. */
     static synchronized void load() {
+        if (loaded) {
+            return;
+        }
+        String configured = System.getProperty(EXTRACT_DIR);
+        Path parent = configured == null ? temporaryDirectory() : Path.of(configured);
+        try (ExtractionDirectory directory = ExtractionDirectory.createIn(parent)) {
+            System.setProperty(EXTRACT_DIR, directory.path().toString());
+            link(parent);
+        } catch (IOException unwritable) {
+            // An installed library needs no directory. Otherwise this fails with the advice.
+            link(parent);
+        } finally {
+            if (configured == null) {
+                System.clearProperty(EXTRACT_DIR);
+            } else {
+                System.setProperty(EXTRACT_DIR, configured);
+            }
+        }
+    }
+
+    private static void link(Path extractedTo) {
         // lmdbjava extracts the library through the context class loader, which may not see its jar.
         Thread thread = Thread.currentThread();
         ClassLoader original = thread.getContextClassLoader();
@@ -104,7 +128,7 @@ final class NativeLibrary {
                     "The native LMDB library could not be loaded on " + System.getProperty("os.name") + " "
                             + System.getProperty("os.arch")
                             + " from "
-                            + System.getProperty(EXTRACT_DIR, System.getProperty("java.io.tmpdir")) + ": "
+                            + extractedTo + ": "
                             + (e.getCause() == null ? e : e.getCause())
                             + ". " + UnsafeAccess.advice()
                             + "Set -Djava.io.tmpdir (and -Dlmdbjava.extract.dir, if used) to a writable directory"

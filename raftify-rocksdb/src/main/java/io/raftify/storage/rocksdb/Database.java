@@ -2,6 +2,7 @@ package io.raftify.storage.rocksdb;
 
 import io.raftify.storage.DamagedException;
 import io.raftify.storage.DurableFiles;
+import io.raftify.storage.ExtractionDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -9,7 +10,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
-import org.apache.commons.io.FileUtils;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompactRangeOptions;
@@ -124,19 +124,15 @@ final class Database implements AutoCloseable {
 
     /** RocksDB itself would leave 16 MB in the temporary directory whenever a process is killed. */
     static synchronized void loadLibrary() throws IOException {
-        Path extracted = Files.createTempDirectory("raftify-native-");
-        // Where what is loaded cannot be deleted, on Windows, it goes at the end; before the file in it is registered.
-        extracted.toFile().deleteOnExit();
-        try {
-            NativeLibraryLoader.getInstance().loadLibrary(extracted.toString());
+        Path extracted = Path.of(System.getProperty("java.io.tmpdir"));
+        try (ExtractionDirectory directory = ExtractionDirectory.createIn(extracted)) {
+            NativeLibraryLoader.getInstance().loadLibrary(directory.path().toString());
         } catch (LinkageError | RuntimeException e) {
             throw new IllegalStateException(
                     "RocksDB's native library could not be loaded from " + extracted + ", where it is extracted to ("
                             + e + "). Let -Djava.io.tmpdir name a directory that is not mounted noexec."
                             + " On Alpine Linux, also install libstdc++ (apk add libstdc++).",
                     e);
-        } finally {
-            FileUtils.deleteQuietly(extracted.toFile());
         }
     }
 
