@@ -100,6 +100,8 @@ public final class DataDirectory implements AutoCloseable {
             return opened;
         } catch (DamagedException e) {
             throw Failures.corrupt(directory.log(), e);
+        } catch (AddressSpaceException e) {
+            throw Failures.notOpened(directory.log(), e);
         } catch (IOException e) {
             throw Failures.unwritable(path, "it cannot be read and written (" + e + ")", e);
         } catch (NodeStartException e) {

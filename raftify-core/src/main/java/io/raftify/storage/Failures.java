@@ -23,6 +23,10 @@ final class Failures {
     static String met(String what, Path directory, Throwable met, boolean full) {
         String begin = "While " + what + " in " + directory + ": ";
         String end = " This member takes no more part; what it acknowledged before is safe. ";
+        String addressSpace = AddressSpaceException.messageIn(met);
+        if (addressSpace != null) {
+            return begin + addressSpace + end.stripTrailing();
+        }
         return full
                 ? begin + "the disk is full (" + directory.toFile().getUsableSpace() + " bytes free)." + end
                         + "Free or add space for this directory, then restart the member."
@@ -90,7 +94,7 @@ final class Failures {
                         + " it names.");
     }
 
-    static NodeStartException notOpened(Path directory, RuntimeException cause) {
+    static NodeStartException notOpened(Path directory, Exception cause) {
         return new NodeStartException(
                 Reason.ENGINE, "The log in " + directory + " cannot be opened: " + cause.getMessage(), cause);
     }

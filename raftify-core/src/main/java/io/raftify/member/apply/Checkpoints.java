@@ -7,6 +7,7 @@ import io.raftify.member.consensus.ReplicaTables;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.StateTables;
 import io.raftify.node.StoredSnapshot;
+import io.raftify.storage.AddressSpaceException;
 import io.raftify.storage.table.BlockFile;
 import io.raftify.storage.table.DamagedTablesException;
 import io.raftify.storage.table.MemberTables;
@@ -346,13 +347,19 @@ public final class Checkpoints implements ReplicaTables, MemberTables.Owner, Dis
 
     @Override
     public void failed(IOException cause) {
-        failStop.fail(
-                cause instanceof DamagedTablesException
-                        ? cause.getMessage()
-                                + " Check the disk. Unless this member repairs itself, run 'raftify repair'."
-                                + " If no other member has the data, stop it, and 'raftify dump' prints the intact rows."
-                        : "The tables cannot be used (" + cause
-                                + "). Check the disk and its free space, then restart this member.");
+        failStop.fail(explain(cause));
         log.error("Member {} cannot use its tables", self, cause);
+    }
+
+    private static String explain(IOException cause) {
+        if (cause instanceof DamagedTablesException) {
+            return cause.getMessage() + " Check the disk. Unless this member repairs itself, run 'raftify repair'."
+                    + " If no other member has the data, stop it, and 'raftify dump' prints the intact rows.";
+        }
+        String addressSpace = AddressSpaceException.messageIn(cause);
+        return addressSpace != null
+                ? "The tables cannot be used. " + addressSpace
+                : "The tables cannot be used (" + cause
+                        + "). Check the disk and its free space, then restart this member.";
     }
 }

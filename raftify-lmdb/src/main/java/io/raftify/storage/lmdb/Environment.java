@@ -39,7 +39,7 @@ final class Environment implements AutoCloseable {
     /** Enough for about 1,000 concurrent readers. */
     private static final int LOCK_FILE_BYTES = 64 << 10;
 
-    private static final int ENOMEM = 12;
+    private static final String SMALLER_MAP = " or, if the file is much smaller, lower raftify.storage.lmdb.map-size";
 
     private final ReentrantReadWriteLock mapping = new ReentrantReadWriteLock();
     private final Path file;
@@ -47,7 +47,7 @@ final class Environment implements AutoCloseable {
     private final Env<byte[]> env;
     private final Dbi<byte[]> database;
     private boolean mapped = true;
-    private @Nullable Throwable writeFailure;
+    private volatile @Nullable Throwable writeFailure;
     private volatile long usedBytes;
     private volatile long reusableBytes;
 
@@ -73,8 +73,8 @@ final class Environment implements AutoCloseable {
                     .setMapSize(Math.max(1, mapSize / MIB) * MIB)
                     .open(file.toFile(), OWNER_ONLY, FLAGS.toArray(EnvFlags[]::new));
         } catch (LmdbNativeException e) {
-            if (e.getResultCode() == ENOMEM) {
-                throw notMapped(mapSize, e);
+            if (platform.isOutOfMemory(e)) {
+                throw Platform.outOfAddressSpace(file, mapSize, SMALLER_MAP, e);
             }
             throw new IOException(e.getMessage(), e);
         }
@@ -138,7 +138,7 @@ final class Environment implements AutoCloseable {
         }
     }
 
-    private boolean tryCommit(Change change) {
+    private boolean tryCommit(Change change) throws IOException {
         try (Txn<byte[]> transaction = env.txnWrite()) {
             change.apply(database, transaction);
             transaction.commit();
@@ -146,10 +146,15 @@ final class Environment implements AutoCloseable {
         } catch (Env.MapFullException full) {
             // LMDB allocates all pages before it syncs any, so a retry never repeats a sync.
             return false;
+        } catch (LmdbNativeException e) {
+            if (platform.isOutOfMemory(e)) {
+                throw Platform.outOfAddressSpace(file, mapSize(), SMALLER_MAP, e);
+            }
+            throw e;
         }
     }
 
-    private void grow() {
+    private void grow() throws IOException {
         long size = mapSize();
         long larger = size + Math.min(size, MAX_GROWTH);
         mapping.writeLock().lock();
@@ -158,17 +163,15 @@ final class Environment implements AutoCloseable {
         } catch (LmdbNativeException e) {
             // LMDB releases the old map before it creates the new one.
             mapped = false;
-            throw isDiskFull(e) ? e : notMapped(larger, e);
+            if (platform.isOutOfMemory(e)) {
+                IOException failure = Platform.outOfAddressSpace(file, larger, "", e);
+                writeFailure = failure; // A reader may report it before the writer does.
+                throw failure;
+            }
+            throw e;
         } finally {
             mapping.writeLock().unlock();
         }
-    }
-
-    private static IllegalStateException notMapped(long size, LmdbNativeException cause) {
-        return new IllegalStateException(
-                "LMDB could not map " + size + " bytes (" + cause.getMessage()
-                        + "). Reduce raftify.storage.lmdb.map-size or raise the address space limit (ulimit -v)",
-                cause);
     }
 
     private void measure() {
@@ -198,7 +201,7 @@ final class Environment implements AutoCloseable {
 
     private void requireMapped() {
         if (!mapped) {
-            throw new IllegalStateException("The LMDB environment is closed");
+            throw new IllegalStateException("The LMDB environment is closed", writeFailure);
         }
     }
 

@@ -57,7 +57,7 @@ final class LmdbBlockFile implements BlockFile {
     private volatile long mapAddress;
 
     private volatile Space space = Space.NONE;
-    private @Nullable IOException writeFailure;
+    private volatile @Nullable IOException writeFailure;
     private boolean closed;
 
     static LmdbBlockFile open(Path file, boolean synced) throws IOException {
@@ -71,18 +71,21 @@ final class LmdbBlockFile implements BlockFile {
         if (!synced) {
             flags.add(EnvFlags.MDB_NOSYNC);
         }
+        long mapSize = initialMapSize(file, platform);
         Env<NativeBytes> env = null;
         try {
             NativeLibrary.load();
             env = Env.create(NativeBytes.PROXY)
-                    .setMapSize(initialMapSize(file, platform))
+                    .setMapSize(mapSize)
                     .open(file.toFile(), OWNER_ONLY, flags.toArray(EnvFlags[]::new));
             return new LmdbBlockFile(file, env, synced, platform);
         } catch (LmdbException | NodeStartException failed) {
             if (env != null) {
                 env.close();
             }
-            throw new IOException("LMDB could not open " + file + ": " + failed.getMessage(), failed);
+            throw platform.isOutOfMemory(failed)
+                    ? Platform.outOfAddressSpace(file, mapSize, "", failed)
+                    : new IOException("LMDB could not open " + file + ": " + failed.getMessage(), failed);
         }
     }
 
@@ -190,8 +193,7 @@ final class LmdbBlockFile implements BlockFile {
             if (platform.isDiskFull(failed, file)) {
                 throw new NoSpaceException("The disk of " + file + " is full. Free or add space.", failed);
             }
-            writeFailure = translate(failed);
-            throw writeFailure;
+            throw failWrites(failed, mapSize());
         }
         if (synced) {
             try {
@@ -211,17 +213,26 @@ final class LmdbBlockFile implements BlockFile {
                     "The disk of " + file + " is full. Free or add space.",
                     new IOException("The file cannot grow by " + (larger - size) + " bytes"));
         }
+        readers.forEach(reader -> reader.lock.lock());
         try {
-            withoutReaders(() -> {
-                env.setMapSize(larger);
-                mapAddress = 0;
-                readers.forEach(Reader::renew);
-            });
+            readers.forEach(Reader::release);
+            env.setMapSize(larger);
+            mapAddress = 0;
+            readers.forEach(Reader::renew);
         } catch (LmdbException failed) {
             // The old map is gone too, so the readers stay closed, and not even a full disk allows a retry.
-            writeFailure = translate(failed);
-            throw writeFailure;
+            throw failWrites(failed, larger);
+        } finally {
+            readers.forEach(reader -> reader.lock.unlock());
         }
+    }
+
+    private IOException failWrites(LmdbException failed, long mapSize) {
+        IOException failure = platform.isOutOfMemory(failed)
+                ? Platform.outOfAddressSpace(file, mapSize, "", failed)
+                : translate(failed);
+        writeFailure = failure;
+        return failure;
     }
 
     private boolean tryCommit(List<byte[]> removed, SortedMap<byte[], byte[]> added) throws DamagedTablesException {
@@ -249,20 +260,16 @@ final class LmdbBlockFile implements BlockFile {
                 : new IOException("LMDB failed on " + file + ": " + failed.getMessage(), failed);
     }
 
-    private void withoutReaders(Runnable action) {
-        readers.forEach(reader -> reader.lock.lock());
-        try {
-            readers.forEach(Reader::release);
-            action.run();
-        } finally {
-            readers.forEach(reader -> reader.lock.unlock());
-        }
-    }
-
     @Override
     public synchronized void close() {
         closed = true;
-        withoutReaders(env::close);
+        readers.forEach(reader -> reader.lock.lock());
+        try {
+            readers.forEach(Reader::release);
+            env.close();
+        } finally {
+            readers.forEach(reader -> reader.lock.unlock());
+        }
     }
 
     private final class Reader {
@@ -276,7 +283,7 @@ final class LmdbBlockFile implements BlockFile {
             lock.lock();
             try {
                 if (cursor == null) {
-                    throw new IOException(file + " is closed");
+                    throw new IOException(file + " is closed", writeFailure);
                 }
                 if (!cursor.get(sought.set(from), GetOp.MDB_SET_RANGE)) {
                     return null;

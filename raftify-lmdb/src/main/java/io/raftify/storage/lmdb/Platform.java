@@ -1,5 +1,6 @@
 package io.raftify.storage.lmdb;
 
+import io.raftify.storage.AddressSpaceException;
 import java.io.IOException;
 import java.nio.channels.AsynchronousFileChannel;
 import java.nio.file.Path;
@@ -12,9 +13,11 @@ class Platform {
     static final Platform CURRENT = new Platform(System.getProperty("os.name", ""));
 
     private static final int EIO = 5;
+    private static final int ENOMEM = 12;
     private static final int ENOSPC = 28;
     private static final int EDQUOT_ON_LINUX = 122;
     private static final int EDQUOT_ON_MACOS = 69;
+    private static final int ERROR_NOT_ENOUGH_MEMORY = 8;
     private static final int ERROR_HANDLE_DISK_FULL = 39;
     private static final int ERROR_DISK_FULL = 112;
     private static final long NEARLY_FULL_BYTES = 1L << 20;
@@ -44,6 +47,20 @@ class Platform {
         return windows
                 ? code == ERROR_DISK_FULL || code == ERROR_HANDLE_DISK_FULL
                 : code == ENOSPC || code == (macOs ? EDQUOT_ON_MACOS : EDQUOT_ON_LINUX);
+    }
+
+    final boolean isOutOfMemory(Throwable failure) {
+        return failure instanceof LmdbNativeException lmdb
+                && (lmdb.getResultCode() == ENOMEM || (windows && lmdb.getResultCode() == ERROR_NOT_ENOUGH_MEMORY));
+    }
+
+    /** @param alternative another remedy, as a clause that starts with a space; may be empty */
+    static AddressSpaceException outOfAddressSpace(Path file, long mapSize, String alternative, Throwable cause) {
+        return new AddressSpaceException(
+                "The process has too little address space or memory for LMDB's map of " + (mapSize >> 20) + " MiB of "
+                        + file + ". Raise its limit (ulimit -v, or LimitAS in systemd)" + alternative
+                        + ", then restart the member.",
+                cause);
     }
 
     /** Makes a commit durable. On macOS, LMDB's {@code fsync} leaves it in the drive's cache, which the JDK's {@code F_FULLFSYNC} flushes. */
