@@ -6,6 +6,7 @@ import io.raftify.actuate.CallObservationMetrics;
 import io.raftify.actuate.ClusterMetrics;
 import io.raftify.actuate.CommandMetrics;
 import io.raftify.actuate.DivergenceMetrics;
+import io.raftify.actuate.MeterRemoval;
 import io.raftify.actuate.PeerMetrics;
 import io.raftify.actuate.RaftMetrics;
 import io.raftify.actuate.TimingMetrics;
@@ -20,6 +21,7 @@ import io.raftify.replication.observe.CallObserver;
 import io.raftify.replication.observe.ObservedCall;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -50,6 +52,12 @@ public final class RaftifyMetricsAutoConfiguration {
     @ConditionalOnClient(false)
     RaftMetrics raftMetrics(RaftNode node) {
         return new RaftMetrics(node);
+    }
+
+    @Bean
+    @Lazy(false)
+    MeterRemoval raftMeterRemoval(ListableBeanFactory beans) {
+        return new MeterRemoval(beans.getBeansOfType(MeterRegistry.class).values());
     }
 
     @Bean
