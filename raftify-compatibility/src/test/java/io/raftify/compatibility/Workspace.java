@@ -27,6 +27,9 @@ final class Workspace {
     /** The local repository of Maven applications, which must download raftify from {@link #repository()}. */
     private static final Path CONSUMER = OUTPUT.resolve("consumer");
 
+    /** Error Prone changes no artifact, and would double the time of the build. */
+    private static final String WITHOUT_ERROR_PRONE = "-Derror-prone.arg=-Xlint:-options";
+
     private final Path root;
 
     Workspace(Path root) {
@@ -64,7 +67,7 @@ final class Workspace {
         run("git", root, List.of("git", "clone", origin.toUri().toString(), "clone"));
         Path clone = root.resolve("clone");
         setVersion(clone);
-        maven("install", clone, PRODUCER, "install", "-DskipTests", "-Dspotless.check.skip");
+        maven("install", clone, PRODUCER, "install", "-DskipTests", WITHOUT_ERROR_PRONE);
         maven(
                 "deploy",
                 clone,
@@ -72,7 +75,7 @@ final class Workspace {
                 "-Prelease",
                 "deploy",
                 "-DskipTests",
-                "-Dspotless.check.skip",
+                WITHOUT_ERROR_PRONE,
                 "-Drelease.directory=" + repository());
         FileSystemUtils.deleteRecursively(clone);
     }
