@@ -22,12 +22,20 @@ final class SuiteReport {
         List<String> failed = new ArrayList<>();
         int tests = 0;
         BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-        for (String path : input.lines().sorted().toList()) {
+        List<String> paths = input.lines().sorted().toList();
+        for (String path : paths) {
             Element report = DocumentBuilderFactory.newInstance()
                     .newDocumentBuilder()
                     .parse(new File(path))
                     .getDocumentElement();
             classes.add(new TestClass(report.getAttribute("name"), Double.parseDouble(report.getAttribute("time"))));
+            // Surefire records neither the tests nor the reason if an assumption fails in @BeforeAll.
+            String nested = path.replaceFirst("\\.xml$", "") + "$";
+            if (elements(report, "testcase").isEmpty() && paths.stream().noneMatch(each -> each.startsWith(nested))) {
+                tests++;
+                skipped.add(report.getAttribute("name").replaceFirst(".*\\.", "")
+                        + ": an assumption of the whole class failed. If a program is missing, run .ci/install-tools");
+            }
             for (Element test : elements(report, "testcase")) {
                 tests++;
                 elements(test, "skipped").forEach(result -> skipped.add(describe(test, result)));
@@ -61,7 +69,8 @@ final class SuiteReport {
                 ? result.getAttribute("message").strip().replaceAll("\\s+", " ")
                 : result.getTextContent().strip().lines().findFirst().orElse("no reason given");
         reason = reason.replaceFirst("^org.opentest4j.TestAbortedException: (Assumption failed: )?", "");
-        return test.getAttribute("classname").replaceFirst(".*\\.", "") + "." + test.getAttribute("name") + ": "
+        String name = test.getAttribute("name");
+        return test.getAttribute("classname").replaceFirst(".*\\.", "") + (name.isEmpty() ? "" : "." + name) + ": "
                 + reason.substring(0, Math.min(reason.length(), 300));
     }
 
