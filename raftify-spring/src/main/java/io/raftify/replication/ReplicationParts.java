@@ -206,7 +206,8 @@ final class ReplicationParts {
                 exits,
                 appliedCommands,
                 commandCaller,
-                SingletonSupplier.of(this::newQueryCaller));
+                SingletonSupplier.of(this::newQueryCaller),
+                compatibility);
         return remote.get() != null ? client.interceptor(local) : local;
     }
 

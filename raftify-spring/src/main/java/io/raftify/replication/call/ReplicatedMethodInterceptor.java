@@ -5,16 +5,19 @@ import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.apply.AppliedContext;
 import io.raftify.replication.isolation.Copier;
 import io.raftify.replication.isolation.StateExits;
+import io.raftify.replication.kotlin.SuspendFunctions;
 import io.raftify.replication.model.Freshness;
 import io.raftify.replication.model.ReactiveResult;
 import io.raftify.replication.model.StateGate;
 import io.raftify.replication.model.StateGate.Inside;
 import io.raftify.replication.scan.BeanScan;
 import io.raftify.replication.stored.RangeMap;
+import io.raftify.replication.support.Compatibility;
 import io.raftify.replication.support.Declarations;
 import io.raftify.replication.support.Proxies;
 import io.raftify.replication.upgrade.AppliedCommands;
 import io.raftify.replication.upgrade.AppliedCommands.Applied;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.Objects;
 import java.util.Optional;
@@ -38,6 +41,7 @@ public final class ReplicatedMethodInterceptor implements MethodInterceptor {
     private final AppliedCommands appliedCommands;
     private final Supplier<CommandCaller> caller;
     private final Supplier<QueryCaller> reader;
+    private final boolean queriesMaySuspend;
 
     /** The callers are supplied at each call: they need the member, which is created after the beans. */
     public ReplicatedMethodInterceptor(
@@ -47,7 +51,9 @@ public final class ReplicatedMethodInterceptor implements MethodInterceptor {
             StateExits exits,
             AppliedCommands appliedCommands,
             Supplier<CommandCaller> caller,
-            Supplier<QueryCaller> reader) {
+            Supplier<QueryCaller> reader,
+            Compatibility compatibility) {
+        this.queriesMaySuspend = compatibility.isPreview3();
         this.calls = calls;
         this.rules = rules;
         this.gate = gate;
@@ -101,7 +107,7 @@ public final class ReplicatedMethodInterceptor implements MethodInterceptor {
     }
 
     /** Runs the query, while commands wait. */
-    private static @Nullable Object read(BeanCalls.Call call, MethodInvocation invocation) throws Throwable {
+    private @Nullable Object read(BeanCalls.Call call, MethodInvocation invocation) throws Throwable {
         Object value = Objects.requireNonNull(call.isolation())
                 .run(invocation.getArguments(), () -> call.form().settle(proceed(call, invocation)));
         if (RangeMap.isView(value instanceof Optional<?> optional ? optional.orElse(null) : value)) {
@@ -190,13 +196,21 @@ public final class ReplicatedMethodInterceptor implements MethodInterceptor {
     }
 
     /** Spring would run a suspend function only later, outside the lock. No other advice follows this one. */
-    private static @Nullable Object proceed(BeanCalls.Call call, MethodInvocation invocation) throws Throwable {
-        return call.form().suspending() == null
-                ? invocation.proceed()
-                : call.form()
-                        .callSuspending(
-                                Proxies.target(Objects.requireNonNull(invocation.getThis())),
-                                invocation.getArguments());
+    private @Nullable Object proceed(BeanCalls.Call call, MethodInvocation invocation) throws Throwable {
+        Method suspending = call.form().suspending();
+        if (suspending == null) {
+            return invocation.proceed();
+        }
+        Object target = Proxies.target(Objects.requireNonNull(invocation.getThis()));
+        // Inside a command, a setting of one member must not decide the outcome.
+        if (!queriesMaySuspend || gate.inside() == Inside.COMMAND) {
+            return call.form().callSuspending(target, invocation.getArguments());
+        }
+        try {
+            return SuspendFunctions.callBlocking(suspending, target, invocation.getArguments());
+        } catch (InvocationTargetException thrown) {
+            throw thrown.getTargetException();
+        }
     }
 
     private static Freshness query(BeanCalls.Call call, MethodInvocation invocation) {
