@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
@@ -18,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import tools.jackson.databind.JsonNode;
 
-/** Clients that post to all members in turn, and retry each command with its key until it is acknowledged. */
+/** Clients that post to all processes in turn, and retry each command with its key until it is acknowledged. */
 final class Load implements AutoCloseable {
 
     private static final int CLIENTS = 4;
@@ -26,6 +27,7 @@ final class Load implements AutoCloseable {
     private final ScheduledExecutorService executor = Executors.newScheduledThreadPool(CLIENTS);
     private final List<Future<?>> clients = new ArrayList<>();
     private final Map<String, JsonNode> acknowledged = new ConcurrentHashMap<>();
+    private final Set<Http> answered = ConcurrentHashMap.newKeySet();
     private final AtomicInteger keys = new AtomicInteger();
     private final AtomicInteger turn = new AtomicInteger();
     private final List<Http> members;
@@ -61,10 +63,23 @@ final class Load implements AutoCloseable {
                         .pollDelay(Duration.ZERO)
                         .pollInterval(Duration.ofMillis(50))
                         .ignoreExceptionsInstanceOf(IOException.class)
-                        .until(
-                                () -> members.get(turn.incrementAndGet() % members.size())
-                                        .json("POST", route + key),
-                                Objects::nonNull));
+                        .until(() -> send(key), Objects::nonNull));
+    }
+
+    private JsonNode send(String key) throws IOException, InterruptedException {
+        Http member = members.get(turn.incrementAndGet() % members.size());
+        JsonNode receipt = member.json("POST", route + key);
+        answered.add(member);
+        return receipt;
+    }
+
+    /** Waits until each process has acknowledged another command, because retries would hide one that never does. */
+    void awaitAnswersFromAll() {
+        answered.clear();
+        await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> {
+            rethrowFailure();
+            assertThat(answered).containsAll(members);
+        });
     }
 
     /** Waits until another 20 commands are acknowledged. */

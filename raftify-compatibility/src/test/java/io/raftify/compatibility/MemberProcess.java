@@ -11,15 +11,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** One member as a process, which can restart on another version with the same ports and data directory. */
+/** One member or client as a process, which can restart on another version with the same ports and data directory. */
 final class MemberProcess {
 
     private final String id;
     private final Path work;
     private final int raftPort = FreePorts.one();
+    private final int servicePort = FreePorts.one();
     private final Http http = new Http(FreePorts.one());
     private @Nullable Process process;
 
@@ -38,12 +40,25 @@ final class MemberProcess {
 
     void start(List<Path> classPath, List<MemberProcess> peers, String... options) throws IOException {
         List<String> arguments = new ArrayList<>(List.of(
-                "--spring.main.web-application-type=servlet",
-                "--server.port=" + http.port(),
+                "--spring.grpc.server.port=" + servicePort,
                 "--raftify.node-id=" + id,
                 "--raftify.data-dir=" + work.resolve(id)));
         arguments.addAll(List.of(options));
         peers.forEach(peer -> arguments.add("--raftify.cluster.peers." + peer.id + "=127.0.0.1:" + peer.raftPort));
+        launch(classPath, arguments);
+    }
+
+    void startClient(List<Path> classPath, List<MemberProcess> members, String... options) throws IOException {
+        List<String> arguments = new ArrayList<>(List.of(options));
+        arguments.add(members.stream()
+                .map(member -> "127.0.0.1:" + member.servicePort)
+                .collect(Collectors.joining(",", "--raftify.client.members=", "")));
+        launch(classPath, arguments);
+    }
+
+    private void launch(List<Path> classPath, List<String> arguments) throws IOException {
+        arguments.add("--spring.main.web-application-type=servlet");
+        arguments.add("--server.port=" + http.port());
         process = Jvm.start(Jvm.command(classPath, LedgerApplication.class, arguments), log());
     }
 

@@ -24,11 +24,15 @@ import tools.jackson.databind.JsonNode;
 class RollingUpgradeTests {
 
     private final List<MemberProcess> members = new ArrayList<>();
+    private final List<MemberProcess> clients = new ArrayList<>();
 
     @AfterEach
     void stopMembers() throws InterruptedException {
         for (MemberProcess member : members) {
             member.stop(false);
+        }
+        for (MemberProcess client : clients) {
+            client.stop(false);
         }
     }
 
@@ -42,14 +46,36 @@ class RollingUpgradeTests {
         }
     }
 
-    static Stream<Release> releasesWithTables() {
-        return Release.all().stream().filter(Release::hasTables);
+    static Stream<Release> releasesWithOnlyMembers() {
+        return Release.all().stream().filter(release -> release.hasTables() && !release.hasClientMode());
+    }
+
+    static Stream<Release> releasesWithClients() {
+        return Release.all().stream().filter(Release::hasClientMode);
     }
 
     @ParameterizedTest
-    @MethodSource("releasesWithTables")
+    @MethodSource("releasesWithOnlyMembers")
     void storedMapsTimersAndLocksSurviveAtTheLevelOfTheRelease(Release release) throws Exception {
-        List<Path> released = start(release, Features.OPTION);
+        rollWithFeatures(release, start(release, Features.OPTION), () -> {}, Features.OPTION);
+    }
+
+    /** Both clients run throughout, so each meets the members of the release, mixed members and those of this version. */
+    @ParameterizedTest
+    @MethodSource("releasesWithClients")
+    void allStateSurvivesAndClientsOfBothVersionsWork(Release release) throws Exception {
+        List<Path> released = start(release, Clients.MEMBER_OPTIONS);
+        clients.add(new MemberProcess("released-client", workDirectory(release)));
+        clients.add(new MemberProcess("current-client", workDirectory(release)));
+        Clients calls = new Clients(members, clients);
+        calls.start(released, current());
+        calls.assertWork();
+
+        rollWithFeatures(release, released, calls::assertWork, Clients.MEMBER_OPTIONS);
+    }
+
+    private void rollWithFeatures(Release release, List<Path> released, Runnable afterEachStep, String... options)
+            throws Exception {
         // The holder is the member that gets killed. Its lease outlasts the test.
         members.get(1).call("POST", "/features/held/hold");
         JsonNode held = members.get(0).call("GET", "/features/held");
@@ -59,14 +85,17 @@ class RollingUpgradeTests {
             Set<String> keys = rollForwardAndBack(
                     released,
                     load,
-                    () -> members.forEach(member -> {
-                        assertThat(member.call("GET", "/features/held")).isEqualTo(held);
-                        assertThat(member.call("GET", "/actuator/raft")
-                                        .at("/format/level")
-                                        .asInt())
-                                .isEqualTo(release.formatLevel());
-                    }),
-                    Features.OPTION);
+                    () -> {
+                        for (MemberProcess member : members) {
+                            assertThat(member.call("GET", "/features/held")).isEqualTo(held);
+                            assertThat(member.call("GET", "/actuator/raft")
+                                            .at("/format/level")
+                                            .asInt())
+                                    .isEqualTo(release.formatLevel());
+                        }
+                        afterEachStep.run();
+                    },
+                    options);
             for (MemberProcess member : members) {
                 assertEachKeyUsedTheFeaturesOnce(member, keys, load.requests());
                 assertThat(member.log()).content(StandardCharsets.ISO_8859_1).doesNotContainIgnoringCase("diverged");
@@ -102,7 +131,7 @@ class RollingUpgradeTests {
     /** Returns the class path of the release. */
     private List<Path> start(Release release, String... options) throws Exception {
         List<Path> released = ReleaseBuild.of(release).applicationClassPath();
-        Path work = Path.of("target", "rolling-upgrade", release.revision()).toAbsolutePath();
+        Path work = workDirectory(release);
         FileSystemUtils.deleteRecursively(work);
         Files.createDirectories(work);
         LocalCluster.MEMBERS.forEach(id -> members.add(new MemberProcess(id, work)));
@@ -113,22 +142,30 @@ class RollingUpgradeTests {
         return released;
     }
 
+    private static Path workDirectory(Release release) {
+        return Path.of("target", "rolling-upgrade", release.revision()).toAbsolutePath();
+    }
+
+    /** Without Mockito, whose agent would slow down every start. */
+    private static List<Path> current() {
+        return Jvm.classPath().stream()
+                .filter(entry -> !entry.getFileName().toString().startsWith("mockito"))
+                .toList();
+    }
+
     private Load load(String route) {
-        return new Load(members.stream().map(MemberProcess::http).toList(), route);
+        return new Load(
+                Stream.concat(members.stream(), clients.stream())
+                        .map(MemberProcess::http)
+                        .toList(),
+                route);
     }
 
     /** Returns the keys of the acknowledged commands. */
     private Set<String> rollForwardAndBack(List<Path> released, Load load, Runnable afterEachStep, String... options)
             throws Exception {
         load.awaitProgress();
-        // Without Mockito, whose agent would slow down every start.
-        roll(
-                Jvm.classPath().stream()
-                        .filter(entry -> !entry.getFileName().toString().startsWith("mockito"))
-                        .toList(),
-                load,
-                afterEachStep,
-                options);
+        roll(current(), load, afterEachStep, options);
         roll(released, load, afterEachStep, options);
         Map<String, JsonNode> acknowledged = load.finish();
 
@@ -166,6 +203,7 @@ class RollingUpgradeTests {
             // Each version leads a mixed cluster.
             member.lead();
             load.awaitProgress();
+            load.awaitAnswersFromAll();
             assertMembersAgree();
             afterEachStep.run();
         }
