@@ -16,8 +16,12 @@ final class Jvm {
     private Jvm() {}
 
     static List<Path> classPath() {
+        return entries(System.getProperty("java.class.path"));
+    }
+
+    static List<Path> entries(String classPath) {
         return Pattern.compile(File.pathSeparator)
-                .splitAsStream(System.getProperty("java.class.path"))
+                .splitAsStream(classPath)
                 .filter(entry -> !entry.isEmpty())
                 .map(entry -> Path.of(entry).toAbsolutePath())
                 .filter(Files::exists)
@@ -31,12 +35,16 @@ final class Jvm {
     }
 
     static ProcessBuilder command(List<Path> classPath, Class<?> main, List<String> arguments) {
+        return command(classPath, List.of("-Xmx384m"), main, arguments);
+    }
+
+    static ProcessBuilder command(List<Path> classPath, List<String> options, Class<?> main, List<String> arguments) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx384m",
                 "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                main.getName()));
+                "-XX:+UseSerialGC"));
+        command.addAll(options);
+        command.add(main.getName());
         command.addAll(arguments);
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment()

@@ -5,6 +5,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.condition.OS;
 import org.springframework.util.FileSystemUtils;
@@ -13,6 +16,10 @@ import org.springframework.util.FileSystemUtils;
 final class ReleaseBuild {
 
     private static final String PROPERTY = "raftify.release.build";
+    private static final String CLASS_PATH_FILE = "target/cp.txt";
+    private static final Pattern MODULE = Pattern.compile("<module>(.*?)</module>");
+    private static final Set<String> APPLICATION_MODULES =
+            Set.of("sample-app", "raftify-rocksdb", "raftify-coordination", "raftify-cli");
 
     /** The sample application does not bundle these, so they come from this build. */
     private static final String ADAPTED_LIBRARIES = "(shedlock|bucket4j|spring-integration).*";
@@ -27,24 +34,41 @@ final class ReleaseBuild {
         this.cache = cache;
     }
 
-    /** Builds the release from git history and caches it in {@code target}. {@value #PROPERTY} can name a build of the latest. */
+    /** Builds the modules that the ledger application and the recorder need. */
     static ReleaseBuild of(Release release) throws IOException, InterruptedException {
-        Path cache = Files.createDirectories(
-                Path.of("target", "releases", release.revision()).toAbsolutePath());
-        String provided = System.getProperty(PROPERTY);
-        if (provided != null && release.equals(Release.latest())) {
-            return new ReleaseBuild(release, Path.of(provided).toAbsolutePath(), cache);
-        }
-        Path checkout = cache.resolve("checkout");
-        Path built = checkout.resolve("built");
-        if (!Files.exists(built)) {
-            build(release, checkout, cache.resolve("build.log"));
-            Files.createFile(built);
-        }
-        return new ReleaseBuild(release, checkout, cache);
+        return of(release, "application", APPLICATION_MODULES::contains);
     }
 
-    private static void build(Release release, Path checkout, Path log) throws IOException, InterruptedException {
+    /** Builds the modules that match, and writes the class path of their tests to {@value #CLASS_PATH_FILE}. */
+    static ReleaseBuild withTests(Release release, Predicate<String> wanted) throws IOException, InterruptedException {
+        return of(release, "tests", wanted, "dependency:build-classpath", "-Dmdep.outputFile=" + CLASS_PATH_FILE);
+    }
+
+    /** Builds from git history, and caches that in {@code target}. {@value #PROPERTY} can name a build of the latest release. */
+    private static ReleaseBuild of(Release release, String purpose, Predicate<String> wanted, String... goals)
+            throws IOException, InterruptedException {
+        Path cache = Files.createDirectories(
+                Path.of("target", "releases", release.revision()).toAbsolutePath());
+        Path log = cache.resolve("build.log");
+        Path sources = cache.resolve("checkout");
+        if (!Files.exists(cache.resolve("extracted"))) {
+            extract(release, sources, log);
+            Files.createFile(cache.resolve("extracted"));
+        }
+        String provided = System.getProperty(PROPERTY);
+        if (provided != null && release.equals(Release.latest())) {
+            return new ReleaseBuild(release, Path.of(provided).toRealPath(), cache);
+        }
+        ReleaseBuild build = new ReleaseBuild(release, sources.toRealPath(), cache);
+        Path built = sources.resolve("built-" + purpose);
+        if (!Files.exists(built)) {
+            build.build(build.modules().stream().filter(wanted).toList(), List.of(goals), log);
+            Files.createFile(built);
+        }
+        return build;
+    }
+
+    private static void extract(Release release, Path checkout, Path log) throws IOException, InterruptedException {
         Path sources = checkout.resolveSibling("sources.zip");
         if (!Jvm.succeeds(
                 new ProcessBuilder("git", "-C", "..", "archive", "-o", sources.toString(), release.revision()), log)) {
@@ -53,13 +77,50 @@ final class ReleaseBuild {
         }
         FileSystemUtils.deleteRecursively(checkout);
         Archives.extract(sources, checkout);
+        // Error Prone only checks the code, and takes much of the time.
+        Path pom = checkout.resolve("pom.xml");
+        Files.writeString(pom, Files.readString(pom).replaceAll("<arg>-Xplugin:ErrorProne[^<]*</arg>", ""));
+    }
+
+    private void build(List<String> modules, List<String> goals, Path log) throws IOException, InterruptedException {
         List<String> maven =
                 new ArrayList<>(OS.WINDOWS.isCurrentOs() ? List.of("cmd", "/c", "mvnw.cmd") : List.of("sh", "./mvnw"));
-        String modules = "sample-app,raftify-rocksdb" + (release.hasTables() ? ",raftify-coordination" : "");
-        maven.addAll(List.of("-B", "-DskipTests", "-Dspotless.check.skip", "-pl", modules, "-am", "package"));
+        maven.addAll(List.of(
+                "-B", "-DskipTests", "-Dspotless.check.skip", "-pl", String.join(",", modules), "-am", "package"));
+        maven.addAll(goals);
         if (!Jvm.succeeds(new ProcessBuilder(maven).directory(checkout.toFile()), log)) {
             throw new IllegalStateException("The build of release " + release.revision() + " failed. See " + log);
         }
+    }
+
+    /** The modules that the release builds without a profile. */
+    List<String> modules() throws IOException {
+        String pom = Files.readString(checkout.resolve("pom.xml"));
+        return MODULE.matcher(pom.substring(0, pom.indexOf("</modules>")))
+                .results()
+                .map(module -> module.group(1))
+                .toList();
+    }
+
+    Path checkout() {
+        return checkout;
+    }
+
+    /** A module's sources, in a directory that its tests may write to, unlike a provided build. */
+    Path workDirectory(String module) throws IOException {
+        return Files.createDirectories(cache.resolve("checkout").resolve(module).resolve("target"))
+                .getParent();
+    }
+
+    /** The dependencies of a module's tests. */
+    List<Path> testDependencies(String module) throws IOException {
+        Path file = checkout.resolve(module).resolve(CLASS_PATH_FILE);
+        if (!Files.exists(file)) {
+            throw new IllegalStateException(file + " is missing. In " + checkout
+                    + ", run './mvnw -DskipTests package dependency:build-classpath -Dmdep.outputFile="
+                    + CLASS_PATH_FILE + "'.");
+        }
+        return Jvm.entries(Files.readString(file).strip());
     }
 
     /** The ledger application with the release's starter and the library versions that it shipped with. */
