@@ -84,6 +84,10 @@ class LockWaitTests {
         try (Lease lease = acquire(onLeader())) {
             Future<Boolean> waiter = threads.submit(() -> lock(node).tryLock(3, TimeUnit.SECONDS));
             awaitTickets(2);
+            // The leader applies the request before its answer reaches the caller.
+            await().pollInterval(Duration.ofMillis(10))
+                    .atMost(MINUTE)
+                    .until(() -> node.bean(Claims.class).stream().anyMatch(claim -> claim.isQueuedFor(name)));
             node.cut();
 
             assertThat(waiter.get(30, TimeUnit.SECONDS)).isFalse();
