@@ -4,6 +4,7 @@ import io.raftify.node.NodeStatus;
 import io.raftify.node.PeerStatus;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.stream.Collectors;
 
 /**
@@ -44,12 +45,20 @@ public record Readiness(boolean ready, String reason) {
             return new Readiness(
                     false,
                     "catching up with leader " + status.leaderId() + ": applied " + status.appliedIndex() + " of "
-                            + Math.max(status.commitIndex(), status.appliedIndex()) + " entries");
+                            + highestCommit(status) + " entries");
         }
         String role = status.nodeId().equals(status.leaderId())
                 ? "leader"
                 : status.role().name().toLowerCase(Locale.ROOT) + " of " + status.leaderId();
         return new Readiness(true, role + " in term " + status.term());
+    }
+
+    /** A member that waits for a snapshot knows the cluster's commit index only from its peers' reports. */
+    private static long highestCommit(NodeStatus status) {
+        return status.peers().stream()
+                .map(PeerStatus::commitIndex)
+                .filter(Objects::nonNull)
+                .reduce(Math.max(status.commitIndex(), status.appliedIndex()), Math::max);
     }
 
     private static String withoutLeader(NodeStatus status) {

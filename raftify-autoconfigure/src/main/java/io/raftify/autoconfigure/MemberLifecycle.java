@@ -200,12 +200,18 @@ final class MemberLifecycle
     /** Calls in progress are passed on to the new leader, so it is worth knowing before the drain begins. */
     private String awaitSuccessor() {
         long deadline = System.nanoTime() + SUCCESSOR_WAIT.toNanos();
-        String leader = node.status().leaderId();
+        String leader = successor();
         while (leader == null && System.nanoTime() < deadline) {
             LockSupport.parkNanos(LOOK_EVERY.toNanos());
-            leader = node.status().leaderId();
+            leader = successor();
         }
-        return leader != null ? leader : "another member, not elected yet";
+        return leader != null ? leader : "another member, not known yet";
+    }
+
+    /** While a command runs, the status still names this member. */
+    private @Nullable String successor() {
+        String leader = node.status().leaderId();
+        return settings.nodeId().equals(leader) ? null : leader;
     }
 
     /** A stopped context may be started again, and a closed member may not. */

@@ -39,8 +39,8 @@ final class EngineStateMachine extends StateMachineAdapter implements AutoClosea
     private volatile long appliedIndex;
     private volatile boolean loading;
 
-    /** Used by the engine's thread. */
-    private long ledTerm;
+    /** The term last reported to the replica. A leader may stop before it is told that it leads. Used by the engine's thread. */
+    private long knownTerm;
 
     private boolean threadIsNamed;
 
@@ -167,6 +167,9 @@ final class EngineStateMachine extends StateMachineAdapter implements AutoClosea
         loading = true;
         try {
             long index = reader.load().getLastIncludedIndex();
+            if (hasFollowed) {
+                log.info("Member {} loads its leader's snapshot up to entry {}", self, index);
+            }
             replica.restore(index, Path.of(reader.getPath(), VerifiedSnapshots.STATE));
             appliedIndex = index;
             hooks.retained().loaded(index);
@@ -192,7 +195,7 @@ final class EngineStateMachine extends StateMachineAdapter implements AutoClosea
 
     @Override
     public void onLeaderStart(long term) {
-        ledTerm = term;
+        knownTerm = term;
         lease.leads(term);
         replica.leaderChanged(term, self);
     }
@@ -203,12 +206,13 @@ final class EngineStateMachine extends StateMachineAdapter implements AutoClosea
         // The engine says "stopped following" to followers alone. Also when leadership is handed over: if that fails,
         // it begins to lead again.
         lease.leadsNoMore();
-        replica.leaderChanged(ledTerm, null);
+        replica.leaderChanged(knownTerm, null);
     }
 
     @Override
     public void onStartFollowing(LeaderChangeContext context) {
         hasFollowed = true;
+        knownTerm = context.getTerm();
         replica.leaderChanged(context.getTerm(), EngineNames.nodeId(context.getLeaderId()));
     }
 
