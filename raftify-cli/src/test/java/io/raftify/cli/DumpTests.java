@@ -175,7 +175,7 @@ class DumpTests {
 
     @BeforeAll
     static void recordAll() throws IOException {
-        index = recordAt(root.resolve("member"), root.resolve("backup.zip"), 3);
+        index = recordAt(root.resolve("member"), root.resolve("backup.zip"), 4);
     }
 
     private static long recordAt(Path dataDir, Path backup, int level) throws IOException {
@@ -245,7 +245,7 @@ class DumpTests {
 
     @Tag("extended")
     @ParameterizedTest
-    @ValueSource(ints = {1, 2})
+    @ValueSource(ints = {1, 2, 3})
     void olderFormatLevelsGiveTheSameLines(int level, @TempDir Path work) throws IOException {
         recordAt(work.resolve("member"), work.resolve("backup.zip"), level);
 
