@@ -96,7 +96,9 @@ public final class StoredWriteRules {
 
     /** Tells the other members how large this one's heap is. To be called before the member starts. */
     public void announce(RaftNode node) {
-        heap.announce(node);
+        if (hasStoredMaps) {
+            heap.announce(node);
+        }
     }
 
     /** Records the rules in an envelope. */
