@@ -44,6 +44,21 @@ jobs:
             **/target/failsafe-reports/
             raftify-system-tests/target/drills/**/*.log
 
+  manual:
+    runs-on: ubuntu-latest
+    timeout-minutes: 10
+    steps:
+      - uses: actions/checkout@v7
+      - run: |
+          "$CONDA/bin/conda" create -qy -p "$RUNNER_TEMP/mkdocs" --override-channels -c conda-forge mkdocs=1.6 mkdocs-material=9.7
+          "$RUNNER_TEMP/mkdocs/bin/mkdocs" build --strict
+        env:
+          RAFTIFY_SOURCE_URL: ${{ github.server_url }}/${{ github.repository }}/blob/${{ github.sha }}
+      - uses: actions/upload-artifact@v7
+        with:
+          name: manual
+          path: target/site
+
   suite-names:
     if: github.event_name == 'schedule'
     runs-on: ubuntu-latest
