@@ -35,7 +35,8 @@ import org.springframework.context.annotation.Import;
 @RaftClusterTest(
         classes = BulkChangeClusterTests.App.class,
         timeout = "120s",
-        properties = {"raftify.proposal.timeout=60s", "raftify.read.timeout=60s"})
+        // From level 4, whether one command can rewrite all accounts depends on the heap.
+        properties = {"raftify.proposal.timeout=60s", "raftify.read.timeout=60s", "raftify.format.max-level=3"})
 class BulkChangeClusterTests {
 
     private static final int ACCOUNTS = 120_000;
