@@ -70,7 +70,7 @@ class FormatLevelTests {
             restartAll(cluster);
             for (TestCluster.Member member : cluster.running()) {
                 assertThat(member.read()).containsExactly("mixed", "deployed", "restarted");
-                assertThat(member.node.formatLevel()).isEqualTo(3);
+                assertThat(member.node.formatLevel()).isEqualTo(FormatLevel.HIGHEST);
             }
         }
     }
