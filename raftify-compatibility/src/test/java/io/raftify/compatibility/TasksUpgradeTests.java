@@ -24,7 +24,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Takes the timers and effects of preview 3 through a mixed cluster, a rollback and the upgrade to format level 3. Timers fire
+ * Takes the timers and effects of preview 3 through a mixed cluster, a rollback and the format upgrade. Timers fire
  * throughout, and effects fail until the last step.
  */
 @Tag("slow")
@@ -54,7 +54,7 @@ class TasksUpgradeTests {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 1})
-    void timersAndEffectsArriveWholeAtLevel3(int level) throws Exception {
+    void timersAndEffectsArriveWholeAfterTheUpgrade(int level) throws Exception {
         List<Path> released = ReleaseBuild.of(Release.PREVIEW_3).applicationClassPath();
         Path work = Path.of("target", "tasks-upgrade", "level-" + level).toAbsolutePath();
         FileSystemUtils.deleteRecursively(work);
@@ -98,14 +98,14 @@ class TasksUpgradeTests {
         await().atMost(LocalCluster.TIMEOUT)
                 .until(() -> n1.http().send("POST", UPGRADE).statusCode() == 200);
         place(n1, "upgraded", 5, 86_400);
-        assertWhole(n1, 3);
+        assertWhole(n1, 4);
 
         // A rollback is now a mistake. The release meets the level first in its log, then in a snapshot.
         n3.stop(false);
         assertRejects(n3, released);
         start(n3, current, Courier.UNAVAILABLE);
         n3.awaitReady();
-        assertWhole(n3, 3);
+        assertWhole(n3, 4);
         for (MemberProcess member : members) {
             member.stop(true);
         }

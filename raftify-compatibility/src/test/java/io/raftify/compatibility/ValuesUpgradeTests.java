@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.util.FileSystemUtils;
 
-/** Takes the buckets and metadata of preview 3 through a mixed cluster, a rollback and the upgrade to format level 3. */
+/** Takes the buckets and metadata of preview 3 through a mixed cluster, a rollback and the format upgrade. */
 @Tag("slow")
 class ValuesUpgradeTests {
 
@@ -36,7 +36,7 @@ class ValuesUpgradeTests {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
-    void bucketsAndMetadataArriveWholeAtLevel3(int level) throws Exception {
+    void bucketsAndMetadataArriveWholeAfterTheUpgrade(int level) throws Exception {
         List<Path> released = ReleaseBuild.of(Release.PREVIEW_3).applicationClassPath();
         Path work = Path.of("target", "values-upgrade", "level-" + level).toAbsolutePath();
         FileSystemUtils.deleteRecursively(work);
@@ -91,7 +91,7 @@ class ValuesUpgradeTests {
                     .until(() -> !member.call("GET", "/customers/moving").asBoolean());
         }
         restart(n3, current);
-        assertWhole(3);
+        assertWhole(4);
     }
 
     private void start(MemberProcess member, List<Path> version, String... options) throws IOException {
