@@ -91,6 +91,7 @@ record Cell(Phase phase, Fault fault, Target target, Scene.Snapshots snapshots, 
             }
 
             heal(cluster, victim);
+            cluster.awaitVoters();
             cluster.awaitReady(cluster.hosts());
             cluster.hosts().forEach(host -> cluster.write(host, 1));
             cluster.assertAgreement();
@@ -105,8 +106,9 @@ record Cell(Phase phase, Fault fault, Target target, Scene.Snapshots snapshots, 
             if (!host.isRunning()) {
                 host.stop();
                 host.start();
-            } else if (fault == Fault.CUT_OFF) {
+            } else if (fault == Fault.CUT_OFF && victim.isRunning()) {
                 host.run().resetConnection(victim);
+                victim.run().resetConnection(host);
             }
         }
     }

@@ -47,12 +47,7 @@ enum Phase {
         @Override
         Held enter(Scene scene) {
             scene.advance();
-            Host fourth = scene.cluster().addFourth();
-            fourth.start(run -> run.hold.at(Point.RESTORE));
-            var unused = scene.third()
-                    .node()
-                    .change(ClusterChange.add(fourth.name, scene.cluster().address(fourth)), PhaseCluster.BOUND);
-            return new Held(fourth, fourth.run().hold);
+            return start(scene.cluster().addFourth(true), Point.RESTORE);
         }
     },
     PROMOTION {
@@ -60,7 +55,7 @@ enum Phase {
         Held enter(Scene scene) {
             scene.advance();
             PhaseCluster cluster = scene.cluster();
-            Host fourth = cluster.addFourth();
+            Host fourth = cluster.addFourth(false);
             fourth.start();
             cluster.await(scene.leader()
                     .node()

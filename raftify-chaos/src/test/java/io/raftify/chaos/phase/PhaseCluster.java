@@ -7,7 +7,9 @@ import io.raftify.chaos.round.Await;
 import io.raftify.member.FreePorts;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.PeerAddress;
+import io.raftify.node.PeerStatus;
 import io.raftify.node.RaftNodeSettings;
+import io.raftify.node.Role;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,10 +48,10 @@ final class PhaseCluster implements AutoCloseable {
         for (int i = 0; i < NAMES.size(); i++) {
             addresses.put(NAMES.get(i), new PeerAddress("127.0.0.1", ports.get(i)));
         }
-        NAMES.subList(0, 3).forEach(founder -> add(founder, 3));
+        NAMES.subList(0, 3).forEach(founder -> add(founder, 3, false));
     }
 
-    private Host add(String member, int listed) {
+    private Host add(String member, int listed, boolean joins) {
         Map<String, PeerAddress> peers = new TreeMap<>(addresses);
         peers.keySet().retainAll(NAMES.subList(0, listed));
         RaftNodeSettings settings = RaftNodeSettings.builder()
@@ -57,6 +59,7 @@ final class PhaseCluster implements AutoCloseable {
                 .clusterName(name.replace('.', '_'))
                 .dataDir(directory.resolve(member))
                 .peers(peers)
+                .join(joins)
                 .electionTimeout(ELECTION_TIMEOUT)
                 .build();
         Host host = new Host(settings, usesTables);
@@ -64,9 +67,9 @@ final class PhaseCluster implements AutoCloseable {
         return host;
     }
 
-    /** A host whose member waits to be added. */
-    Host addFourth() {
-        return add("n4", 4);
+    /** A host whose member either joins by itself or waits to be added. */
+    Host addFourth(boolean joins) {
+        return add("n4", 4, joins);
     }
 
     PeerAddress address(Host host) {
@@ -149,6 +152,18 @@ final class PhaseCluster implements AutoCloseable {
                     && all.stream().allMatch(status -> status.caughtUp() && status.leaderId() != null)
                     && all.stream().map(NodeStatus::appliedIndex).distinct().count() == 1;
             return ready ? null : toString();
+        });
+    }
+
+    /** Joins and promotions must finish by themselves. A member is outside the cluster for a moment before it votes. */
+    void awaitVoters() {
+        Await.until("all members vote", BOUND, () -> {
+            assertNoStall();
+            boolean voting = hosts().stream()
+                    .map(host -> host.node().status())
+                    .allMatch(status -> (status.leading() || status.role() == Role.FOLLOWER)
+                            && status.peers().stream().filter(PeerStatus::voter).count() == hosts.size() - 1);
+            return voting ? null : toString();
         });
     }
 
