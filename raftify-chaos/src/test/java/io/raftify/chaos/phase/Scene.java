@@ -1,24 +1,26 @@
 package io.raftify.chaos.phase;
 
 import io.raftify.node.ClusterChange;
-import java.util.List;
 
 /** A running cluster before a member enters its phase, with the roles at that time. */
 record Scene(PhaseCluster cluster, Host leader, Host member, Host third, Snapshots snapshots) {
 
+    private static final int BATCHES = 4;
     private static final int COMMANDS = 30;
 
     /** The third member's newest snapshot, beside the leader's. */
     enum Snapshots {
-        OLDER(List.of(true, true, false, false)),
-        NEWER(List.of(false, true, true, true)),
-        NONE(List.of(false, false, false, false));
+        OLDER,
+        NEWER,
+        NONE;
 
-        /** Whether it takes one after each batch of commands. The leader does after all but the last. */
-        private final List<Boolean> taken;
-
-        Snapshots(List<Boolean> taken) {
-            this.taken = taken;
+        /** The leader takes one after each batch of commands but the last. */
+        boolean isTakenAfter(int batch) {
+            return switch (this) {
+                case OLDER -> batch < BATCHES - 2;
+                case NEWER -> batch > 0;
+                case NONE -> false;
+            };
         }
     }
 
@@ -32,12 +34,12 @@ record Scene(PhaseCluster cluster, Host leader, Host member, Host third, Snapsho
 
     /** Sends commands, and leaves the members with unequal snapshots. The member itself takes none. */
     void advance() {
-        for (int batch = 0; batch < snapshots.taken.size(); batch++) {
+        for (int batch = 0; batch < BATCHES; batch++) {
             cluster.write(leader, COMMANDS);
-            if (batch < snapshots.taken.size() - 1) {
+            if (batch < BATCHES - 1) {
                 cluster.snapshot(leader);
             }
-            if (snapshots.taken.get(batch)) {
+            if (snapshots.isTakenAfter(batch)) {
                 cluster.snapshot(third);
             }
         }
