@@ -17,25 +17,26 @@
   </licenses>
 
   <modules>
-    <module>raftify-bom</module>
-    <module>raftify-jraft</module>
-    <module>raftify-core</module>
-    <module>raftify-client</module>
-    <module>raftify-rocksdb</module>
-    <module>raftify-lmdb</module>
-    <module>raftify-spring</module>
+    <module>modules/raftify-bom</module>
+    <module>modules/raftify-jraft</module>
+    <module>modules/raftify-core</module>
+    <module>modules/raftify-client</module>
+    <module>modules/raftify-rocksdb</module>
+    <module>modules/raftify-lmdb</module>
+    <module>modules/raftify-spring</module>
     <module>raftify-autoconfigure</module>
-    <module>raftify-test</module>
-    <module>raftify-coordination</module>
+    <module>modules/raftify-test</module>
+    <module>modules/raftify-coordination</module>
     <module>raftify-spring-boot-starter</module>
-    <module>raftify-client-spring-boot-starter</module>
+    <module>modules/raftify-client-spring-boot-starter</module>
     <module>raftify-cli</module>
-    <module>raftify-chaos</module>
+    <module>tests/raftify-chaos</module>
     <module>sample-app</module>
-    <module>raftify-system-tests</module>
-    <module>tutorial</module>
-    <module>sample-kotlin</module>
-    <module>raftify-compatibility</module>
+    <module>tests/raftify-system-tests</module>
+    <module>examples/tutorial</module>
+    <module>examples/sample-kotlin</module>
+    <module>tests/raftify-kotlin-tests</module>
+    <module>tests/raftify-compatibility</module>
   </modules>
 
   <properties>

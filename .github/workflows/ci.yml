@@ -42,7 +42,7 @@ jobs:
           path: |
             **/target/surefire-reports/
             **/target/failsafe-reports/
-            raftify-system-tests/target/drills/**/*.log
+            tests/raftify-system-tests/target/drills/**/*.log
 
   manual:
     runs-on: ubuntu-latest
@@ -101,9 +101,9 @@ jobs:
           path: |
             **/target/surefire-reports/
             **/target/failsafe-reports/
-            raftify-system-tests/target/drills/**/*.log
-            raftify-compatibility/target/rolling-upgrade/*.log
-            raftify-compatibility/target/publication/*.log
+            tests/raftify-system-tests/target/drills/**/*.log
+            tests/raftify-compatibility/target/rolling-upgrade/*.log
+            tests/raftify-compatibility/target/publication/*.log
 
   mutations:
     if: github.event_name == 'schedule'
@@ -117,7 +117,7 @@ jobs:
           java-version: 17
           cache: maven
       # The day of the week selects the share, so each mutation runs once a week.
-      - run: mutations/run --share "$(date -u +%u)/7"
+      - run: tests/mutations/run --share "$(date -u +%u)/7"
       - if: failure()
         uses: actions/upload-artifact@v7
         with:
@@ -135,7 +135,7 @@ jobs:
           java-version: 17
           cache: maven
       - run: >-
-          ./mvnw -B -Pnewest-jackson -pl raftify-compatibility -am package
+          ./mvnw -B -Pnewest-jackson -pl :raftify-compatibility -am package
           -Dtest='io/raftify/replication/encoding/*Tests,io/raftify/replication/stored/*Tests,*Value*Tests,TextThatIsNotUnicodeTests,CborCommandCodecTests,StateEvolutionTests,*DataTests'
 
   platforms:

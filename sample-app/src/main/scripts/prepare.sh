@@ -27,15 +27,15 @@ find_java() {
   [ "$version" -ge 17 ] || fail "$java is version $version; 17 or later is needed. Set JAVA_HOME to a newer JDK."
 }
 
-# True if a jar is missing, or if anything that goes into the jar of module $1 is newer than it.
+# True if a jar is missing, or if anything that goes into the jar of the module in directory $1 is newer than it.
 out_of_date() {
-  local built="$root/$1/target/$1.jar"
+  local built="$root/$1/target/${1##*/}.jar"
   [ -f "$jar" ] && [ -f "$built" ] || return 0
-  [ -n "$(find "$root/pom.xml" "$root"/raftify-*/pom.xml "$root"/raftify-*/src/main "$here/pom.xml" "$here/src/main" "$root/$1/src" \
+  [ -n "$(find "$root/pom.xml" "$root"/{,modules/}raftify-*/{pom.xml,src/main} "$here/pom.xml" "$here/src/main" "$root/$1/src" \
     -type f -newer "$built" 2>/dev/null | head -n 1)" ]
 }
 
-# Builds module $1 and the CLI.
+# Builds the module in directory $1 and the CLI.
 build() {
   if ! out_of_date "$1"; then
     return
@@ -63,13 +63,13 @@ build() {
     fail "The build failed; all of its output is in $log."
   fi
   # an unchanged jar keeps its date, and would look out of date for ever
-  touch "$root/$1/target/$1.jar"
+  touch "$root/$1/target/${1##*/}.jar"
 }
 
 # Builds and runs a drill of raftify-system-tests. Its libraries come from the sample's jar.
 drill() {
-  build raftify-system-tests
-  exec "$java" -Dloader.path="$root/raftify-system-tests/target/test-classes,$root/raftify-core/target/test-classes" \
+  build tests/raftify-system-tests
+  exec "$java" -Dloader.path="$root/tests/raftify-system-tests/target/test-classes,$root/modules/raftify-core/target/test-classes" \
     -Dloader.main=io.raftify.sample.drill.Drill \
     -Dsample.jar="$jar" -Dsample.work="$here/target/drills" -Draftify.program="$root/raftify-cli/raftify" \
     -cp "$jar" org.springframework.boot.loader.launch.PropertiesLauncher "$@"

@@ -50,7 +50,7 @@ import org.springframework.context.annotation.Bean;
 class OtherProgramsTests {
 
     private static final Path PAGE = Path.of("../docs/remote-clients.md");
-    private static final Path PROTO = Path.of("../raftify-client/src/main/proto/raftify/v1/raft_service.proto");
+    private static final Path PROTO = Path.of("../modules/raftify-client/src/main/proto/raftify/v1/raft_service.proto");
 
     private final List<Integer> ports = FreePorts.find(3);
 

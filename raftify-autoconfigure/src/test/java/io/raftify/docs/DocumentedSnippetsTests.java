@@ -39,10 +39,10 @@ class DocumentedSnippetsTests {
 
     private static final List<Path> SOURCES = List.of(
             Path.of("src/test/java/io/raftify/docs"),
-            Path.of("../raftify-system-tests/src/test/java/io/raftify/docs"),
+            Path.of("../tests/raftify-system-tests/src/test/java/io/raftify/docs"),
             Path.of("../raftify-cli/src/test/java"),
-            Path.of("../raftify-coordination/src/test/java"),
-            Path.of("../raftify-test/src/test/java"));
+            Path.of("../modules/raftify-coordination/src/test/java"),
+            Path.of("../modules/raftify-test/src/test/java"));
     private static final Pattern SNIPPET = Pattern.compile("```java\\R(.*?)```", Pattern.DOTALL);
 
     @Test

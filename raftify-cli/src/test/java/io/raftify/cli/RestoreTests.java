@@ -46,7 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("extended")
 class RestoreTests {
 
-    static final Path RELEASED = Path.of("../raftify-compatibility/releases/8d85181/file/backup.zip");
+    static final Path RELEASED = Path.of("../tests/raftify-compatibility/releases/8d85181/file/backup.zip");
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 

@@ -1,0 +1,213 @@
+package io.raftify.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.File;
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.util.PatternMatchUtils;
+
+/** Uses the release artifacts as an application outside the checkout does, on each supported Spring Boot version. */
+@Tag("slow")
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "Runs shell scripts")
+class PublicationTests {
+
+    private static final List<String> MODULES = Stream.of(
+                    "autoconfigure",
+                    "cli",
+                    "client",
+                    "coordination",
+                    "core",
+                    "jraft",
+                    "lmdb",
+                    "rocksdb",
+                    "spring",
+                    "spring-boot-starter",
+                    "test")
+            .map(name -> "raftify-" + name)
+            .toList();
+    private static final String JAVA =
+            Path.of(System.getProperty("java.home"), "bin", "java").toString();
+
+    private static Workspace workspace;
+    private static Path cliHome;
+
+    @TempDir
+    Path directory;
+
+    @BeforeAll
+    static void deploy(@TempDir Path root) throws Exception {
+        workspace = new Workspace(root);
+        workspace.installAndDeploy();
+        // Unlike the JDK, unzip restores the launcher's executable bit.
+        Workspace.run(
+                "unzip",
+                root,
+                List.of("unzip", workspace.artifact("raftify-cli", "-bin.zip").toString(), "-d", "my tools"));
+        cliHome = root.resolve("my tools/raftify-cli-" + Workspace.VERSION);
+    }
+
+    @Test
+    void onlyProductModulesAreDeployed() {
+        assertThat(workspace.repository().resolve("io/raftify").toFile().list())
+                .containsExactlyInAnyOrderElementsOf(
+                        Stream.concat(MODULES.stream(), Stream.of("raftify-parent", "raftify-bom"))
+                                .toList());
+    }
+
+    @Test
+    void bomManagesEveryModuleAndNothingElse() throws IOException {
+        assertThat(find("<artifactId>(.*)</artifactId>", workspace.artifact("raftify-bom", ".pom")))
+                .filteredOn(name -> !name.equals("raftify-bom"))
+                .containsExactlyInAnyOrderElementsOf(MODULES);
+    }
+
+    @ParameterizedTest
+    @CsvSource({".jar, .class", "-sources.jar, .java", "-javadoc.jar, .html"})
+    void jarsHaveContentLicenseAndNotice(String suffix, String content) throws IOException {
+        for (String module : MODULES) {
+            Map<String, byte[]> files = Archives.read(workspace.artifact(module, suffix), name -> true);
+            for (String name : List.of("LICENSE", "NOTICE")) {
+                assertThat(files.get("META-INF/" + name))
+                        .as("%s in %s", name, module)
+                        .isEqualTo(Files.readAllBytes(Path.of("../..", name)));
+            }
+            if (!module.endsWith("-starter")) {
+                assertThat(files.keySet()).as(module).anyMatch(name -> name.endsWith(content));
+            }
+        }
+    }
+
+    @Test
+    void noticeNamesEveryChangedEngineClass() throws IOException {
+        assertThat(Files.readString(Path.of("../../NOTICE")))
+                .contains(Archives.read(Path.of("../../modules/raftify-jraft/src/main/java"), name -> true).keySet().stream()
+                        .map(name -> name.replace(".java", "").replace('/', '.'))
+                        .toList());
+    }
+
+    @Test
+    void cliArchiveCreditsEveryBundledLibrary() throws IOException {
+        String[] credited = find("\\[(.+?)]", cliHome.resolve("THIRD-PARTY")).toArray(String[]::new);
+
+        assertThat(Archives.read(cliHome.resolve("lib/raftify-cli.jar"), name -> name.endsWith(".jar"))
+                        .keySet())
+                .isNotEmpty()
+                .map(name -> name.replaceAll(".*/|-\\d.*", ""))
+                .filteredOn(name -> !name.startsWith("raftify-") && !PatternMatchUtils.simpleMatch(credited, name))
+                .isEmpty();
+        assertThat(cliHome.resolve("LICENSE")).isNotEmptyFile();
+        assertThat(cliHome.resolve("NOTICE")).isNotEmptyFile();
+    }
+
+    @Test
+    void windowsLauncherHasWindowsLineEndings() {
+        assertThat(cliHome.resolve("bin/raftify.cmd")).content().startsWith("@echo off\r\n");
+    }
+
+    @Test
+    void launcherExplainsAWrongJavaHome() throws Exception {
+        ProcessBuilder launcher = Workspace.process(
+                directory, List.of(cliHome.resolve("bin/raftify").toString()));
+        launcher.environment().put("JAVA_HOME", directory.toString());
+        Path log = Workspace.newLog("no-java");
+
+        assertThat(Jvm.succeeds(launcher, log)).isFalse();
+        assertThat(log).content().contains("Set JAVA_HOME");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"4.0.10", "4.1.3", "4.2.0"})
+    void mavenApplicationRunsThreeMembers(String boot) throws Exception {
+        assertClusterWorks(
+                "maven-" + boot,
+                boot,
+                List.of(JAVA, "-jar", workspace.buildWithMaven(boot, true).toString()));
+    }
+
+    @Test
+    void gradleApplicationRunsThreeMembers() throws Exception {
+        assumeTrue(
+                Pattern.compile(File.pathSeparator)
+                        .splitAsStream(System.getenv("PATH"))
+                        .anyMatch(entry -> Files.isExecutable(Path.of(entry, "gradle"))),
+                "Gradle is not on PATH");
+
+        assertClusterWorks(
+                "gradle", "4.1.3", List.of(workspace.buildWithGradle("4.1.3").toString()));
+    }
+
+    @Test
+    void olderSpringBootFailsWithTheRequiredVersion() throws Exception {
+        Path jar = workspace.buildWithMaven("3.5.16", false);
+        Path log = Workspace.newLog("older-boot");
+
+        assertThat(Jvm.succeeds(
+                        Workspace.process(directory, List.of(JAVA, "-jar", jar.toString(), "--server.port=0")), log))
+                .isFalse();
+        assertThat(log).content().contains("Spring Boot 4.0").doesNotContain("NoClassDefFoundError");
+    }
+
+    private void assertClusterWorks(String name, String boot, List<String> launcher) throws Exception {
+        try (ShopCluster cluster = new ShopCluster()) {
+            cluster.start(name, launcher, directory);
+            assertThat(cluster.output(0)).contains("(v" + boot + ")");
+
+            assertThat(cluster.http(0).json("POST", "/stock/pen?quantity=5").asInt())
+                    .isEqualTo(5);
+            assertThat(cluster.get(2, "/stock/pen").asInt()).isEqualTo(5);
+            assertThat(cluster.get(0, "/actuator/metrics").toString())
+                    .contains("\"raftify.has.leader\"", "\"http.server.requests\"")
+                    .doesNotContain("\"raftify.command\"");
+            assertThat(cluster.get(0, "/actuator/raftconsole?part=data").path("members"))
+                    .hasSize(3);
+            assertThat(cluster.http(0).send("GET", "/actuator/raftconsole").body())
+                    .contains("raftify console");
+
+            Path cli = Files.createSymbolicLink(directory.resolve("raftify"), cliHome.resolve("bin/raftify"));
+            assertThat(Workspace.run(
+                            name + "-cli",
+                            directory,
+                            List.of(
+                                    cli.toString(),
+                                    "members",
+                                    "--at",
+                                    "http://127.0.0.1:" + cluster.http(1).port())))
+                    .contains("n0", "n1", "n2");
+
+            cluster.kill(0);
+            assertThat(cluster.get(1, "/stock/pen").asInt()).isEqualTo(5);
+            assertThat(cluster.http(2).json("POST", "/stock/pen?quantity=2").asInt())
+                    .isEqualTo(7);
+
+            cluster.kill(1);
+            HttpResponse<String> unavailable = cluster.http(2).send("GET", "/stock/pen");
+            assertThat(unavailable.statusCode()).isEqualTo(503);
+            assertThat(unavailable.headers().firstValue("Content-Type")).contains("application/problem+json");
+        }
+    }
+
+    private static List<String> find(String regex, Path file) throws IOException {
+        return Pattern.compile(regex)
+                .matcher(Files.readString(file))
+                .results()
+                .map(match -> match.group(1))
+                .toList();
+    }
+}

@@ -1,0 +1,53 @@
+package io.raftify.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Records the baseline of {@link Release#latest()} by running that release's own build. It runs only when named:
+ *
+ * <pre>./mvnw test -pl :raftify-compatibility -am -Dtest=RecordRelease</pre>
+ */
+class RecordRelease {
+
+    @Test
+    void recordsTheLatestRelease(@TempDir Path work) throws Exception {
+        Release release = Release.latest();
+        Path baseline = Files.createDirectories(release.directory());
+        Path log = Path.of("target", "record-release.log").toAbsolutePath();
+        ProcessBuilder recorder = Jvm.command(
+                ReleaseBuild.of(release).recorderClassPath(),
+                RecordRelease.class,
+                List.of(
+                        baseline.toString(),
+                        JavaApi.SUPPORTED_TYPES.toAbsolutePath().toString()));
+
+        assertThat(Jvm.succeeds(recorder.directory(work.toFile()), log))
+                .as("recorder succeeded; see %s", log)
+                .isTrue();
+    }
+
+    /** Runs on the class path of the release, in an empty directory. */
+    public static void main(String[] arguments) throws Exception {
+        Path baseline = Path.of(arguments[0]);
+        Map<String, byte[]> api = JavaApi.supportedStubs(Path.of(arguments[1]));
+        Archives.write(baseline.resolve("api.jar"), api);
+        Files.writeString(
+                baseline.resolve("contract.txt"),
+                String.join("\n", Contract.describe(api.keySet(), Path.of("contract"))) + "\n");
+        for (String store : Release.latest().stores()) {
+            DataRecorder.record(store, Path.of(store), Files.createDirectories(baseline.resolve(store)));
+            for (int level : Release.latest().tableLevels()) {
+                String tables = DataRecorder.tablesDirectory(store, level);
+                DataRecorder.recordTables(
+                        store, level, Path.of(tables), Files.createDirectories(baseline.resolve(tables)));
+            }
+        }
+    }
+}

@@ -1,0 +1,173 @@
+package io.raftify.compatibility;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.condition.OS;
+import org.springframework.util.FileSystemUtils;
+
+/** A built checkout of a release. */
+final class ReleaseBuild {
+
+    private static final String PROPERTY = "raftify.release.build";
+    private static final String CLASS_PATH_FILE = "target/cp.txt";
+    private static final Pattern MODULE = Pattern.compile("<module>(.*?)</module>");
+    private static final Set<String> APPLICATION_MODULES =
+            Set.of("sample-app", "raftify-rocksdb", "raftify-coordination", "raftify-cli");
+
+    /** The sample application does not bundle these, so they come from this build. */
+    private static final String ADAPTED_LIBRARIES = "(shedlock|bucket4j|spring-integration).*";
+
+    private final Release release;
+    private final Path checkout;
+    private final Path cache;
+
+    private ReleaseBuild(Release release, Path checkout, Path cache) {
+        this.release = release;
+        this.checkout = checkout;
+        this.cache = cache;
+    }
+
+    /** Builds the modules that the ledger application and the recorder need. */
+    static ReleaseBuild of(Release release) throws IOException, InterruptedException {
+        return of(release, "application", APPLICATION_MODULES::contains);
+    }
+
+    /** Builds the modules that match, and writes the class path of their tests to {@value #CLASS_PATH_FILE}. */
+    static ReleaseBuild withTests(Release release, Predicate<String> wanted) throws IOException, InterruptedException {
+        return of(release, "tests", wanted, "dependency:build-classpath", "-Dmdep.outputFile=" + CLASS_PATH_FILE);
+    }
+
+    /** Builds from git history, and caches that in {@code target}. {@value #PROPERTY} can name a build of the latest release. */
+    private static ReleaseBuild of(Release release, String purpose, Predicate<String> wanted, String... goals)
+            throws IOException, InterruptedException {
+        Path cache = Files.createDirectories(
+                Path.of("target", "releases", release.revision()).toAbsolutePath());
+        Path log = cache.resolve("build.log");
+        Path sources = cache.resolve("checkout");
+        if (!Files.exists(cache.resolve("extracted"))) {
+            extract(release, sources, log);
+            Files.createFile(cache.resolve("extracted"));
+        }
+        String provided = System.getProperty(PROPERTY);
+        if (provided != null && release.equals(Release.latest())) {
+            return new ReleaseBuild(release, Path.of(provided).toRealPath(), cache);
+        }
+        ReleaseBuild build = new ReleaseBuild(release, sources.toRealPath(), cache);
+        Path built = sources.resolve("built-" + purpose);
+        if (!Files.exists(built)) {
+            build.build(build.modules().stream().filter(wanted).toList(), List.of(goals), log);
+            Files.createFile(built);
+        }
+        return build;
+    }
+
+    private static void extract(Release release, Path checkout, Path log) throws IOException, InterruptedException {
+        Path sources = checkout.resolveSibling("sources.zip");
+        if (!Jvm.succeeds(
+                new ProcessBuilder("git", "-C", "../..", "archive", "-o", sources.toString(), release.revision()), log)) {
+            throw new IllegalStateException("Cannot read release " + release.revision() + " from git history (see "
+                    + log + "). Run 'git fetch --unshallow'.");
+        }
+        FileSystemUtils.deleteRecursively(checkout);
+        Archives.extract(sources, checkout);
+        // Error Prone only checks the code, and takes much of the time.
+        Path pom = checkout.resolve("pom.xml");
+        Files.writeString(pom, Files.readString(pom).replaceAll("<arg>-Xplugin:ErrorProne[^<]*</arg>", ""));
+    }
+
+    private void build(List<String> modules, List<String> goals, Path log) throws IOException, InterruptedException {
+        List<String> maven =
+                new ArrayList<>(OS.WINDOWS.isCurrentOs() ? List.of("cmd", "/c", "mvnw.cmd") : List.of("sh", "./mvnw"));
+        maven.addAll(List.of(
+                "-B", "-DskipTests", "-Dspotless.check.skip", "-pl", ":" + String.join(",:", modules), "-am", "package"));
+        maven.addAll(goals);
+        if (!Jvm.succeeds(new ProcessBuilder(maven).directory(checkout.toFile()), log)) {
+            throw new IllegalStateException("The build of release " + release.revision() + " failed. See " + log);
+        }
+    }
+
+    /** The names of the modules that the release builds without a profile. */
+    List<String> modules() throws IOException {
+        return modulePaths().stream()
+                .map(path -> path.substring(path.lastIndexOf('/') + 1))
+                .toList();
+    }
+
+    /** A module's directory, relative to the checkout. Up to preview 4, all modules are at the top level. */
+    private String pathOf(String module) throws IOException {
+        return modulePaths().stream()
+                .filter(path -> path.endsWith("/" + module))
+                .findFirst()
+                .orElse(module);
+    }
+
+    /** A module's build directory. */
+    Path target(String module) throws IOException {
+        return checkout.resolve(pathOf(module)).resolve("target");
+    }
+
+    private List<String> modulePaths() throws IOException {
+        String pom = Files.readString(checkout.resolve("pom.xml"));
+        return MODULE.matcher(pom.substring(0, pom.indexOf("</modules>")))
+                .results()
+                .map(module -> module.group(1))
+                .toList();
+    }
+
+    Path checkout() {
+        return checkout;
+    }
+
+    /** A module's sources, in a directory that its tests may write to, unlike a provided build. */
+    Path workDirectory(String module) throws IOException {
+        return Files.createDirectories(cache.resolve("checkout").resolve(pathOf(module)).resolve("target"))
+                .getParent();
+    }
+
+    /** The dependencies of a module's tests. */
+    List<Path> testDependencies(String module) throws IOException {
+        Path file = checkout.resolve(pathOf(module)).resolve(CLASS_PATH_FILE);
+        if (!Files.exists(file)) {
+            throw new IllegalStateException(file + " is missing. In " + checkout
+                    + ", run './mvnw -DskipTests package dependency:build-classpath -Dmdep.outputFile="
+                    + CLASS_PATH_FILE + "'.");
+        }
+        return Jvm.entries(Files.readString(file).strip());
+    }
+
+    /** The ledger application with the release's starter and the library versions that it shipped with. */
+    List<Path> applicationClassPath() throws IOException {
+        Path sample = cache.resolve("sample-app");
+        FileSystemUtils.deleteRecursively(sample);
+        Archives.extract(checkout.resolve("sample-app/target/sample-app.jar"), sample);
+        List<Path> classPath =
+                new ArrayList<>(List.of(Path.of("target", "test-classes").toAbsolutePath()));
+        try (Stream<Path> libraries = Files.list(sample.resolve("BOOT-INF/lib"))) {
+            libraries.sorted().forEach(classPath::add);
+        }
+        if (release.hasTables()) {
+            classPath.add(target("raftify-coordination").resolve("classes"));
+            Jvm.classPath().stream()
+                    .filter(entry -> entry.getFileName().toString().matches(ADAPTED_LIBRARIES))
+                    .forEach(classPath::add);
+        }
+        return classPath;
+    }
+
+    /** Adds the release's optional modules. Their third-party libraries and the test tools come from this build. */
+    List<Path> recorderClassPath() throws IOException {
+        List<Path> classPath = new ArrayList<>(applicationClassPath());
+        for (String module : List.of("raftify-rocksdb", "raftify-cli", "raftify-test")) {
+            classPath.add(target(module).resolve("classes"));
+        }
+        Jvm.classPath().stream().filter(entry -> !Jvm.isProduct(entry)).forEach(classPath::add);
+        return classPath;
+    }
+}

@@ -1,0 +1,184 @@
+package io.raftify.chart;
+
+import static io.raftify.chart.Release.CHART;
+import static io.raftify.chart.Release.CLIENTS;
+import static io.raftify.chart.Release.NAME;
+import static io.raftify.chart.Release.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftify.sample.LocalTool;
+import io.raftify.testing.Processes;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+
+/** What the rendered objects must say so that the pods become a cluster, and remain one. */
+class ChartTests {
+
+    @Test
+    void alertRulesEqualThoseOfTheManual() {
+        assertThat(CHART.resolve("alerts.yml"))
+                .as("Helm reads no file outside a chart. Run: cp docs/monitoring/alerts.yml charts/raftify")
+                .hasSameTextualContentAs(Path.of("../../docs/monitoring/alerts.yml"));
+    }
+
+    @Test
+    @Tag("slow")
+    void passesLint() throws Exception {
+        ProcessBuilder lint =
+                Release.helm(List.of("lint", "--strict"), "--set=clients.enabled=true,monitoring.enabled=true");
+
+        assertThat(Processes.run(lint, TIMEOUT).successfully()).contains("0 chart(s) failed");
+    }
+
+    @Test
+    @Tag("slow")
+    void everyPodIsListedWithTheAddressThatItHasBeforeItIsReady() throws Exception {
+        Release release = Release.render();
+        JsonNode pods = release.get("StatefulSet", NAME).path("spec");
+        String domain = pods.path("serviceName").asString();
+        JsonNode service = release.get("Service", domain).path("spec");
+
+        assertThat(pods.path("replicas").asInt()).isEqualTo(3);
+        assertThat(settings(release, 2).path("raftify.node-id").asString()).isEqualTo("box-office-2");
+        assertThat(settings(release, 2).path("raftify.cluster.peers").asString().split(",", -1))
+                .containsExactly(
+                        "box-office-0." + domain + ".shop.svc:7400",
+                        "box-office-1." + domain + ".shop.svc:7400",
+                        "box-office-2." + domain + ".shop.svc:7400");
+        assertThat(service.path("clusterIP").asString()).isEqualTo("None");
+        assertThat(service.path("publishNotReadyAddresses").asBoolean()).isTrue();
+        assertThat(service.path("selector")).isEqualTo(pods.at("/template/metadata/labels"));
+    }
+
+    @Test
+    @Tag("slow")
+    void allPodsStartAtOnceAndOneAtATimeMayGoWithoutLosingItsVolume() throws Exception {
+        Release release = Release.render("--set=clients.enabled=true");
+        JsonNode pods = release.get("StatefulSet", NAME).path("spec");
+        JsonNode container = pods.at("/template/spec/containers/0");
+        JsonNode budget = release.get("PodDisruptionBudget", NAME).path("spec");
+
+        assertThat(pods.path("podManagementPolicy").asString()).isEqualTo("Parallel");
+        assertThat(pods.path("persistentVolumeClaimRetentionPolicy").valueStream())
+                .extracting(JsonNode::asString)
+                .containsExactly("Retain", "Retain");
+        assertThat(container.at("/readinessProbe/httpGet/path").asString()).isEqualTo("/actuator/health/readiness");
+        assertThat(container.at("/livenessProbe/httpGet/path").asString()).isEqualTo("/actuator/health/liveness");
+        assertThat(container.at("/lifecycle/preStop").propertyNames()).containsExactly("sleep");
+        assertThat(budget.path("maxUnavailable").asInt()).isEqualTo(1);
+        assertThat(budget.at("/selector/matchLabels"))
+                .isEqualTo(pods.at("/template/metadata/labels"))
+                .isNotEqualTo(release.clientTemplate().at("/metadata/labels"));
+    }
+
+    @Test
+    @Tag("slow")
+    void onlyPodsBeyondTheFoundersJoin() throws Exception {
+        Release release = Release.render("--set=members.replicas=5");
+
+        assertThat(List.of(0, 1, 2, 3, 4))
+                .map(pod -> settings(release, pod).path("raftify.cluster.join").asBoolean())
+                .containsExactly(false, false, false, true, true);
+    }
+
+    @Test
+    @Tag("slow")
+    void settingsRestartMembersButScalingAndRestoringDoNot() throws Exception {
+        String backups = "--set=backup.location=s3://backups/shop,clients.enabled=true";
+        Release before = Release.render(backups);
+        Release scaled = Release.render(backups, "--is-upgrade", "--set=members.replicas=7,backup.restore=a.zip");
+
+        assertThat(scaled.memberTemplate()).isEqualTo(before.memberTemplate());
+        assertThat(scaled.clientTemplate()).isNotEqualTo(before.clientTemplate());
+        assertThat(Release.render(backups, "--set=config.debug=true").memberTemplate())
+                .isNotEqualTo(before.memberTemplate());
+    }
+
+    @Test
+    @Tag("slow")
+    void networkPolicyAdmitsOnlyMembersToRaftAndNobodyForAnEmptyList() throws Exception {
+        Release release = Release.render("--set=clients.enabled=true", "--set-json=networkPolicy.httpFrom=[]");
+        JsonNode rules = release.get("NetworkPolicy", NAME).at("/spec/ingress");
+
+        assertThat(rules.findValuesAsString("port")).containsExactly("7400", "9101");
+        assertThat(rules.findValues("matchLabels"))
+                .containsExactly(
+                        release.memberTemplate().at("/metadata/labels"),
+                        release.clientTemplate().at("/metadata/labels"));
+        assertThat(release.get("NetworkPolicy", CLIENTS).at("/spec/ingress")).isEmpty();
+    }
+
+    @Test
+    @Tag("slow")
+    void alertsWatchOnlyThisReleaseAndBackupsOnlyIfConfigured(@TempDir Path work) throws Exception {
+        JsonNode rules = rules("--set=monitoring.enabled=true,backup.location=s3://backups/shop");
+
+        assertThat(rules.findValuesAsString("alert"))
+                .isEqualTo(Release.parse(Files.readString(CHART.resolve("alerts.yml")))
+                        .get(0)
+                        .findValuesAsString("alert"));
+        assertThat(rules.findValuesAsString("expr"))
+                .allSatisfy(query -> assertThat(query)
+                        .contains("{namespace=\"shop\",job=~\"box-office(-clients)?\"")
+                        .doesNotContainPattern("raftify_\\w++(?!\\{namespace=)"));
+        assertThat(rules("--set=monitoring.enabled=true").findValuesAsString("alert"))
+                .contains("RaftifyQuorumLost")
+                .doesNotContain("RaftifyBackupMissing");
+
+        Path file = Files.writeString(work.resolve("rules.yml"), rules.toString());
+        Processes.run(new ProcessBuilder(LocalTool.findOrSkip("promtool"), "check", "rules", file.toString()), TIMEOUT)
+                .successfully();
+    }
+
+    @ParameterizedTest
+    @Tag("slow")
+    @CsvSource(delimiter = '|', textBlock = """
+            image=                                  | image is empty
+            members.replica=5                       | replica
+            members.replicas=0                      | replicas
+            members.replicas=2                      | members.founders exceeds members.replicas
+            members.replicas=6                      | members.founders is no majority
+            members.storage=30GB                    | storage
+            tls=false                               | cert-manager
+            clients.minReplicas=11                  | clients.minReplicas exceeds
+            grpc.coordination=true                  | Set grpc.enabled or clients.enabled
+            backup.location=gs://backups            | location
+            backup.location=/backups                | backup.claim
+            backup.claim=backups                    | backup.claim
+            backup.interval=60                      | interval
+            backup.keep=0                           | keep
+            backup.restore=a.zip                    | backup.location is empty
+            http.port=7400                          | serve Raft and gRPC
+            podSpec.containers[0].name=sidecar      | podSpec.containers would replace
+            """)
+    void rejectsBadValues(String value, String message) throws Exception {
+        Processes.Exited helm = Release.template(NAME, "--set=" + value);
+
+        assertThat(helm.code()).isNotZero();
+        assertThat(helm.output()).contains(message);
+    }
+
+    @Test
+    @Tag("slow")
+    void rejectsAReleaseNameThatIsNoHostName() throws Exception {
+        assertThat(Release.template("box.office").output()).contains("The release name becomes part of host names");
+    }
+
+    private static JsonNode rules(String option) throws Exception {
+        return Release.render(option).get("PrometheusRule", NAME).path("spec");
+    }
+
+    private static JsonNode settings(Release release, int pod) {
+        return Release.parse(release.get("ConfigMap", NAME)
+                        .at("/data/" + NAME + "-" + pod + ".yml")
+                        .asString())
+                .get(0);
+    }
+}

@@ -1,0 +1,358 @@
+package io.raftify.docs.outbox;
+
+import static java.util.stream.Collectors.toMap;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.raftify.docs.outbox.Breakpoints.Step;
+import io.raftify.docs.outbox.ShopApplication.State;
+import io.raftify.member.FreePorts;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.util.FileSystemUtils;
+import org.springframework.web.client.RestClientException;
+
+/** Runs the recipes of outbox.md, with the tables of that page, in real processes. Their logs are in {@code target/drills/outbox}. */
+@Tag("slow")
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "Pauses processes with SIGSTOP")
+class OutboxRecipesTests {
+
+    private static final long SEED = Long.getLong("raftify.test.seed", 1);
+    private static final Pattern SQL = Pattern.compile("```sql\\R(.*?)```", Pattern.DOTALL);
+
+    /** Random writes never touch these items, so they cannot hide a wrong row. */
+    private static final long REMOVED_ITEM = -1;
+
+    private static final long OTHER_ITEM = -2;
+
+    private enum Fault {
+        KILL_ALL,
+        GRACEFUL_STOP,
+        RECEIVER_OUTAGE,
+        PAUSE_BEFORE_STATEMENT,
+        KILL_AFTER_STATEMENT,
+        KILL_AFTER_PAYLOAD_IS_DELETED
+    }
+
+    private final Random random = new Random(SEED);
+    private final List<ShopProcess> members = new CopyOnWriteArrayList<>();
+
+    /** A build that is cancelled must not leave servers behind. */
+    private final Thread onExit = new Thread(new FutureTask<>(() -> {
+        stopProcesses();
+        return true;
+    }));
+
+    @TempDir
+    Path directory;
+
+    private Path logs;
+    private Postgres postgres;
+    private JdbcClient jdbc;
+
+    @BeforeEach
+    void createTables(TestInfo test) throws Exception {
+        System.out.println("Seed: " + SEED);
+        logs = Path.of(
+                "target/drills/outbox", test.getTestMethod().orElseThrow().getName());
+        FileSystemUtils.deleteRecursively(logs);
+        Files.createDirectories(logs);
+        postgres = new Postgres();
+        Runtime.getRuntime().addShutdownHook(onExit);
+        postgres.create();
+        jdbc = postgres.jdbc();
+        SQL.matcher(Files.readString(Path.of("../../docs/outbox.md")))
+                .results()
+                .forEach(block -> jdbc.sql(block.group(1)).update());
+    }
+
+    @AfterEach
+    void stopEverything() throws Exception {
+        Runtime.getRuntime().removeShutdownHook(onExit);
+        stopProcesses();
+    }
+
+    private void stopProcesses() throws Exception {
+        try {
+            killAll();
+        } finally {
+            if (postgres != null) {
+                postgres.delete();
+            }
+        }
+    }
+
+    @Test
+    void tableEqualsMapAndEventsArriveOnceInOrderAfterEachFault() throws Exception {
+        startCluster(3);
+        call("/load/" + RandomWrites.ITEMS);
+        assertThat(table()).isEmpty();
+        try (RandomWrites writes = randomWrites()) {
+            awaitWrites(writes);
+            call("/backfill");
+            patiently().until(() -> table().size() >= 200);
+            killAndRestart(leader());
+        }
+        assertReceiverIsRight("a kill during the backfill");
+
+        List<Fault> faults = new ArrayList<>(List.of(Fault.values()));
+        Collections.shuffle(faults, random);
+        for (Fault fault : faults) {
+            inject(fault);
+            assertReceiverIsRight(fault.name());
+        }
+    }
+
+    @Test
+    void withoutThePositionCheckAFormerLeaderRevivesARowAndRepeatsAnEvent() throws Exception {
+        startCluster(3, "--shop.check-position=false");
+
+        inject(Fault.PAUSE_BEFORE_STATEMENT);
+
+        State state = awaitDelivery();
+        assertThat(state.prices()).doesNotContainKey(REMOVED_ITEM);
+        assertThat(table()).containsKey(REMOVED_ITEM);
+        assertThat(events()).hasSizeGreaterThan(state.journal().size());
+    }
+
+    @Test
+    void afterARestoreTheMirrorIsRebuiltAndOnlyNewEventsArrive() throws Exception {
+        startCluster(1);
+        ShopProcess member = members.get(0);
+        change(1, 100);
+        change(2, 200);
+        awaitDelivery();
+        holdChange(Step.BEFORE_STATEMENT, 3);
+        byte[] backupWithPendingEffects = member.backup();
+        member.post("/release");
+        change(1, 101);
+        change(2, Shop.REMOVED);
+        change(4, 400);
+        assertReceiverIsRight("the backup");
+        List<String> expected = new ArrayList<>(events());
+
+        killAll();
+        restore(backupWithPendingEffects, member.data());
+        member.start();
+        patiently().untilAsserted(member::status);
+        member.recover();
+        awaitDelivery();
+        assertThat(table()).containsEntry(1L, 101L).containsKey(4L).doesNotContainKey(2L);
+
+        // This reuses the numbers of events that were sent after the backup.
+        change(3, 301);
+        awaitDelivery();
+        assertThat(table()).containsEntry(3L, 301L);
+        jdbc.sql("TRUNCATE price_mirror").update();
+        call("/backfill");
+
+        awaitDelivery();
+        assertThat(table()).isEqualTo(Map.of(1L, 100L, 2L, 200L, 3L, 301L));
+        expected.addAll(List.of("item 3 changed", "item 3 costs 301"));
+        assertThat(events()).isEqualTo(expected);
+    }
+
+    private void inject(Fault fault) throws Exception {
+        ShopProcess held = switch (fault) {
+            case PAUSE_BEFORE_STATEMENT -> holdChange(Step.BEFORE_STATEMENT, REMOVED_ITEM);
+            case KILL_AFTER_STATEMENT -> holdChange(Step.AFTER_STATEMENT, OTHER_ITEM);
+            case KILL_AFTER_PAYLOAD_IS_DELETED -> holdChange(Step.AFTER_EFFECT, OTHER_ITEM);
+            case KILL_ALL, GRACEFUL_STOP, RECEIVER_OUTAGE -> leader();
+        };
+        try (RandomWrites writes = randomWrites()) {
+            awaitWrites(writes);
+            switch (fault) {
+                case PAUSE_BEFORE_STATEMENT -> writeLate(held);
+                case KILL_AFTER_STATEMENT, KILL_AFTER_PAYLOAD_IS_DELETED -> killAndRestart(held);
+                case KILL_ALL -> {
+                    killAll();
+                    startAll();
+                }
+                case GRACEFUL_STOP -> {
+                    held.stop();
+                    restart(held);
+                }
+                case RECEIVER_OUTAGE -> {
+                    postgres.crash();
+                    awaitWrites(writes);
+                    patiently().until(() -> leader().state().unsent() >= 50);
+                    postgres.start();
+                }
+            }
+            awaitWrites(writes);
+        }
+    }
+
+    /** Changes a price, and returns the leader once the mirror and the first event have both reached the step. */
+    private ShopProcess holdChange(Step step, long item) {
+        members.forEach(member -> member.post("/hold/" + step));
+        change(item, random.nextInt(1_000_000));
+        ShopProcess held = awaitMember(member -> member.status().held() >= 2);
+        members.stream().filter(member -> !member.equals(held)).forEach(member -> member.post("/release"));
+        return held;
+    }
+
+    /** The former leader executes its statements after its successor has deleted the row and sent later events. */
+    private void writeLate(ShopProcess formerLeader) throws Exception {
+        formerLeader.pause();
+        change(REMOVED_ITEM, Shop.REMOVED);
+        patiently()
+                .until(() -> events().contains("item " + REMOVED_ITEM + " costs " + Shop.REMOVED)
+                        && jdbc.sql("SELECT cents IS NULL FROM price_mirror WHERE item = ?")
+                                .param(REMOVED_ITEM)
+                                .query(Boolean.class)
+                                .optional()
+                                .orElse(false));
+        formerLeader.resume();
+        int before = formerLeader.status().lateStatements();
+        int held = formerLeader.status().held();
+        formerLeader.post("/release");
+        patiently().until(() -> formerLeader.status().lateStatements() >= before + held);
+    }
+
+    private void killAndRestart(ShopProcess member) throws Exception {
+        member.kill();
+        restart(member);
+    }
+
+    private void restart(ShopProcess member) throws Exception {
+        member.awaitExit();
+        member.start();
+        patiently().untilAsserted(member::state);
+    }
+
+    private void assertReceiverIsRight(String after) {
+        patiently().untilAsserted(() -> {
+            State state = awaitDelivery();
+            assertThat(table()).as("the table after %s", after).containsExactlyInAnyOrderEntriesOf(state.prices());
+            assertThat(events()).as("the events after %s", after).containsExactlyElementsOf(state.journal());
+            assertThat(state.unsent()).as("the payloads after %s", after).isZero();
+        });
+        System.out.println("The receiver is right after " + after + ", with " + events().size() + " events.");
+    }
+
+    private State awaitDelivery() {
+        return patiently().until(() -> leader().state(), state -> state.pending() == 0);
+    }
+
+    private Map<Long, Long> table() {
+        return jdbc
+                .sql("SELECT item, cents FROM prices")
+                .query((row, number) -> Map.entry(row.getLong(1), row.getLong(2)))
+                .list()
+                .stream()
+                .collect(toMap(Map.Entry::getKey, Map.Entry::getValue));
+    }
+
+    private List<String> events() {
+        return jdbc.sql("SELECT payload FROM events ORDER BY id")
+                .query(String.class)
+                .list();
+    }
+
+    private void startCluster(int size, String... extraSettings) throws IOException {
+        List<String> settings = new ArrayList<>(List.of(extraSettings));
+        settings.add("--shop.url=" + postgres.url());
+        for (int i = 1; i <= size; i++) {
+            settings.add("--raftify.cluster.peers.n" + i + "=127.0.0.1:" + FreePorts.one());
+        }
+        for (int i = 1; i <= size; i++) {
+            String id = "n" + i;
+            members.add(new ShopProcess(id, directory.resolve(id), logs.resolve(id + ".log"), settings));
+        }
+        startAll();
+    }
+
+    private void startAll() throws IOException {
+        for (ShopProcess member : members) {
+            member.start();
+        }
+        members.forEach(member -> patiently().untilAsserted(member::state));
+    }
+
+    private void killAll() throws InterruptedException {
+        members.forEach(ShopProcess::kill);
+        for (ShopProcess member : members) {
+            member.awaitExit();
+        }
+    }
+
+    private static void restore(byte[] backup, Path data) throws IOException {
+        FileSystemUtils.deleteRecursively(data);
+        try (ZipInputStream zip = new ZipInputStream(new ByteArrayInputStream(backup))) {
+            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                if (!entry.isDirectory()) {
+                    Path file = data.resolve(entry.getName());
+                    Files.createDirectories(file.getParent());
+                    Files.copy(zip, file);
+                }
+            }
+        }
+    }
+
+    private RandomWrites randomWrites() {
+        return new RandomWrites(members, random.nextLong());
+    }
+
+    private static void awaitWrites(RandomWrites writes) {
+        int before = writes.acknowledged();
+        patiently().until(() -> writes.acknowledged() >= before + 10);
+    }
+
+    private void change(long item, long cents) {
+        call("/change/" + item + "/" + cents);
+    }
+
+    /** Repeats a command until it is acknowledged. */
+    private void call(String path) {
+        patiently().untilAsserted(() -> leader().post(path));
+    }
+
+    private ShopProcess leader() {
+        return awaitMember(member -> member.status().leader());
+    }
+
+    private ShopProcess awaitMember(Predicate<ShopProcess> condition) {
+        return patiently()
+                .until(
+                        () -> members.stream()
+                                .filter(ShopProcess::isRunning)
+                                .filter(condition)
+                                .findFirst(),
+                        Optional::isPresent)
+                .orElseThrow();
+    }
+
+    private static ConditionFactory patiently() {
+        return await().atMost(Duration.ofMinutes(2))
+                .pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(250))
+                .ignoreExceptionsInstanceOf(RestClientException.class);
+    }
+}
