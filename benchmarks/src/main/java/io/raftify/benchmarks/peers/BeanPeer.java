@@ -1,6 +1,7 @@
 package io.raftify.benchmarks.peers;
 
 import io.raftify.benchmarks.contender.Measurement;
+import io.raftify.benchmarks.harness.Baseline;
 import io.raftify.benchmarks.harness.BeanCluster;
 import io.raftify.benchmarks.harness.Callers;
 import io.raftify.benchmarks.harness.HostProcess;
@@ -8,8 +9,6 @@ import io.raftify.benchmarks.harness.Settings;
 import io.raftify.benchmarks.harness.Timing;
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -22,14 +21,14 @@ final class BeanPeer implements Peer {
     private final BeanCluster cluster;
     private final int keys;
 
-    /** @param checkout a built checkout whose raftify modules replace those of this build */
-    BeanPeer(String name, @Nullable String checkout, Settings settings) {
+    /** @param baseline a built checkout whose raftify modules replace those of this build */
+    BeanPeer(String name, @Nullable Baseline baseline, Settings settings) {
         // PostgreSQL's 256 processes can starve the idle members for seconds, and a new leader would have to warm up
         // again.
         cluster = new BeanCluster(
                 name,
                 Counters.class,
-                classPath(checkout),
+                classPath(baseline),
                 settings,
                 "--raftify.election.timeout=10s",
                 "--raftify.election.heartbeat-interval=100ms");
@@ -37,20 +36,15 @@ final class BeanPeer implements Peer {
     }
 
     /** Like the starter, it lacks the coordination module. */
-    private static String classPath(@Nullable String checkout) {
+    private static String classPath(@Nullable Baseline baseline) {
         Stream<String> own = Stream.of(HostProcess.CLASS_PATH.split(File.pathSeparator, -1));
-        if (checkout == null) {
+        if (baseline == null) {
             return own.filter(entry -> !isModule(entry, "coordination"))
                     .collect(Collectors.joining(File.pathSeparator));
         }
-        if (!Files.isDirectory(Path.of(checkout, "raftify-autoconfigure/target/classes"))) {
-            throw new IllegalArgumentException(
-                    checkout + " has no build. Set BENCHMARKS_BASELINE to a compiled checkout.");
-        }
         return Stream.concat(
                         own.filter(entry -> !isModule(entry, "")),
-                        Stream.of("jraft", "core", "client", "lmdb", "spring", "autoconfigure")
-                                .map(module -> checkout + "/raftify-" + module + "/target/classes"))
+                        baseline.classPath("jraft", "core", "client", "lmdb", "spring", "autoconfigure"))
                 .collect(Collectors.joining(File.pathSeparator));
     }
 

@@ -1,6 +1,7 @@
 package io.raftify.benchmarks.peers;
 
 import io.raftify.benchmarks.contender.Measurement;
+import io.raftify.benchmarks.harness.Baseline;
 import io.raftify.benchmarks.harness.Results;
 import io.raftify.benchmarks.harness.Settings;
 import io.raftify.benchmarks.harness.Side;
@@ -88,9 +89,7 @@ public final class PeerBenchmark {
     private static Optional<? extends Peer> peer(String name, Settings settings) {
         return switch (name) {
             case "bean" -> Optional.of(new BeanPeer("Bean", null, settings));
-            case "baseline" ->
-                Optional.ofNullable(System.getenv("BENCHMARKS_BASELINE"))
-                        .map(checkout -> new BeanPeer("Baseline", checkout, settings));
+            case "baseline" -> Baseline.fromEnvironment().map(baseline -> new BeanPeer("Baseline", baseline, settings));
             case "etcd" -> EtcdCluster.isInstalled() ? Optional.of(new EtcdCluster(settings)) : Optional.empty();
             case "postgresql" -> PostgresCluster.programs().map(programs -> new PostgresCluster(programs, settings));
             case "aeron" -> Optional.of(new AeronPeer(settings));

@@ -1,6 +1,7 @@
 package io.raftify.benchmarks.process;
 
 import io.raftify.benchmarks.contender.Contender;
+import io.raftify.benchmarks.harness.Baseline;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,16 +21,14 @@ public final class ClassPaths {
 
     /** Our libraries, with the raftify modules of another built checkout in place of this one's. */
     private static String baseline(Path libraries) throws IOException {
-        String checkout = System.getenv("BENCHMARKS_BASELINE");
-        if (checkout == null || !Files.isDirectory(Path.of(checkout, "raftify-autoconfigure/target/classes"))) {
-            throw new IOException("There is no baseline build. Set BENCHMARKS_BASELINE to a compiled checkout.");
-        }
+        Baseline baseline = Baseline.fromEnvironment()
+                .orElseThrow(() ->
+                        new IOException("There is no baseline build. Set BENCHMARKS_BASELINE to a compiled checkout."));
         try (Stream<Path> jars = Files.list(libraries)) {
             return Stream.concat(
-                            Stream.of("jraft", "core", "client", "spring", "autoconfigure")
-                                    .map(name -> Path.of(checkout, "raftify-" + name, "target/classes")),
-                            jars.filter(jar -> !jar.getFileName().toString().startsWith("raftify-")))
-                    .map(Path::toString)
+                            baseline.classPath("jraft", "core", "client", "spring", "autoconfigure"),
+                            jars.filter(jar -> !jar.getFileName().toString().startsWith("raftify-"))
+                                    .map(Path::toString))
                     .collect(Collectors.joining(File.pathSeparator));
         }
     }

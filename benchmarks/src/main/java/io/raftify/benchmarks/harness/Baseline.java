@@ -1,0 +1,37 @@
+package io.raftify.benchmarks.harness;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Another built checkout, whose raftify modules are measured beside those of this one. */
+public record Baseline(Path checkout) {
+
+    public Baseline {
+        if (!Files.isDirectory(classes(checkout, "autoconfigure"))) {
+            throw new IllegalArgumentException(
+                    checkout + " has no build. Set BENCHMARKS_BASELINE to a compiled checkout.");
+        }
+    }
+
+    public static Optional<Baseline> fromEnvironment() {
+        return Optional.ofNullable(System.getenv("BENCHMARKS_BASELINE"))
+                .map(checkout -> new Baseline(Path.of(checkout)));
+    }
+
+    /** The class path entries of modules, which are named without the prefix {@code raftify-}. */
+    public Stream<String> classPath(String... modules) {
+        return Stream.of(modules).map(module -> classes(checkout, module).toString());
+    }
+
+    /**
+     * Up to preview 4, every module is at the top level. The POM decides, because a checkout keeps the build output of the layout that it
+     * had before.
+     */
+    private static Path classes(Path checkout, String module) {
+        Path nested = checkout.resolve("modules/raftify-" + module);
+        Path directory = Files.exists(nested.resolve("pom.xml")) ? nested : checkout.resolve("raftify-" + module);
+        return directory.resolve("target/classes");
+    }
+}
