@@ -1,5 +1,6 @@
 package io.raftify.timer;
 
+import io.raftify.internal.FormatFeature;
 import io.raftify.node.ProposalRejectedException;
 import io.raftify.node.RaftException;
 import io.raftify.node.RaftNode;
@@ -25,7 +26,6 @@ final class TimerActions {
 
     private static final Logger log = LoggerFactory.getLogger(TimerActions.class);
     private static final String ACCESS = "management.endpoint.rafttimers.access";
-    private static final int FORMAT_LEVEL = 3;
 
     /** No row has a longer key. Bounds what a request can put into the audit trail. */
     private static final int MAX_KEY_LENGTH = 256;
@@ -123,7 +123,7 @@ final class TimerActions {
 
     /** Any other rejection is no proof that nothing changed: many dead letters take several commands. */
     private WebEndpointResponse<Object> failed(RaftException failure) {
-        return failure instanceof ProposalRejectedException && node.formatLevel() < FORMAT_LEVEL
+        return failure instanceof ProposalRejectedException && !FormatFeature.TIMERS_ON_DISK.isOn(node.formatLevel())
                 ? problem(409, String.valueOf(failure.getMessage()))
                 : problem(
                         503,

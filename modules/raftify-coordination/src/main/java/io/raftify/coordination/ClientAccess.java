@@ -4,6 +4,7 @@ import io.raftify.coordination.LockTable.Change;
 import io.raftify.coordination.LockTable.Reply;
 import io.raftify.coordination.ValueTable.Space;
 import io.raftify.coordination.ValueTable.Write;
+import io.raftify.internal.FormatFeature;
 import io.raftify.node.OverloadedException;
 import io.raftify.node.ProposalOptions;
 import io.raftify.replication.call.RemoteLibrary;
@@ -55,7 +56,7 @@ final class ClientAccess implements RemoteLibrary {
             }
             case "ValueTable.apply" -> {
                 Write write = ClientChecks.write((Write) arguments[0]);
-                if (formatLevel.getAsInt() < ValueTable.STORED_LEVEL) {
+                if (!FormatFeature.VALUES_ON_DISK.isOn(formatLevel.getAsInt())) {
                     arguments[0] = write.withoutClient();
                 }
             }

@@ -1,5 +1,6 @@
 package io.raftify.coordination;
 
+import io.raftify.internal.FormatFeature;
 import io.raftify.node.ProposalOptions;
 import io.raftify.node.RaftException;
 import io.raftify.node.RaftNode;
@@ -34,7 +35,9 @@ final class ValueSweep implements Runnable {
         }
         idleRuns = IDLE_RUNS_BETWEEN_CHECKS;
         try {
-            if (node.formatLevel() >= ValueTable.STORED_LEVEL && node.status().leading() && table.needsSweep()) {
+            if (FormatFeature.VALUES_ON_DISK.isOn(node.formatLevel())
+                    && node.status().leading()
+                    && table.needsSweep()) {
                 // With priority, it also runs on a full disk while the reserve is open.
                 var unused = ProposalOptions.withPriority(PATIENCE, () -> table.apply(ValueTable.SWEEP, null));
                 idleRuns = 0;

@@ -7,6 +7,7 @@ import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.coordination.ValueSpace.Row;
+import io.raftify.internal.FormatFeature;
 import io.raftify.node.ClusterClock;
 import io.raftify.replication.StoredMap;
 import java.util.List;
@@ -27,7 +28,6 @@ import org.jspecify.annotations.Nullable;
 class ValueTable {
 
     static final long RESERVATION_MILLIS = 250;
-    static final int STORED_LEVEL = 3;
 
     /** Changes no value. It is a write because a further command would be rejected while a member runs an earlier release. */
     static final Write SWEEP = new Write(Space.BUCKETS, Operation.SWAP, "", null, null, 0);
@@ -119,7 +119,7 @@ class ValueTable {
     public Result apply(Write write, @Nullable CommandContext context) {
         long now = Objects.requireNonNull(context).time().toEpochMilli();
         String client = write.client();
-        return client != null && formatLevel.getAsInt() >= STORED_LEVEL
+        return client != null && FormatFeature.VALUES_ON_DISK.isOn(formatLevel.getAsInt())
                 ? write(write.withoutClient(), client, now)
                 : write(write, context.proposer(), now);
     }
@@ -152,7 +152,7 @@ class ValueTable {
     /** Returns the rows that the write applies to. */
     private ValueRows prepare(Write write, long now) {
         ValueSpace heap = spaces.computeIfAbsent(write.space(), unused -> new ValueSpace());
-        if (formatLevel.getAsInt() < STORED_LEVEL || !STORED_SPACES.contains(write.space())) {
+        if (!FormatFeature.VALUES_ON_DISK.isOn(formatLevel.getAsInt()) || !STORED_SPACES.contains(write.space())) {
             return heap;
         }
         int limit = write.equals(SWEEP) ? ROWS_PER_SWEEP : ROWS_PER_WRITE;

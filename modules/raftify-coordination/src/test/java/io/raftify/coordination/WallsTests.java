@@ -22,7 +22,7 @@ class WallsTests {
                         LockNotices.class)
                 .should()
                 .dependOnClassesThat()
-                .haveNameMatching("io\\.raftify\\.(?!annotation|node|coordination|replication\\.StoredMap$).*")
+                .haveNameMatching("io\\.raftify\\.(?!annotation|node|internal|coordination|replication\\.StoredMap$).*")
                 .check(new ClassFileImporter()
                         .withImportOption(new ImportOption.DoNotIncludeTests())
                         .importPackagesOf(RaftLocks.class));

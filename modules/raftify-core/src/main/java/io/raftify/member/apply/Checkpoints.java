@@ -1,5 +1,6 @@
 package io.raftify.member.apply;
 
+import io.raftify.internal.FormatFeature;
 import io.raftify.member.common.FailStop;
 import io.raftify.member.common.FormatLevel;
 import io.raftify.member.common.MemberThreads;
@@ -311,7 +312,7 @@ public final class Checkpoints implements ReplicaTables, MemberTables.Owner, Dis
 
     @Override
     public boolean isDurable() {
-        return format.current() >= FormatLevel.STORED_STATE;
+        return FormatFeature.TABLES_ON_DISK.isOn(format.current());
     }
 
     /** Snapshots and loads call this as they write, so it also shows their progress. */

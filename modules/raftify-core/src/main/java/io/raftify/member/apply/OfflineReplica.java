@@ -1,6 +1,6 @@
 package io.raftify.member.apply;
 
-import io.raftify.member.common.FormatLevel;
+import io.raftify.internal.FormatFeature;
 import io.raftify.member.dedup.ExactlyOnce;
 import io.raftify.node.StateMachine;
 import io.raftify.node.StoredSnapshot;
@@ -21,7 +21,10 @@ public final class OfflineReplica implements AutoCloseable {
         this.state = new ExactlyOnce(stateMachine);
         Path directory = Path.of(System.getProperty("java.io.tmpdir"), "raftify-tables-" + UUID.randomUUID());
         this.tables = new MemberTables(
-                directory, true, Checkpoints.dueBytes(0), () -> state.format().current() >= FormatLevel.STORED_STATE);
+                directory,
+                true,
+                Checkpoints.dueBytes(0),
+                () -> FormatFeature.TABLES_ON_DISK.isOn(state.format().current()));
         state.attach(tables.current(), !tables.isOnDisk());
     }
 

@@ -1,5 +1,6 @@
 package io.raftify.member.common;
 
+import io.raftify.internal.FormatFeature;
 import io.raftify.member.wire.Entry;
 import io.raftify.node.FormatVersion;
 import io.raftify.node.StateMachine;
@@ -23,14 +24,8 @@ public final class FormatLevel {
     /** The format of release 8d85181. */
     public static final int BASE = 1;
 
-    /** Adds stored maps and idempotency keys in LMDB. */
-    public static final int STORED_STATE = 2;
-
-    /** Adds timers, effects and the values of the coordination adapters in LMDB. */
-    public static final int STORED_TASKS = 3;
-
-    /** Lets the proposer of a command widen the limit of its writes to stored maps. */
-    public static final int HIGHEST = 4;
+    /** {@link FormatFeature} lists what each level above the base adds. */
+    public static final int HIGHEST = FormatFeature.highestLevel();
 
     /** The format version of entries and snapshots that name a level. Releases without levels reject it. */
     public static final int LEVELED_VERSION = 2;

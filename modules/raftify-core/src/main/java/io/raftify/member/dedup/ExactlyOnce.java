@@ -3,6 +3,7 @@ package io.raftify.member.dedup;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
+import io.raftify.internal.FormatFeature;
 import io.raftify.member.common.FormatLevel;
 import io.raftify.member.consensus.Outcome;
 import io.raftify.member.wire.Entry;
@@ -77,7 +78,7 @@ public final class ExactlyOnce {
     public Outcome apply(long index, long term, ByteBuffer bytes) {
         Entry entry = parse(index, bytes);
         format.apply(index, entry);
-        if (keyed instanceof KeyedOutcomes inHeap && format.current() >= FormatLevel.STORED_STATE) {
+        if (keyed instanceof KeyedOutcomes inHeap && FormatFeature.KEYS_ON_DISK.isOn(format.current())) {
             keyed = StoredKeys.takeOver(
                     inHeap, tables, entry.getTablesInHeap() ? KeyPolicy.HEAP_DEFAULT : KeyPolicy.DEFAULT);
         }

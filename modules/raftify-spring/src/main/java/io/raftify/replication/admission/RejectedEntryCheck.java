@@ -1,13 +1,13 @@
 package io.raftify.replication.admission;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftify.internal.FormatFeature;
 import io.raftify.node.PeerStatus;
 import io.raftify.node.RaftNode;
 import io.raftify.node.UnsupportedEntryException;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.UnsupportedCommandException;
 import io.raftify.replication.state.ApplicationState;
-import io.raftify.replication.stored.RejectedRows;
 import io.raftify.replication.stored.StoredField;
 import io.raftify.replication.wire.CommandEnvelope;
 import java.util.ArrayList;
@@ -149,7 +149,7 @@ public final class RejectedEntryCheck {
     public @Nullable String after(long index, CommandEnvelope entry, int level) {
         for (StoredField map : maps.get()) {
             if (map.rejectedRows().wasMet()
-                    && level >= RejectedRows.FORMAT_LEVEL
+                    && FormatFeature.REJECTED_ROWS.isOn(level)
                     && entry.getRowFormatsCount() > 0
                     && !entry.getRowFormatsList().contains(formatOf(map))) {
                 return "Entry " + index + " holds the command '" + entry.getCommand()

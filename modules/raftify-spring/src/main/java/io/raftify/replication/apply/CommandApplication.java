@@ -1,6 +1,7 @@
 package io.raftify.replication.apply;
 
 import com.google.protobuf.UnsafeByteOperations;
+import io.raftify.internal.FormatFeature;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.ResultTooLargeException;
 import io.raftify.replication.apply.CommandReader.Prepared;
@@ -145,12 +146,14 @@ public final class CommandApplication {
         StoredMaps maps = state.storedMaps();
         StoredWrites rules = command.envelope().getStoredWrites();
         Consequence consequence = consequenceOfExcess(command);
+        int level = formatLevel.getAsInt();
+        boolean fixedLimit = FormatFeature.WRITE_LIMIT.isOn(level) && !FormatFeature.WIDER_WRITE_LIMIT.isOn(level);
         WriteBudget budget = new WriteBudget(
                 command.method().command(),
                 new ValueSize(rules.getValueWidth(), rules.getElementWidth()),
                 rules.getIndexes(),
                 // Release 85fef847 may apply the entry too. Below its level, the limit only warns.
-                formatLevel.getAsInt() == WriteBudget.FORMAT_LEVEL ? 0 : rules.getSmallWriteBytes(),
+                fixedLimit ? 0 : rules.getSmallWriteBytes(),
                 consequence);
         boolean reversible = consequence == Consequence.ROLLBACK;
         maps.begin(reversible || (command.atomic() && !command.migrated()));
@@ -171,9 +174,9 @@ public final class CommandApplication {
 
     private Consequence consequenceOfExcess(Prepared command) {
         int level = formatLevel.getAsInt();
-        boolean unlimited = level > WriteBudget.FORMAT_LEVEL
+        boolean unlimited = FormatFeature.WIDER_WRITE_LIMIT.isOn(level)
                 && command.envelope().getStoredWrites().getUnlimited();
-        if (level < WriteBudget.FORMAT_LEVEL || unlimited || command.migrated()) {
+        if (!FormatFeature.WRITE_LIMIT.isOn(level) || unlimited || command.migrated()) {
             return Consequence.WARNING;
         }
         return command.atomic() || command.envelope().getStoredWrites().getReversible()

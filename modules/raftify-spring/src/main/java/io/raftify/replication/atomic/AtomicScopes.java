@@ -1,5 +1,6 @@
 package io.raftify.replication.atomic;
 
+import io.raftify.internal.FormatFeature;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.bytecode.CallGraph;
@@ -33,9 +34,6 @@ import org.slf4j.LoggerFactory;
 public final class AtomicScopes {
 
     private static final Logger log = LoggerFactory.getLogger(AtomicScopes.class);
-
-    /** At lower levels an entry may meet a release that copies all beans. */
-    private static final int FORMAT_LEVEL = 2;
 
     private record Scope(RollbackScope beans, RollbackCopy copy, List<CommandReach.Assumption> assumptions) {}
 
@@ -136,7 +134,7 @@ public final class AtomicScopes {
 
     /** Records the scope in an otherwise complete envelope. */
     public void describe(ReplicatedMethod method, CommandEnvelope.Builder envelope, RaftNode node) {
-        if (envelope.getAtomic() && node.formatLevel() >= FORMAT_LEVEL) {
+        if (envelope.getAtomic() && FormatFeature.ATOMIC_SCOPES.isOn(node.formatLevel())) {
             envelope.setRollbackScope(scopeOf(method, envelope).beans());
         }
     }

@@ -1,6 +1,7 @@
 package io.raftify.replication.outcome;
 
 import com.google.protobuf.ByteString;
+import io.raftify.internal.FormatFeature;
 import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.encoding.Conversions;
 import io.raftify.replication.encoding.Defaults;
@@ -34,8 +35,6 @@ public final class ExceptionFields {
 
     /** In bytes; it is kept with the outcome, as a message is. */
     private static final int LARGEST = 64 << 10;
-
-    private static final int NEWER_TYPES_LEVEL = 3;
 
     private static final CborFormat FORMAT = new CborFormat();
     private static final CborFormat WITHOUT_FINAL_FIELDS = FORMAT.withoutFinalFields();
@@ -133,7 +132,8 @@ public final class ExceptionFields {
 
     /** Preview 3 writes no fields of an exception that holds a type it cannot serialize, such as a sealed one, and all members must keep the same outcome. */
     static boolean areWrittenAt(Class<?> type, int formatLevel) {
-        return formatLevel >= NEWER_TYPES_LEVEL || !OF.get(type).newer();
+        return FormatFeature.NEWER_EXCEPTION_FIELDS.isOn(formatLevel)
+                || !OF.get(type).newer();
     }
 
     /** Empty also if they cannot be written, would come back changed, or are too large. */

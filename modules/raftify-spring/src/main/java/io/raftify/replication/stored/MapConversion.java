@@ -1,5 +1,6 @@
 package io.raftify.replication.stored;
 
+import io.raftify.internal.FormatFeature;
 import io.raftify.node.StateTables;
 import io.raftify.replication.encoding.Conversions;
 import io.raftify.replication.encoding.Differences;
@@ -48,7 +49,7 @@ final class MapConversion {
         if (!sameTypes) {
             obstacle =
                     "let the constructor accept the stored entries, and tighten it in a deployment that changes no type";
-        } else if (level < RejectedRows.FORMAT_LEVEL) {
+        } else if (!FormatFeature.REJECTED_ROWS.isOn(level)) {
             obstacle =
                     "let the constructor accept the stored entries. To keep them until a command removes them, first run"
                             + " 'raftify upgrade' with the previous version, and then 'raftify snapshot' on each member";

@@ -1,5 +1,6 @@
 package io.raftify.replication.stored;
 
+import io.raftify.internal.FormatFeature;
 import io.raftify.replication.encoding.ValueChecks;
 import java.util.HexFormat;
 import java.util.function.Supplier;
@@ -13,9 +14,6 @@ import tools.jackson.databind.cfg.JsonNodeFeature;
 
 /** Deserializes the rows of one map, and deals with those that a record's constructor has come to reject. */
 public final class RejectedRows {
-
-    /** From this level on, such rows may stay in a map, and can be overwritten and removed. */
-    public static final int FORMAT_LEVEL = 3;
 
     private static final Logger log = LoggerFactory.getLogger(RejectedRows.class);
 
@@ -63,7 +61,7 @@ public final class RejectedRows {
 
     /** Called before each command, and when a snapshot is restored. */
     public void useFormatLevel(int level) {
-        removable = level >= FORMAT_LEVEL;
+        removable = FormatFeature.REJECTED_ROWS.isOn(level);
         met = false;
     }
 

@@ -1,5 +1,6 @@
 package io.raftify.replication.stored;
 
+import io.raftify.internal.FormatFeature;
 import io.raftify.replication.support.Compatibility;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -10,13 +11,10 @@ import org.slf4j.LoggerFactory;
  * the command's method runs. The limits and messages are part of the log format, so a message names nothing that an application
  * version can change.
  *
- * <p>Above {@link #FORMAT_LEVEL}, the entry grants an allowance for small writes. It covers the overhead of each write and the first bytes
+ * <p>With {@link FormatFeature#WIDER_WRITE_LIMIT}, the entry grants an allowance for small writes. It covers the overhead of each write and the first bytes
  * of each value, so long texts and large collections keep their fixed limit.
  */
 public final class WriteBudget implements AutoCloseable {
-
-    /** The first format level that rejects a command. */
-    public static final int FORMAT_LEVEL = 3;
 
     private static final Logger log = LoggerFactory.getLogger(WriteBudget.class);
     private static final ThreadLocal<@Nullable WriteBudget> OPEN = new ThreadLocal<>();

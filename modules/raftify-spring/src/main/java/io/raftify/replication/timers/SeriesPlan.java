@@ -1,5 +1,6 @@
 package io.raftify.replication.timers;
 
+import io.raftify.internal.FormatFeature;
 import io.raftify.node.FormatStatus;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.wire.Schedule;
@@ -58,14 +59,14 @@ final class SeriesPlan {
 
     /** Whether the cluster has format level 3, or is new and can get it with its first command. */
     boolean hasFormatLevel() {
-        if (node.formatLevel() >= TimerTable.FORMAT_LEVEL) {
+        if (FormatFeature.TIMERS_ON_DISK.isOn(node.formatLevel())) {
             return true;
         }
         FormatStatus format = node.formatStatus();
         return !isBegun.getAsBoolean()
                 && format.level() == 1
                 && !format.upgradePending()
-                && format.supported() >= TimerTable.FORMAT_LEVEL;
+                && FormatFeature.TIMERS_ON_DISK.isOn(format.supported());
     }
 
     /** Whether the log lacks what this version declares. */

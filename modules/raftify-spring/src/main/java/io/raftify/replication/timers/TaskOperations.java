@@ -1,5 +1,6 @@
 package io.raftify.replication.timers;
 
+import io.raftify.internal.FormatFeature;
 import io.raftify.node.OutcomeUnknownException;
 import io.raftify.node.ProposalRejectedException;
 import io.raftify.node.RaftNode;
@@ -53,7 +54,7 @@ public final class TaskOperations {
 
     private void catchUp() {
         Waiting.await(node.readIndex(timeout), timeout, ReadUnavailableException::new);
-        if (node.formatLevel() < TimerTable.FORMAT_LEVEL && table.size() > 0) {
+        if (!FormatFeature.TIMERS_ON_DISK.isOn(node.formatLevel()) && table.size() > 0) {
             throw needsUpgrade();
         }
     }
@@ -64,7 +65,7 @@ public final class TaskOperations {
     }
 
     private long propose(TaskChange.Builder change) {
-        if (node.formatLevel() < TimerTable.FORMAT_LEVEL) {
+        if (!FormatFeature.TIMERS_ON_DISK.isOn(node.formatLevel())) {
             throw needsUpgrade();
         }
 

@@ -1,5 +1,6 @@
 package io.raftify.replication.timers;
 
+import io.raftify.internal.FormatFeature;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.RaftException;
 import io.raftify.node.RaftNode;
@@ -220,7 +221,7 @@ final class TimerRunner implements AutoCloseable {
             touchedAt = 0;
             return 0;
         }
-        if (table.size() > 0 && node.formatLevel() >= TimerTable.FORMAT_LEVEL) {
+        if (table.size() > 0 && FormatFeature.TIMERS_ON_DISK.isOn(node.formatLevel())) {
             moveToDisk();
         }
         readTime();

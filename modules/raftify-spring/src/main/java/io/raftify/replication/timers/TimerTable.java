@@ -3,6 +3,7 @@ package io.raftify.replication.timers;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import io.raftify.annotation.CommandContext;
+import io.raftify.internal.FormatFeature;
 import io.raftify.node.CommittedCommand;
 import io.raftify.node.StateSnapshot;
 import io.raftify.node.StateTables;
@@ -44,7 +45,6 @@ public final class TimerTable implements StreamedPart {
     /** The bean name in snapshots. */
     static final String BEAN = Applied.TIMER_TABLE;
 
-    static final int FORMAT_LEVEL = 3;
     static final int HEAP_CAPACITY = 100_000;
 
     /** A restore raises the term to the time in milliseconds, and no cluster schedules this many rows in a millisecond. */
@@ -86,7 +86,7 @@ public final class TimerTable implements StreamedPart {
 
     /** Called before every command, so that all members move their rows to disk at the same entry. */
     public void beforeCommand(int formatLevel, CommittedCommand command) {
-        if (formatLevel >= FORMAT_LEVEL && !isOnDisk()) {
+        if (FormatFeature.TIMERS_ON_DISK.isOn(formatLevel) && !isOnDisk()) {
             moveToDisk(command);
         }
     }

@@ -1,0 +1,56 @@
+package io.raftify.internal;
+
+/**
+ * The behavior that each format level enables. The level of a released feature is part of the stored format and must never change.
+ * Constants are ordered by level.
+ */
+public enum FormatFeature {
+
+    /** Checkpoints write the tables, and thereby the stored maps, to disk. */
+    TABLES_ON_DISK(2),
+
+    /** Idempotency keys are in tables instead of the heap. */
+    KEYS_ON_DISK(2),
+
+    /** An atomic command names the beans to copy for its rollback. At lower levels its entry may meet a release that copies all beans. */
+    ATOMIC_SCOPES(2),
+
+    /** Timers and effects are in tables, with schedules, positions, dead letters and operator actions. */
+    TIMERS_ON_DISK(3),
+
+    /** The buckets and metadata of the coordination adapters are in tables, and their writes carry a client id. */
+    VALUES_ON_DISK(3),
+
+    /** Rows that a constructor rejects may stay in a stored map, and can be overwritten and removed. */
+    REJECTED_ROWS(3),
+
+    /** Outcomes keep the fields of exceptions whose field types earlier releases cannot read. */
+    NEWER_EXCEPTION_FIELDS(3),
+
+    /** A command that exceeds the limit of its writes to stored maps fails, instead of causing a warning. */
+    WRITE_LIMIT(3),
+
+    /** The proposer of a command can widen or lift that limit. */
+    WIDER_WRITE_LIMIT(4);
+
+    private final int level;
+
+    FormatFeature(int level) {
+        this.level = level;
+    }
+
+    /** The highest format level of this release. */
+    public static int highestLevel() {
+        FormatFeature[] all = values();
+        return all[all.length - 1].level;
+    }
+
+    /** The first format level with this feature. */
+    public int level() {
+        return level;
+    }
+
+    public boolean isOn(int formatLevel) {
+        return formatLevel >= level;
+    }
+}
