@@ -29,6 +29,8 @@ class LayersTests {
             Set.of("kotlin"),
             Set.of("support", "wire", "bytecode"),
             Set.of("encoding"),
+            Set.of("stored.keys"),
+            Set.of("stored.index"),
             Set.of("graph", "stored"),
             Set.of("state"),
             Set.of("upgrade", "divergence"),

@@ -4,7 +4,7 @@ import io.raftify.replication.encoding.SealedTypes;
 import io.raftify.replication.encoding.SerializedNames;
 import io.raftify.replication.encoding.WrittenField;
 import io.raftify.replication.stored.RangeMap;
-import io.raftify.replication.stored.ValueClasses;
+import io.raftify.replication.stored.keys.ValueClasses;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

@@ -4,6 +4,7 @@ import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.encoding.SealedTypes;
 import io.raftify.replication.encoding.WrittenField;
 import io.raftify.replication.kotlin.KotlinTypes;
+import io.raftify.replication.stored.keys.ValueClasses;
 import java.io.ByteArrayOutputStream;
 import java.util.AbstractMap.SimpleEntry;
 import java.util.Arrays;

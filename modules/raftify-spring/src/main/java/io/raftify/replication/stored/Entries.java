@@ -1,5 +1,6 @@
 package io.raftify.replication.stored;
 
+import io.raftify.replication.stored.keys.Keys;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 

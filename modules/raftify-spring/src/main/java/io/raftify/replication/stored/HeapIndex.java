@@ -2,7 +2,11 @@ package io.raftify.replication.stored;
 
 import io.raftify.replication.encoding.SealedTypes;
 import io.raftify.replication.stored.Entries.Row;
-import io.raftify.replication.stored.IndexComponents.Source;
+import io.raftify.replication.stored.index.IndexComponents;
+import io.raftify.replication.stored.index.IndexComponents.Source;
+import io.raftify.replication.stored.keys.KeyOutput;
+import io.raftify.replication.stored.keys.Keys;
+import io.raftify.replication.stored.keys.UnfitTypeException;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -84,9 +88,10 @@ final class HeapIndex implements SortedRows {
                     List.of(SealedTypes.classOf(row.key()), SealedTypes.classOf(row.value())),
                     classes -> IndexComponents.match(
                             type, ResolvableType.forClass(classes.get(0)), ResolvableType.forClass(classes.get(1))));
-        } catch (UnfitMapException unfit) {
+        } catch (UnfitTypeException unfit) {
             throw new IllegalStateException(
-                    "The StoredMap cannot be searched: " + unfit.getMessage() + ". " + unfit.fix(), unfit);
+                    "The StoredMap cannot be searched: " + unfit.getMessage() + ". " + unfit.fix(),
+                    UnfitMapException.of(unfit));
         }
     }
 

@@ -9,6 +9,7 @@ import io.raftify.replication.encoding.Redacted;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.UnknownFields;
 import io.raftify.replication.encoding.WrittenForms;
+import io.raftify.replication.stored.keys.Keys;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.Map;

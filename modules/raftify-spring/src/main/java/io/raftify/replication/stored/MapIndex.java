@@ -1,6 +1,6 @@
 package io.raftify.replication.stored;
 
-import java.util.Arrays;
+import io.raftify.replication.stored.keys.Keys;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -28,7 +28,7 @@ public class MapIndex<I, K, V> {
 
     public Stream<Map.Entry<K, V>> get(I indexKey) {
         byte[] start = encode(indexKey);
-        return stream(Range.ALL.between(start, true, join(start, LAST), true));
+        return stream(Range.ALL.between(start, true, Keys.join(start, LAST), true));
     }
 
     public Stream<Map.Entry<K, V>> from(I indexKey) {
@@ -36,7 +36,7 @@ public class MapIndex<I, K, V> {
     }
 
     public Stream<Map.Entry<K, V>> after(I indexKey, K mapKey) {
-        return stream(Range.ALL.from(join(encode(indexKey), Keys.encode(mapKey)), false));
+        return stream(Range.ALL.from(Keys.join(encode(indexKey), Keys.encode(mapKey)), false));
     }
 
     public Stream<Map.Entry<K, V>> between(I from, I to) {
@@ -52,22 +52,16 @@ public class MapIndex<I, K, V> {
     }
 
     public Stream<Map.Entry<K, V>> descendingFrom(I indexKey) {
-        return stream(Range.ALL.reversed().from(join(encode(indexKey), LAST), true));
+        return stream(Range.ALL.reversed().from(Keys.join(encode(indexKey), LAST), true));
     }
 
     public Stream<Map.Entry<K, V>> before(I indexKey, K mapKey) {
-        return stream(Range.ALL.reversed().from(join(encode(indexKey), Keys.encode(mapKey)), false));
+        return stream(Range.ALL.reversed().from(Keys.join(encode(indexKey), Keys.encode(mapKey)), false));
     }
 
     private byte[] encode(I indexKey) {
         return Keys.encode(type.cast(
                 Objects.requireNonNull(indexKey, "An index has no null key. Pass a record with null components.")));
-    }
-
-    static byte[] join(byte[] first, byte[] second) {
-        byte[] both = Arrays.copyOf(first, first.length + second.length);
-        System.arraycopy(second, 0, both, first.length, second.length);
-        return both;
     }
 
     private Stream<Map.Entry<K, V>> stream(Range range) {

@@ -3,6 +3,7 @@ package io.raftify.replication.stored;
 import io.raftify.node.StateTable;
 import io.raftify.node.StateTables;
 import io.raftify.replication.encoding.UnfitValueException;
+import io.raftify.replication.stored.index.IndexTable;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.Map;

@@ -1,6 +1,10 @@
 package io.raftify.replication.stored;
 
 import io.raftify.replication.encoding.PlainValues;
+import io.raftify.replication.stored.keys.KeyInput;
+import io.raftify.replication.stored.keys.KeyNames;
+import io.raftify.replication.stored.keys.Keys;
+import io.raftify.replication.stored.keys.ScalarKey;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.BufferUnderflowException;

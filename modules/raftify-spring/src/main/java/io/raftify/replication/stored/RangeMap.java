@@ -1,5 +1,7 @@
 package io.raftify.replication.stored;
 
+import io.raftify.replication.stored.keys.Keys;
+import io.raftify.replication.stored.keys.ValueClasses;
 import java.time.ZonedDateTime;
 import java.util.AbstractMap;
 import java.util.Collection;

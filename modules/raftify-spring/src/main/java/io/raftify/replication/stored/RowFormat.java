@@ -13,6 +13,10 @@ import io.raftify.replication.encoding.ValueChecks;
 import io.raftify.replication.encoding.ValueClassInits;
 import io.raftify.replication.encoding.WrittenField;
 import io.raftify.replication.encoding.WrittenForms;
+import io.raftify.replication.stored.keys.KeyType;
+import io.raftify.replication.stored.keys.Keys;
+import io.raftify.replication.stored.keys.UnfitTypeException;
+import io.raftify.replication.stored.keys.ValueClasses;
 import java.lang.reflect.Field;
 import java.util.List;
 import java.util.Map;
@@ -60,6 +64,8 @@ final class RowFormat {
             return new KeyType(type);
         } catch (UnfitValueException unsupported) {
             throw new UnfitMapException(String.valueOf(unsupported.getMessage()), Keys.SUPPORTED);
+        } catch (UnfitTypeException unfit) {
+            throw UnfitMapException.of(unfit);
         }
     }
 

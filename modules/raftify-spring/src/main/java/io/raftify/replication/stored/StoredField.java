@@ -4,6 +4,7 @@ import io.raftify.node.StateTables;
 import io.raftify.replication.encoding.HashedOutput;
 import io.raftify.replication.encoding.SealedTypes;
 import io.raftify.replication.encoding.UnfitValueException;
+import io.raftify.replication.stored.keys.ValueClasses;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.stream.Stream;

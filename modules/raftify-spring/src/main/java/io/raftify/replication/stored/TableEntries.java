@@ -2,6 +2,7 @@ package io.raftify.replication.stored;
 
 import io.raftify.node.StateTable;
 import io.raftify.replication.encoding.UnfitValueException;
+import io.raftify.replication.stored.index.IndexTable;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;

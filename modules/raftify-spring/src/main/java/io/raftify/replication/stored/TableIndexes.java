@@ -1,6 +1,9 @@
 package io.raftify.replication.stored;
 
-import io.raftify.replication.stored.IndexTable.Hit;
+import io.raftify.replication.stored.index.IndexFormat;
+import io.raftify.replication.stored.index.IndexTable;
+import io.raftify.replication.stored.index.IndexTable.Hit;
+import io.raftify.replication.stored.keys.UnfitTypeException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -30,8 +33,16 @@ final class TableIndexes {
     /** @throws UnfitMapException if an index does not match the map's types */
     TableIndexes(String field, Set<Class<?>> types, RowFormat format) {
         this.field = field;
-        types.forEach(type -> byType.put(type, new IndexFormat(type, format)));
+        types.forEach(type -> byType.put(type, formatOf(type, format)));
         byType.values().forEach(index -> byKind.putIfAbsent(index.kind(), index));
+    }
+
+    private static IndexFormat formatOf(Class<?> index, RowFormat rows) {
+        try {
+            return new IndexFormat(index, rows.keyType(), rows.keys().names(), rows.valueType(), rows.cbor());
+        } catch (UnfitTypeException unfit) {
+            throw UnfitMapException.of(unfit);
+        }
     }
 
     Set<Class<?>> types() {

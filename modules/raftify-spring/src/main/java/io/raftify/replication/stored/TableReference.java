@@ -4,6 +4,7 @@ import io.raftify.node.StateTables;
 import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.encoding.Conversions;
 import io.raftify.replication.encoding.UnfitValueException;
+import io.raftify.replication.stored.keys.KeyNames;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

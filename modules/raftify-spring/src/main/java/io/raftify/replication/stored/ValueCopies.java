@@ -3,6 +3,8 @@ package io.raftify.replication.stored;
 import io.raftify.replication.encoding.Differences;
 import io.raftify.replication.encoding.FinalFields;
 import io.raftify.replication.kotlin.KotlinTypes;
+import io.raftify.replication.stored.keys.Keys;
+import io.raftify.replication.stored.keys.ValueClasses;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -2,6 +2,7 @@ package io.raftify.replication.stored;
 
 import io.raftify.replication.encoding.SealedTypes;
 import io.raftify.replication.encoding.WrittenField;
+import io.raftify.replication.stored.keys.ValueClasses;
 import java.lang.reflect.Field;
 import java.math.BigDecimal;
 import java.math.BigInteger;

@@ -6,6 +6,8 @@ import io.raftify.replication.encoding.ImmutableTypes;
 import io.raftify.replication.encoding.SealedTypes;
 import io.raftify.replication.encoding.WrittenField;
 import io.raftify.replication.kotlin.KotlinTypes;
+import io.raftify.replication.stored.keys.UnfitTypeException;
+import io.raftify.replication.stored.keys.ValueClasses;
 import java.lang.reflect.Field;
 import java.util.HashSet;
 import java.util.List;
@@ -62,7 +64,7 @@ final class ValueTypes {
             needsCopies = true;
             checkElements(type, place, owner);
         } else {
-            UnfitMapException unfit = ValueClasses.isApplicationClass(raw) ? ValueClasses.problemWith(raw) : null;
+            UnfitTypeException unfit = ValueClasses.isApplicationClass(raw) ? ValueClasses.problemWith(raw) : null;
             throw unfit != null
                     ? new UnfitMapException(place + " is not immutable: " + unfit.getMessage(), unfit.fix())
                     : new UnfitMapException(place + " is mutable", fixFor(raw, owner));

@@ -5,6 +5,7 @@ import static org.springframework.core.ResolvableType.forClass;
 
 import io.raftify.node.StateTables;
 import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.stored.keys.Keys;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.encoding.SupportedValues;
+import io.raftify.replication.stored.keys.KeyType;
+import io.raftify.replication.stored.keys.Keys;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

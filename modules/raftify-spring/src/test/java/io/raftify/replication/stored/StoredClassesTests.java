@@ -11,6 +11,7 @@ import io.raftify.node.StateTables;
 import io.raftify.replication.StoredIndex;
 import io.raftify.replication.StoredMap;
 import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.stored.keys.Keys;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;

@@ -1,10 +1,14 @@
 package io.raftify.replication.stored;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.springframework.core.ResolvableType.forClass;
 
 import io.raftify.node.StateTables;
+import io.raftify.replication.StoredIndex;
+import io.raftify.replication.StoredMap;
 import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.stored.keys.Keys;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,6 +30,8 @@ class TableIndexesTests {
 
     record ByBuyer(String buyer) {}
 
+    record ByTwo(String buyer, String seller) {}
+
     private static final RowFormat FORMAT = format(Order.class);
     private static final byte[] KEY = Keys.encode(1L);
 
@@ -35,6 +41,21 @@ class TableIndexesTests {
 
     private static RowFormat format(Class<?> value) {
         return new RowFormat(forClass(Long.class), forClass(value), new CborFormat().forState());
+    }
+
+    /** A command can search a map of its own, and its outcome then stores the name of the cause. */
+    @Test
+    void aMismatchInTheHeapKeepsTheReleasedNameOfItsCause() {
+        StoredMap<Long, String> map = StoredMap.create();
+        StoredIndex<ByTwo, Long, String> index = map.index(ByTwo.class);
+        map.put(1L, "ann");
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> assertThat(index.ascending()).isEmpty())
+                .havingCause()
+                .withMessageContaining("its index ByTwo")
+                .extracting(cause -> cause.getClass().getName())
+                .isEqualTo("io.raftify.replication.stored.UnfitMapException");
     }
 
     @Test

@@ -1,30 +1,30 @@
-package io.raftify.replication.stored;
+package io.raftify.replication.stored.keys;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 
 /** Reads what {@link KeyOutput} wrote. */
-final class KeyInput {
+public final class KeyInput {
 
     /** Whole numbers with more trailing zeros keep an exponent. */
     private static final int MAX_PLAIN_ZEROS = 100;
 
     private final ByteBuffer bytes;
 
-    KeyInput(byte[] key) {
+    public KeyInput(byte[] key) {
         bytes = ByteBuffer.wrap(key);
     }
 
-    int read() {
+    public int read() {
         return bytes.get() & 0xff;
     }
 
-    int position() {
+    public int position() {
         return bytes.position();
     }
 
-    long signed(int width) {
+    public long signed(int width) {
         long value = (byte) (read() ^ 0x80);
         for (int i = 1; i < width; i++) {
             value = (value << 8) | read();
@@ -32,7 +32,7 @@ final class KeyInput {
         return value;
     }
 
-    String text() {
+    public String text() {
         StringBuilder text = new StringBuilder();
         for (int first = read(); first != 0; first = read()) {
             int unit = first < 0x80 ? first : ((first & 0x3f) << 8) | read();

@@ -1,4 +1,4 @@
-package io.raftify.replication.stored;
+package io.raftify.replication.stored.keys;
 
 import java.lang.reflect.Field;
 import java.math.BigDecimal;

@@ -1,22 +1,22 @@
-package io.raftify.replication.stored;
+package io.raftify.replication.stored.keys;
 
 import java.math.BigDecimal;
 import java.util.Arrays;
 
 /** Collects the bytes of a key. Each method writes a prefix-free encoding that sorts as its argument does. */
-final class KeyOutput {
+public final class KeyOutput {
 
     private byte[] bytes = new byte[32];
     private int length;
 
-    void write(int value) {
+    public void write(int value) {
         if (length == bytes.length) {
             bytes = Arrays.copyOf(bytes, 2 * length);
         }
         bytes[length++] = (byte) value;
     }
 
-    void write(byte[] encoded) {
+    public void write(byte[] encoded) {
         if (length + encoded.length > bytes.length) {
             bytes = Arrays.copyOf(bytes, Math.max(2 * length, length + encoded.length));
         }
@@ -67,7 +67,7 @@ final class KeyOutput {
         signed(0, 1);
     }
 
-    byte[] toByteArray() {
+    public byte[] toByteArray() {
         return Arrays.copyOf(bytes, length);
     }
 }

@@ -1,4 +1,4 @@
-package io.raftify.replication.stored;
+package io.raftify.replication.stored.keys;
 
 import io.raftify.replication.encoding.WrittenField;
 import io.raftify.replication.kotlin.KotlinTypes;
@@ -46,17 +46,17 @@ public final class ValueClasses {
     private ValueClasses() {}
 
     /** Whether it is a record, or a class that counts as one. */
-    static boolean isComposite(Class<?> type) {
+    public static boolean isComposite(Class<?> type) {
         return LAYOUTS.get(type).composite;
     }
 
     /** Whether it is no record, but counts as one. */
-    static boolean isClass(Class<?> type) {
+    public static boolean isClass(Class<?> type) {
         return !type.isRecord() && isComposite(type);
     }
 
     /** The accessible fields of a composite. Their order is the same on every JVM only if it {@link #isOrdered}. */
-    static List<Field> fields(Class<?> type) {
+    public static List<Field> fields(Class<?> type) {
         return LAYOUTS.get(type).fields;
     }
 
@@ -73,7 +73,7 @@ public final class ValueClasses {
     }
 
     /** Whether it is a concrete class that is serialized by its fields. */
-    static boolean isApplicationClass(Class<?> type) {
+    public static boolean isApplicationClass(Class<?> type) {
         return !Modifier.isAbstract(type.getModifiers())
                 && !type.isArray()
                 && !type.isPrimitive()
@@ -83,14 +83,14 @@ public final class ValueClasses {
     }
 
     /** Why the fields of an application's class may change or be lost; null if they cannot. */
-    static @Nullable UnfitMapException problemWith(Class<?> type) {
+    public static @Nullable UnfitTypeException problemWith(Class<?> type) {
         boolean kotlin = KotlinTypes.isKotlin(type);
         String name = type.getSimpleName();
         for (Field field : declaredFields(type)) {
             String member = (kotlin ? "the property '" : "the field '") + field.getName() + "' of "
                     + field.getDeclaringClass().getSimpleName();
             if (!Modifier.isFinal(field.getModifiers())) {
-                return new UnfitMapException(
+                return new UnfitTypeException(
                         member + " is mutable",
                         kotlin
                                 ? Objects.toString(KotlinTypes.adviceForMutable(field), "Make the field final.")
@@ -98,7 +98,7 @@ public final class ValueClasses {
                                         + " a record. To change a value, put a new one.");
             }
             if (Modifier.isTransient(field.getModifiers())) {
-                return new UnfitMapException(
+                return new UnfitTypeException(
                         member + " is transient and would not be stored",
                         kotlin
                                 ? "Remove @Transient, or compute it in a getter."
@@ -107,7 +107,7 @@ public final class ValueClasses {
         }
         return Modifier.isFinal(type.getModifiers()) || type.isSealed()
                 ? null
-                : new UnfitMapException(
+                : new UnfitTypeException(
                         name + " is not final, so a subclass may be mutable",
                         kotlin ? "Remove 'open' from the class." : "Make the class final, or make it a record.");
     }

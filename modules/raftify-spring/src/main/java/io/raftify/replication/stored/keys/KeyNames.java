@@ -1,4 +1,4 @@
-package io.raftify.replication.stored;
+package io.raftify.replication.stored.keys;
 
 import io.raftify.replication.encoding.CborFormat;
 import java.io.ByteArrayOutputStream;
@@ -10,12 +10,12 @@ import java.util.Map;
 import tools.jackson.core.JsonGenerator;
 
 /** The component names of a stored key type, in order. With them, a key can be read without its class. */
-record KeyNames(Map<String, KeyNames> components) {
+public record KeyNames(Map<String, KeyNames> components) {
 
     private static final int MAX_DEPTH = 500;
 
     /** Rewrites a key as heap state would have serialized it. */
-    byte[] toCbor(byte[] key, CborFormat format) {
+    public byte[] toCbor(byte[] key, CborFormat format) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (JsonGenerator out = format.mapper().createGenerator(bytes)) {
             copy(new KeyInput(key), out, format);
@@ -43,7 +43,7 @@ record KeyNames(Map<String, KeyNames> components) {
         }
     }
 
-    void write(DataOutputStream out) throws IOException {
+    public void write(DataOutputStream out) throws IOException {
         out.writeByte(components.size());
         for (Map.Entry<String, KeyNames> component : components.entrySet()) {
             out.writeUTF(component.getKey());
@@ -51,7 +51,7 @@ record KeyNames(Map<String, KeyNames> components) {
         }
     }
 
-    static KeyNames read(DataInputStream in, int depth) throws IOException {
+    public static KeyNames read(DataInputStream in, int depth) throws IOException {
         if (depth > MAX_DEPTH) {
             throw new IOException("The state is malformed: a key type is nested too deeply");
         }

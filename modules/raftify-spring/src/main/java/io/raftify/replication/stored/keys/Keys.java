@@ -1,4 +1,4 @@
-package io.raftify.replication.stored;
+package io.raftify.replication.stored.keys;
 
 import io.raftify.node.StateTable;
 import io.raftify.replication.encoding.SerializedNames;
@@ -24,15 +24,15 @@ import org.springframework.util.ReflectionUtils;
  *     | tag value         a {@link ScalarKey}
  * </pre>
  */
-final class Keys {
+public final class Keys {
 
-    static final int NULL = 0;
-    static final int ENUM = 1;
-    static final int RECORD = 2;
-    static final int ORDINAL_BYTES = 2;
-    static final String SUPPORTED =
+    public static final int NULL = 0;
+    public static final int ENUM = 1;
+    public static final int RECORD = 2;
+    public static final int ORDINAL_BYTES = 2;
+    public static final String SUPPORTED =
             "Use a string, number, UUID, date, time, Duration, enum, or a record or immutable class of these.";
-    static final Comparator<Object> ORDER = Comparator.comparing(Keys::encode, Arrays::compareUnsigned);
+    public static final Comparator<Object> ORDER = Comparator.comparing(Keys::encode, Arrays::compareUnsigned);
 
     private static final ClassValue<List<String>> CONSTANT_NAMES = new ClassValue<>() {
         @Override
@@ -46,12 +46,12 @@ final class Keys {
     private Keys() {}
 
     /** The fields of a record or class, in the order of its constructor's parameters. */
-    static List<Field> components(Class<?> type) {
+    public static List<Field> components(Class<?> type) {
         return ValueClasses.fields(type);
     }
 
     /** The constructor that takes the {@link #components}. */
-    static Constructor<?> constructor(Class<?> type) {
+    public static Constructor<?> constructor(Class<?> type) {
         try {
             return ReflectionUtils.accessibleConstructor(
                     type, components(type).stream().map(Field::getType).toArray(Class<?>[]::new));
@@ -60,7 +60,7 @@ final class Keys {
         }
     }
 
-    static Object create(Constructor<?> constructor, List<@Nullable Object> components) {
+    public static Object create(Constructor<?> constructor, List<@Nullable Object> components) {
         try {
             return constructor.newInstance(components.toArray());
         } catch (ReflectiveOperationException rejected) {
@@ -72,7 +72,7 @@ final class Keys {
     }
 
     /** The key as a table would return it, where a {@code BigDecimal} has lost its scale. */
-    static Object asDecoded(Object key) {
+    public static Object asDecoded(Object key) {
         if (key instanceof BigDecimal) {
             KeyInput in = new KeyInput(encode(key));
             return ScalarKey.read(in.read(), in);
@@ -86,7 +86,7 @@ final class Keys {
     }
 
     /** The components of a record, in a new list. */
-    static List<@Nullable Object> valuesOf(Object record) {
+    public static List<@Nullable Object> valuesOf(Object record) {
         List<@Nullable Object> values = new ArrayList<>();
         for (Field component : components(record.getClass())) {
             values.add(ReflectionUtils.getField(component, record));
@@ -95,19 +95,19 @@ final class Keys {
     }
 
     /** Encodes a key that is looked up or bounds a range, and so may have any length. */
-    static byte[] encode(Object key) {
+    public static byte[] encode(Object key) {
         return encodeComponent(Objects.requireNonNull(key, "A StoredMap has no null key."));
     }
 
     /** Encodes one component of a record. */
-    static byte[] encodeComponent(@Nullable Object component) {
+    public static byte[] encodeComponent(@Nullable Object component) {
         KeyOutput out = new KeyOutput();
         write(component, out);
         return out.toByteArray();
     }
 
     /** Encodes a key that is to be stored. */
-    static byte[] encodeBounded(Object key) {
+    public static byte[] encodeBounded(Object key) {
         byte[] encoded = encode(key);
         if (encoded.length > StateTable.MAX_KEY_BYTES) {
             throw new IllegalArgumentException(
@@ -135,6 +135,12 @@ final class Keys {
             }
             scalar.write(key, out);
         }
+    }
+
+    public static byte[] join(byte[] first, byte[] second) {
+        byte[] both = Arrays.copyOf(first, first.length + second.length);
+        System.arraycopy(second, 0, both, first.length, second.length);
+        return both;
     }
 
     @SuppressWarnings("EnumOrdinal") // It only sorts. When the enum changes, keys are converted by name.

@@ -1,4 +1,4 @@
-package io.raftify.replication.stored;
+package io.raftify.replication.stored.keys;
 
 import io.raftify.replication.encoding.UnfitValueException;
 import java.math.BigDecimal;
@@ -18,7 +18,7 @@ import org.springframework.util.ClassUtils;
  *
  * @param tag precedes each value on disk, and must never change
  */
-record ScalarKey<T>(int tag, Class<T> type, BiConsumer<T, KeyOutput> writer, Function<KeyInput, T> reader) {
+public record ScalarKey<T>(int tag, Class<T> type, BiConsumer<T, KeyOutput> writer, Function<KeyInput, T> reader) {
 
     private static final List<ScalarKey<?>> BASIC = List.of(
             new ScalarKey<>(3, String.class, (key, out) -> out.text(key), KeyInput::text),
@@ -55,7 +55,7 @@ record ScalarKey<T>(int tag, Class<T> type, BiConsumer<T, KeyOutput> writer, Fun
         writer.accept(type.cast(key), out);
     }
 
-    static Object read(int tag, KeyInput in) {
+    public static Object read(int tag, KeyInput in) {
         ScalarKey<?> scalar = BY_TAG.get(tag);
         if (scalar == null) {
             throw new UnfitValueException("a key has the unknown type " + tag);

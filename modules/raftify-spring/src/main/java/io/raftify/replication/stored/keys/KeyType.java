@@ -1,4 +1,4 @@
-package io.raftify.replication.stored;
+package io.raftify.replication.stored.keys;
 
 import io.raftify.replication.bytecode.GeneratedEquals;
 import io.raftify.replication.encoding.Differences;
@@ -27,7 +27,7 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /** The declared type of a map's keys. Decodes keys that were written with the same type. */
-final class KeyType {
+public final class KeyType {
 
     private static final Logger log = LoggerFactory.getLogger(KeyType.class);
     private static final String EQUALS_FIX =
@@ -45,9 +45,9 @@ final class KeyType {
      * Analyzes a type.
      *
      * @throws UnfitValueException if it cannot be a key
-     * @throws UnfitMapException if it cannot be a key for a reason that has a fix of its own
+     * @throws UnfitTypeException if it cannot be a key for a reason that has a fix of its own
      */
-    KeyType(ResolvableType type) {
+    public KeyType(ResolvableType type) {
         this(type, "", new HashSet<>());
     }
 
@@ -69,10 +69,10 @@ final class KeyType {
             enclosing.remove(type.toString());
         } else if (!raw.isEnum() && ScalarKey.of(raw) == null) {
             String refusal = raw.getTypeName() + " cannot be in a key" + place;
-            UnfitMapException unfit = ValueClasses.isApplicationClass(raw) ? ValueClasses.problemWith(raw) : null;
+            UnfitTypeException unfit = ValueClasses.isApplicationClass(raw) ? ValueClasses.problemWith(raw) : null;
             throw unfit == null
                     ? new UnfitValueException(refusal)
-                    : new UnfitMapException(refusal + ": " + unfit.getMessage(), unfit.fix());
+                    : new UnfitTypeException(refusal + ": " + unfit.getMessage(), unfit.fix());
         }
         if (ValueClasses.isClass(raw)) {
             checkClass();
@@ -109,7 +109,7 @@ final class KeyType {
             throw new UnfitValueException(raw.getName() + " cannot be in a key");
         }
         if (!ValueClasses.isOrdered(raw)) {
-            throw new UnfitMapException(
+            throw new UnfitTypeException(
                     raw.getName()
                             + " is in a key, which sorts by the parameters of the one constructor that takes all of "
                             + components.keySet() + ", but it has no such constructor or several",
@@ -119,7 +119,7 @@ final class KeyType {
         }
         Method equals = Objects.requireNonNull(ReflectionUtils.findMethod(raw, "equals", Object.class));
         if (equals.getDeclaringClass() == Object.class) {
-            throw new UnfitMapException(
+            throw new UnfitTypeException(
                     raw.getName() + " is in a key but has no equals method, and a StoredMap finds keys by their fields",
                     equalsFix());
         }
@@ -139,7 +139,7 @@ final class KeyType {
         Object sample = sample();
         String problem = sample == null ? null : KeyEquality.problemWith(sample);
         if (problem != null) {
-            throw new UnfitMapException(problem, equalsFix());
+            throw new UnfitTypeException(problem, equalsFix());
         }
         if (raw.isRecord()) {
             log.warn(
@@ -163,7 +163,7 @@ final class KeyType {
      *
      * @throws UnfitValueException if it would come back as another key, or an equal key would not find it
      */
-    void check(@Nullable Object key) {
+    public void check(@Nullable Object key) {
         if (constructor != null && key != null) {
             RecordChecks.beforeWriting(key);
             checkEqualsOf(key);
@@ -203,17 +203,17 @@ final class KeyType {
         }
     }
 
-    Class<?> raw() {
+    public Class<?> raw() {
         return raw;
     }
 
-    KeyNames names() {
+    public KeyNames names() {
         Map<String, KeyNames> names = new LinkedHashMap<>();
         components.forEach((name, type) -> names.put(name, type.names()));
         return new KeyNames(names);
     }
 
-    Object decode(byte[] key) {
+    public Object decode(byte[] key) {
         return Objects.requireNonNull(read(new KeyInput(key)));
     }
 

@@ -1,4 +1,4 @@
-package io.raftify.replication.stored;
+package io.raftify.replication.stored.keys;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -1,9 +1,15 @@
-package io.raftify.replication.stored;
+package io.raftify.replication.stored.index;
 
 import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.encoding.SerializedNames;
 import io.raftify.replication.encoding.WrittenForms;
-import io.raftify.replication.stored.IndexComponents.Source;
+import io.raftify.replication.stored.index.IndexComponents.Source;
+import io.raftify.replication.stored.keys.KeyInput;
+import io.raftify.replication.stored.keys.KeyNames;
+import io.raftify.replication.stored.keys.KeyOutput;
+import io.raftify.replication.stored.keys.Keys;
+import io.raftify.replication.stored.keys.ScalarKey;
+import io.raftify.replication.stored.keys.ValueClasses;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,7 +27,7 @@ import tools.jackson.core.JsonParser;
  * Computes the position of a map's row in one index. It depends on the row's bytes alone and never fails, so an index cannot change
  * the outcome of a write, and a row is always removed from where it was put.
  */
-final class IndexFormat {
+public final class IndexFormat {
 
     /** Part of the table's name, so that a version with other positions or another {@link IndexTable} builds its own table. */
     private static final int VERSION = 1;
@@ -43,14 +49,13 @@ final class IndexFormat {
     private final boolean wholeValue;
     private final String kind;
 
-    /** @throws UnfitMapException if the index does not match the map's types */
-    IndexFormat(Class<?> index, RowFormat rows) {
-        ResolvableType keyType = rows.keyType();
-        ResolvableType valueType = rows.valueType();
+    /** @throws UnfitTypeException if the index does not match the map's types */
+    public IndexFormat(
+            Class<?> index, ResolvableType keyType, KeyNames keyNames, ResolvableType valueType, CborFormat cbor) {
         this.name = index.getSimpleName();
-        this.cbor = rows.cbor();
+        this.cbor = cbor;
         List<Source> sources = IndexComponents.match(index, keyType, valueType);
-        keyComponents = List.copyOf(rows.keys().names().components().values());
+        keyComponents = List.copyOf(keyNames.components().values());
         places = new int[sources.size()];
         for (int i = 0; i < places.length; i++) {
             Source source = sources.get(i);
@@ -71,16 +76,16 @@ final class IndexFormat {
     }
 
     /** The name of the index's record. */
-    String name() {
+    public String name() {
         return name;
     }
 
     /** Equal for indexes, also of other versions, that give the rows of one table the same positions. */
-    String kind() {
+    public String kind() {
         return kind;
     }
 
-    byte[] position(byte[] key, byte[] value) {
+    public byte[] position(byte[] key, byte[] value) {
         Iterator<byte[]> fromValue = readValue(value).iterator();
         KeyOutput out = new KeyOutput();
         out.write(Keys.RECORD);

@@ -1,9 +1,13 @@
-package io.raftify.replication.stored;
+package io.raftify.replication.stored.index;
 
 import io.raftify.replication.bytecode.GeneratedEquals;
 import io.raftify.replication.bytecode.PlainConstructor;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.kotlin.KotlinTypes;
+import io.raftify.replication.stored.keys.KeyType;
+import io.raftify.replication.stored.keys.Keys;
+import io.raftify.replication.stored.keys.UnfitTypeException;
+import io.raftify.replication.stored.keys.ValueClasses;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
@@ -21,7 +25,7 @@ import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
 
 /** Checks the record or class of an index, and finds its components in the types of a map. */
-final class IndexComponents {
+public final class IndexComponents {
 
     private static final Logger log = LoggerFactory.getLogger(IndexComponents.class);
 
@@ -35,12 +39,12 @@ final class IndexComponents {
      * @param type without an {@code Optional} around it
      * @param boxed whether the index has a value class whose content the field holds in its place
      */
-    record Source(boolean inKey, @Nullable Field field, ResolvableType type, boolean boxed) {}
+    public record Source(boolean inKey, @Nullable Field field, ResolvableType type, boolean boxed) {}
 
     private IndexComponents() {}
 
     /** @throws IllegalArgumentException if the class cannot be an index of any map */
-    static void check(Class<?> index) {
+    public static void check(Class<?> index) {
         if (!index.isRecord() && ValueClasses.isApplicationClass(index)) {
             checkClass(index);
         }
@@ -63,7 +67,7 @@ final class IndexComponents {
     }
 
     private static void checkClass(Class<?> index) {
-        UnfitMapException unfit = ValueClasses.problemWith(index);
+        UnfitTypeException unfit = ValueClasses.problemWith(index);
         if (unfit != null) {
             throw rejected(index, String.valueOf(unfit.getMessage()), unfit.fix());
         }
@@ -78,7 +82,7 @@ final class IndexComponents {
             var unused = new KeyType(ResolvableType.forClass(index));
         } catch (UnfitValueException unsupported) {
             throw rejected(index, String.valueOf(unsupported.getMessage()), Keys.SUPPORTED);
-        } catch (UnfitMapException asKey) {
+        } catch (UnfitTypeException asKey) {
             throw rejected(index, String.valueOf(asKey.getMessage()), asKey.fix());
         }
     }
@@ -101,7 +105,7 @@ final class IndexComponents {
             var unused = new KeyType(type);
         } catch (UnfitValueException unsupported) {
             throw rejected(index, has + ", and " + unsupported.getMessage(), Keys.SUPPORTED);
-        } catch (UnfitMapException unfit) {
+        } catch (UnfitTypeException unfit) {
             throw rejected(index, has + ", and " + unfit.getMessage(), unfit.fix());
         }
     }
@@ -120,7 +124,7 @@ final class IndexComponents {
             // The Kotlin compiler's method looks handwritten too, so it is tried as that of a key is.
             try {
                 var unused = new KeyType(ResolvableType.forClass(index));
-            } catch (UnfitMapException unfit) {
+            } catch (UnfitTypeException unfit) {
                 throw rejected(index, String.valueOf(unfit.getMessage()), "Remove equals and hashCode. " + fix);
             }
         }
@@ -133,9 +137,9 @@ final class IndexComponents {
     /**
      * The source of each component: the value's component of that name, or else the key's.
      *
-     * @throws UnfitMapException if there is none, or it has another type
+     * @throws UnfitTypeException if there is none, or it has another type
      */
-    static List<Source> match(Class<?> index, ResolvableType key, ResolvableType value) {
+    public static List<Source> match(Class<?> index, ResolvableType key, ResolvableType value) {
         List<Source> sources = new ArrayList<>();
         for (Field component : Keys.components(index)) {
             String name = component.getName();
@@ -144,7 +148,7 @@ final class IndexComponents {
                     : new Source(false, null, withoutOptional(value), false);
             String has = "its index " + index.getSimpleName() + " has the component '" + name + "'";
             if (source == null) {
-                throw new UnfitMapException(
+                throw new UnfitTypeException(
                         has + ", which neither " + describe(value) + " nor " + describe(key) + " has",
                         (ValueClasses.isComposite(value.toClass())
                                         ? "Give it the name and type of a component of the value or the key."
@@ -155,19 +159,19 @@ final class IndexComponents {
             if (source.field != null && KotlinTypes.unboxedIn(source.field) == declared.toClass()) {
                 source = new Source(source.inKey, source.field, source.type, true);
             } else if (KotlinTypes.unboxedIn(component) == source.type.toClass()) {
-                throw new UnfitMapException(
+                throw new UnfitTypeException(
                         has + ", which is not nullable, but that of the " + (source.inKey ? "key" : "value") + " is",
                         "Declare it as " + source.type.toClass().getSimpleName() + "? in " + index.getSimpleName()
                                 + ".");
             } else if (!fits(declared, source.type)) {
-                throw new UnfitMapException(
+                throw new UnfitTypeException(
                         has + " of the type " + declared + ", but the " + (source.inKey ? "key" : "value") + " has "
                                 + source.type,
                         "Declare it with the same type in " + index.getSimpleName() + ".");
             }
             String order = source.field != null ? KotlinTypes.problemWithOrder(source.field) : null;
             if (order != null) {
-                throw new UnfitMapException(
+                throw new UnfitTypeException(
                         has + ", and " + order,
                         "Change the property's type in the " + (source.inKey ? "key" : "value") + " too.");
             }

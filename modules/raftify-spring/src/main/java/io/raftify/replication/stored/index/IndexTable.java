@@ -1,8 +1,10 @@
-package io.raftify.replication.stored;
+package io.raftify.replication.stored.index;
 
 import io.raftify.node.StateTable;
 import io.raftify.node.StateTables;
 import io.raftify.replication.encoding.Sha256;
+import io.raftify.replication.stored.keys.KeyOutput;
+import io.raftify.replication.stored.keys.Keys;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -27,13 +29,13 @@ import org.jspecify.annotations.Nullable;
  * node   = 1 | 2 SHA-256(branch)
  * </pre>
  */
-final class IndexTable {
+public final class IndexTable {
 
     /** One entry of the index. */
     @SuppressWarnings("ArrayRecordComponent")
-    record Hit(byte[] position, int keyLength) {
+    public record Hit(byte[] position, int keyLength) {
 
-        byte[] mapKey() {
+        public byte[] mapKey() {
             return Arrays.copyOfRange(position, position.length - keyLength, position.length);
         }
     }
@@ -55,23 +57,23 @@ final class IndexTable {
     private final StateTable rows;
     private volatile long bytes;
 
-    IndexTable(StateTables tables, String name) {
+    public IndexTable(StateTables tables, String name) {
         this.tables = tables;
         this.name = name;
         this.rows = tables.table(name);
     }
 
-    String name() {
+    public String name() {
         return name;
     }
 
     /** The total length of the positions. Callable from any thread. */
-    long bytes() {
+    public long bytes() {
         return bytes;
     }
 
     /** Prepares an existing table for changes. Returns false if the table was never written. */
-    boolean open() {
+    public boolean open() {
         // The name determines the rows: it has the map's table and the index's components.
         var unused = tables.reuse(name);
         byte[] marker = rows.get(MARKER);
@@ -80,7 +82,7 @@ final class IndexTable {
     }
 
     /** Fills this empty table in bounded memory. If that fails, it stays empty. */
-    void load(Iterator<Hit> hits) {
+    public void load(Iterator<Hit> hits) {
         tables.load(name, new Iterator<>() {
             private final Deque<Map.Entry<byte[], byte[]>> pending = new ArrayDeque<>();
             private boolean marked;
@@ -102,7 +104,7 @@ final class IndexTable {
     }
 
     /** Removes a position that the table has, and adds one that it lacks. */
-    void move(@Nullable Hit from, @Nullable Hit to) {
+    public void move(@Nullable Hit from, @Nullable Hit to) {
         if (from != null) {
             remove(from.position);
         }
@@ -146,14 +148,13 @@ final class IndexTable {
         List<byte[]> path = new ArrayList<>(1);
         for (int start = 0; start <= position.length; start += CHUNK) {
             byte[] node = start == 0 ? ROOT : nodeBelow(path.get(path.size() - 1));
-            path.add(
-                    MapIndex.join(node, Arrays.copyOfRange(position, start, Math.min(position.length, start + CHUNK))));
+            path.add(Keys.join(node, Arrays.copyOfRange(position, start, Math.min(position.length, start + CHUNK))));
         }
         return path;
     }
 
     private static byte[] nodeBelow(byte[] branch) {
-        return MapIndex.join(INNER, Sha256.begin().digest(branch));
+        return Keys.join(INNER, Sha256.begin().digest(branch));
     }
 
     private static byte[] nodeOf(byte[] key) {
@@ -161,7 +162,7 @@ final class IndexTable {
     }
 
     /** See {@link StateTable#scan}. */
-    List<Hit> scan(byte @Nullable [] from, boolean inclusive, boolean descending, int limit) {
+    public List<Hit> scan(byte @Nullable [] from, boolean inclusive, boolean descending, int limit) {
         if (from == null) {
             return leaves(new byte[0], ROOT, firstChildren(ROOT, descending, limit), descending, limit);
         }
@@ -201,8 +202,7 @@ final class IndexTable {
             }
             byte[] chunk = Arrays.copyOfRange(row.getKey(), node.length, row.getKey().length);
             hits.add(new Hit(
-                    MapIndex.join(prefix, chunk),
-                    ByteBuffer.wrap(row.getValue()).getChar()));
+                    Keys.join(prefix, chunk), ByteBuffer.wrap(row.getValue()).getChar()));
         }
         return hits;
     }
@@ -212,7 +212,7 @@ final class IndexTable {
     }
 
     private List<Map.Entry<byte[], byte[]>> firstChildren(byte[] node, boolean descending, int limit) {
-        return children(node, descending ? MapIndex.join(node, LAST_CHUNK) : node, true, descending, limit);
+        return children(node, descending ? Keys.join(node, LAST_CHUNK) : node, true, descending, limit);
     }
 
     private List<Map.Entry<byte[], byte[]>> children(
@@ -225,7 +225,7 @@ final class IndexTable {
         return found.subList(0, count);
     }
 
-    UncheckedIOException damaged(String problem) {
+    public UncheckedIOException damaged(String problem) {
         return new UncheckedIOException(
                 new IOException("The index table " + name + " is damaged: " + problem + ". Repair this member."));
     }
