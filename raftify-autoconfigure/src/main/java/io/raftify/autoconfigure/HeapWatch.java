@@ -2,6 +2,7 @@ package io.raftify.autoconfigure;
 
 import com.sun.management.GarbageCollectorMXBean;
 import com.sun.management.GcInfo;
+import io.raftify.internal.DaemonThreads;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.RaftNode;
 import java.io.IOException;
@@ -38,11 +39,8 @@ final class HeapWatch implements AutoCloseable {
     private static final boolean HAS_GC_INFO = ClassUtils.isPresent("com.sun.management.GcInfo", null);
 
     private final RaftNode node;
-    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread thread = new Thread(task, "raftify-heap-watch");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledExecutorService timer =
+            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("raftify-heap-watch"));
 
     private final AtomicLong failures = new AtomicLong();
     private volatile @Nullable String warning;

@@ -1,5 +1,6 @@
 package io.raftify.backup;
 
+import io.raftify.internal.DaemonThreads;
 import io.raftify.node.RaftException;
 import io.raftify.node.RaftNode;
 import java.io.IOException;
@@ -28,7 +29,8 @@ final class BackupSchedule implements AutoCloseable {
     private final BackupJob job;
     private final String location;
     private final Duration interval;
-    private final Thread thread = new Thread(this::loop, "raftify-backup");
+    private final Thread thread =
+            DaemonThreads.named("raftify-backup").forApplicationCode().newThread(this::loop);
     private final CountDownLatch closed = new CountDownLatch(1);
     private final AtomicLong failures = new AtomicLong();
     private volatile @Nullable String warning;
@@ -42,7 +44,6 @@ final class BackupSchedule implements AutoCloseable {
         this.job = job;
         this.location = location;
         this.interval = interval;
-        thread.setDaemon(true);
     }
 
     void start() {

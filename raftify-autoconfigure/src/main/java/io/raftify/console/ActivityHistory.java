@@ -1,6 +1,7 @@
 package io.raftify.console;
 
 import io.raftify.console.LatencyHistogram.Summary;
+import io.raftify.internal.DaemonThreads;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.CommandListener;
@@ -34,11 +35,8 @@ public final class ActivityHistory implements CallObserver, AutoCloseable {
     private final AtomicLong failed = new AtomicLong();
     private final Consumer<ObservedCall> recording = this::record;
     private final Deque<Sample> samples = new ArrayDeque<>();
-    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread thread = new Thread(task, "raftify-console");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledExecutorService timer =
+            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("raftify-console"));
     private final long created = System.nanoTime();
     private long lastSample = created;
 

@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** What the requests of one client share: the connections, the member to try first, the timer and the bounds. Thread-safe. */
 final class Members {
@@ -29,10 +30,12 @@ final class Members {
     private final AtomicLong pendingBytes = new AtomicLong();
     private final OncePerSecond leaderSearch = new OncePerSecond();
     private final OncePerSecond reconnect = new OncePerSecond();
+    private final @Nullable ClassLoader application = Thread.currentThread().getContextClassLoader();
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(
             1,
             task -> {
-                Thread thread = new Thread(task, "raftify-client-timer");
+                Thread thread = new Thread(null, task, "raftify-client-timer", 0, false);
+                thread.setContextClassLoader(application);
                 thread.setDaemon(true);
                 return thread;
             },

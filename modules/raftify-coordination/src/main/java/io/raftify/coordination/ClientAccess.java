@@ -4,6 +4,7 @@ import io.raftify.coordination.LockTable.Change;
 import io.raftify.coordination.LockTable.Reply;
 import io.raftify.coordination.ValueTable.Space;
 import io.raftify.coordination.ValueTable.Write;
+import io.raftify.internal.DaemonThreads;
 import io.raftify.internal.FormatFeature;
 import io.raftify.node.OverloadedException;
 import io.raftify.node.ProposalOptions;
@@ -21,7 +22,6 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
-import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /** Opens this member's tables to the locks and adapters of clients. Thread-safe. */
 final class ClientAccess implements RemoteLibrary {
@@ -37,8 +37,8 @@ final class ClientAccess implements RemoteLibrary {
     ClientAccess(LockTable table, IntSupplier formatLevel) {
         this.table = table;
         this.formatLevel = formatLevel;
-        CustomizableThreadFactory threads = new CustomizableThreadFactory("raftify-client-renewal-");
-        threads.setDaemon(true);
+        DaemonThreads threads =
+                DaemonThreads.numbered("raftify-client-renewal-", 1).forApplicationCode();
         renewals = new ThreadPoolExecutor(0, MAX_RENEWALS, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), threads);
     }
 

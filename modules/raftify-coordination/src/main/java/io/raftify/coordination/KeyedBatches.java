@@ -1,5 +1,6 @@
 package io.raftify.coordination;
 
+import io.raftify.internal.DaemonThreads;
 import io.raftify.node.OverloadedException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -11,7 +12,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
-import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /** Runs the requests for one key in batches, one batch at a time, so that local callers do not conflict with each other. */
 final class KeyedBatches<Q, R> {
@@ -32,8 +32,7 @@ final class KeyedBatches<Q, R> {
 
     KeyedBatches(BiFunction<String, List<Q>, List<R>> action) {
         this.action = action;
-        CustomizableThreadFactory threads = new CustomizableThreadFactory("raftify-buckets-");
-        threads.setDaemon(true);
+        DaemonThreads threads = DaemonThreads.numbered("raftify-buckets-", 1).forApplicationCode();
         executor = new ThreadPoolExecutor(THREADS, THREADS, 5, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threads);
         executor.allowCoreThreadTimeOut(true); // So it needs no shutdown.
     }

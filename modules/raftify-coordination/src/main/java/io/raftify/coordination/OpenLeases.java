@@ -1,5 +1,6 @@
 package io.raftify.coordination;
 
+import io.raftify.internal.DaemonThreads;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +14,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /** Notices and reports the loss of this member's leases. It never waits for the cluster or for a callback. Thread-safe. */
 final class OpenLeases {
@@ -31,8 +31,8 @@ final class OpenLeases {
     private final Map<LossCause, Long> warnedAt = new EnumMap<>(LossCause.class);
 
     OpenLeases() {
-        CustomizableThreadFactory threads = new CustomizableThreadFactory("raftify-lease-callback-");
-        threads.setDaemon(true);
+        DaemonThreads threads =
+                DaemonThreads.numbered("raftify-lease-callback-", 1).forApplicationCode();
         callbacks = new ThreadPoolExecutor(
                 CALLBACK_THREADS,
                 CALLBACK_THREADS,

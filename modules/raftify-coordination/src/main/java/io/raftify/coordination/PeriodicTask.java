@@ -1,5 +1,6 @@
 package io.raftify.coordination;
 
+import io.raftify.internal.DaemonThreads;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
@@ -16,8 +17,7 @@ final class PeriodicTask implements SmartLifecycle, AutoCloseable {
     private volatile boolean closed;
 
     PeriodicTask(String name, Runnable task) {
-        thread = new Thread(() -> repeat(name, task), name);
-        thread.setDaemon(true);
+        thread = DaemonThreads.named(name).forApplicationCode().newThread(() -> repeat(name, task));
     }
 
     private void repeat(String name, Runnable task) {

@@ -1,6 +1,7 @@
 package io.raftify.coordination;
 
 import io.raftify.coordination.ShedLockClaim.Period;
+import io.raftify.internal.DaemonThreads;
 import io.raftify.node.NodeStoppedException;
 import java.time.Duration;
 import java.util.List;
@@ -74,14 +75,12 @@ final class ShedLockJobs implements AutoCloseable {
             return;
         }
         log.info("Waiting for the jobs that hold the ShedLock locks {}", names(unfinished.stream()));
-        Thread waiter = new Thread(
-                () -> {
+        DaemonThreads.named("raftify-shedlock-stop")
+                .newThread(() -> {
                     await(() -> closing || jobsOtherThan(stopping).isEmpty());
                     callback.run();
-                },
-                "raftify-shedlock-stop");
-        waiter.setDaemon(true);
-        waiter.start();
+                })
+                .start();
     }
 
     @Override

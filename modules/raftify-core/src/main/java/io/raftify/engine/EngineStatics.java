@@ -36,7 +36,7 @@ final class EngineStatics {
                 1,
                 TimeUnit.SECONDS,
                 new SynchronousQueue<>(),
-                MemberThreads.factory(self.getIp() + "-closures"),
+                MemberThreads.applicationFactory(self.getIp() + "-closures"),
                 // Closures must run, or a caller would never hear of its proposal: rather slow down than refuse.
                 new ThreadPoolExecutor.CallerRunsPolicy());
         ThreadPoolsFactory.registerThreadPool(groupId, pool);

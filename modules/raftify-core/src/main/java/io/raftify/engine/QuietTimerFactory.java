@@ -1,11 +1,11 @@
 package io.raftify.engine;
 
-import com.alipay.sofa.jraft.util.NamedThreadFactory;
 import com.alipay.sofa.jraft.util.SPI;
 import com.alipay.sofa.jraft.util.timer.DefaultRaftTimerFactory;
 import com.alipay.sofa.jraft.util.timer.Timeout;
 import com.alipay.sofa.jraft.util.timer.Timer;
 import com.alipay.sofa.jraft.util.timer.TimerTask;
+import io.raftify.internal.DaemonThreads;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
@@ -24,7 +24,8 @@ public final class QuietTimerFactory extends DefaultRaftTimerFactory {
 
     @Override
     public Timer createTimer(String name) {
-        ScheduledThreadPoolExecutor clock = new ScheduledThreadPoolExecutor(1, new NamedThreadFactory(name, true));
+        ScheduledThreadPoolExecutor clock = new ScheduledThreadPoolExecutor(
+                1, DaemonThreads.numbered(name, 0).forApplicationCode());
         clock.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
         clock.allowCoreThreadTimeOut(true);
         clock.setRemoveOnCancelPolicy(true);

@@ -1,5 +1,6 @@
 package io.raftify.replication;
 
+import io.raftify.internal.DaemonThreads;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.admission.CommandAdmission;
 import io.raftify.replication.divergence.Divergence;
@@ -7,7 +8,6 @@ import io.raftify.replication.divergence.DivergenceWatch;
 import io.raftify.replication.replay.CommandRate;
 import io.raftify.replication.replay.History;
 import io.raftify.replication.replay.ReplayRecord;
-import io.raftify.replication.support.DaemonThreads;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -2,6 +2,7 @@ package io.raftify.replication;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftify.internal.DaemonThreads;
 import io.raftify.node.CommittedCommand;
 import io.raftify.node.MigratedKeys;
 import io.raftify.node.StateAgreement;
@@ -61,12 +62,8 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicatedStateMachine implements StateMachine, MigratedKeys {
 
     /** For the digests of all members in this JVM. Its thread ends when there is nothing to do. */
-    private static final Executor HASHING =
-            new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
-                Thread thread = new Thread(task, "raftify-digests");
-                thread.setDaemon(true);
-                return thread;
-            });
+    private static final Executor HASHING = new ThreadPoolExecutor(
+            0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), DaemonThreads.named("raftify-digests"));
 
     /** Whether the state is one of a snapshot, which may be older than the first command. */
     private boolean restored;
@@ -115,7 +112,8 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         this.reader = parts.commandReader();
         this.application = parts.commandApplication(this::formatLevel);
         this.digests = new StateDigests(applicationState);
-        this.checkpoints = new Checkpoints(digests, divergence, HASHING);
+        this.checkpoints =
+                new Checkpoints(digests, divergence, task -> HASHING.execute(DaemonThreads.withCurrentLoader(task)));
         this.origin = new StateOrigin(checkpoints);
         this.image = new StateImage(applicationState, List.of(appliedCommands, origin));
     }

@@ -1,5 +1,6 @@
 package io.raftify.test;
 
+import io.raftify.internal.DaemonThreads;
 import java.time.LocalDate;
 import java.time.ZoneId;
 import java.util.Locale;
@@ -24,7 +25,8 @@ final class Surroundings {
     static synchronized <T> T elsewhere(Callable<T> action) {
         Locale locale = Locale.getDefault();
         TimeZone zone = TimeZone.getDefault();
-        ExecutorService thread = Executors.newSingleThreadExecutor(task -> new Thread(task, "raftify-replay"));
+        ExecutorService thread = Executors.newSingleThreadExecutor(
+                DaemonThreads.named("raftify-replay").forApplicationCode());
         try {
             letTimePass();
             Locale.setDefault(locale.getLanguage().equals(TURKISH.getLanguage()) ? GERMAN : TURKISH);

@@ -1,7 +1,7 @@
 package io.raftify.storage.file;
 
-import com.alipay.sofa.jraft.util.NamedThreadFactory;
 import com.alipay.sofa.jraft.util.Utils;
+import io.raftify.internal.DaemonThreads;
 import io.raftify.node.NodeStartException;
 import io.raftify.storage.DamagedException;
 import io.raftify.storage.DataDirectory;
@@ -80,7 +80,7 @@ final class LogFiles implements Closeable {
             1,
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(1_000),
-            new NamedThreadFactory("raftify-log-freeing-", true),
+            DaemonThreads.numbered("raftify-log-freeing-", 0),
             new ThreadPoolExecutor.CallerRunsPolicy());
 
     /** Held alone while places of entries change, and files go. */

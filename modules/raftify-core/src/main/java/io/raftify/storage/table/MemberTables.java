@@ -1,5 +1,6 @@
 package io.raftify.storage.table;
 
+import io.raftify.internal.DaemonThreads;
 import io.raftify.node.StateTables;
 import io.raftify.storage.DataDirectory;
 import java.io.IOException;
@@ -44,7 +45,7 @@ public final class MemberTables implements AutoCloseable {
 
         @Override
         default Thread newThread(Runnable merge) {
-            return new Thread(merge, "raftify-merge");
+            return DaemonThreads.named("raftify-merge").newThread(merge);
         }
     }
 

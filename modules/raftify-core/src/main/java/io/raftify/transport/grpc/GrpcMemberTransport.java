@@ -1,6 +1,7 @@
 package io.raftify.transport.grpc;
 
 import com.google.protobuf.ByteString;
+import io.raftify.internal.DaemonThreads;
 import io.raftify.node.PeerAddress;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.TransportSecurity;
@@ -197,9 +198,9 @@ public final class GrpcMemberTransport implements MemberTransport {
     @Override
     public void close() {
         if (TransportThreads.isLoop(Thread.currentThread())) {
-            Thread closer = new Thread(this::closeAndWait, "raftify-" + settings.nodeId() + "-close");
-            closer.setDaemon(true);
-            closer.start();
+            DaemonThreads.named("raftify-" + settings.nodeId() + "-close")
+                    .newThread(this::closeAndWait)
+                    .start();
         } else {
             closeAndWait();
         }

@@ -6,10 +6,12 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
+import io.raftify.internal.DaemonThreads;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -32,11 +34,35 @@ final class TransportThreads {
         this.loops = loops(
                 Math.max(2, Math.min(MOST_LOOPS, Runtime.getRuntime().availableProcessors())), PREFIX + nodeId + LOOP);
         this.accepting = loops(1, PREFIX + nodeId + "-handshake");
-        this.dialling = Executors.newCachedThreadPool(new DefaultThreadFactory(PREFIX + nodeId + "-dial", true));
+        this.dialling = Executors.newCachedThreadPool(dialThreads(PREFIX + nodeId + "-dial"));
     }
 
     private static EventLoopGroup loops(int count, String name) {
-        return new MultiThreadIoEventLoopGroup(count, new DefaultThreadFactory(name, true), NioIoHandler.newFactory());
+        return new MultiThreadIoEventLoopGroup(count, loopThreads(name), NioIoHandler.newFactory());
+    }
+
+    /** Netty's buffer caches need its own thread class, which always inherits thread locals. */
+    private static ThreadFactory loopThreads(String pool) {
+        DaemonThreads threads = DaemonThreads.named(pool).forApplicationCode();
+        return new DefaultThreadFactory(pool, true) {
+            @Override
+            protected Thread newThread(Runnable task, String name) {
+                return threads.adopt(super.newThread(task, name));
+            }
+        };
+    }
+
+    /** Numbered like the event loops. */
+    private static ThreadFactory dialThreads(String pool) {
+        DaemonThreads threads = DaemonThreads.named(pool).forApplicationCode();
+        return new DefaultThreadFactory(pool, true) {
+            @Override
+            protected Thread newThread(Runnable task, String name) {
+                Thread thread = threads.newThread(task);
+                thread.setName(name);
+                return thread;
+            }
+        };
     }
 
     EventLoopGroup loops() {

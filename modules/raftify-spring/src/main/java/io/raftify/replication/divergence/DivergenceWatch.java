@@ -1,11 +1,11 @@
 package io.raftify.replication.divergence;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftify.internal.DaemonThreads;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.PeerStatus;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeListener;
-import io.raftify.replication.support.DaemonThreads;
 import io.raftify.replication.wire.Checkpoint;
 import io.raftify.replication.wire.DigestReport;
 import java.time.Duration;

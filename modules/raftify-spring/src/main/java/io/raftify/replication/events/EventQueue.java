@@ -1,9 +1,9 @@
 package io.raftify.replication.events;
 
+import io.raftify.internal.DaemonThreads;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.Resync;
-import io.raftify.replication.support.DaemonThreads;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.raftify.replication.events;
 
+import io.raftify.internal.DaemonThreads;
 import io.raftify.node.NodeStoppedException;
 import io.raftify.node.OverloadedException;
 import io.raftify.node.ReadUnavailableException;
 import io.raftify.replication.StateWatch;
 import io.raftify.replication.isolation.StateExits;
 import io.raftify.replication.model.StateGate;
-import io.raftify.replication.support.DaemonThreads;
 import io.raftify.replication.support.Waiting;
 import java.time.Duration;
 import java.util.Set;

@@ -1,8 +1,8 @@
 package io.raftify.replication.observe;
 
+import io.raftify.internal.DaemonThreads;
 import io.raftify.replication.CommandInProgress;
 import io.raftify.replication.ReplicatedMethod;
-import io.raftify.replication.support.DaemonThreads;
 import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;

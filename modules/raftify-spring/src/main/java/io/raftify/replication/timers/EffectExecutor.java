@@ -1,7 +1,7 @@
 package io.raftify.replication.timers;
 
 import io.raftify.annotation.Attempt;
-import io.raftify.replication.support.DaemonThreads;
+import io.raftify.internal.DaemonThreads;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
@@ -34,7 +34,7 @@ final class EffectExecutor implements AutoCloseable {
     private final ScheduledExecutorService timeouts = DaemonThreads.executor("raftify-effect-timeout", 1);
 
     EffectExecutor(ScheduledExecutorService events) {
-        ClassLoader application = Thread.currentThread().getContextClassLoader();
+        DaemonThreads threads = DaemonThreads.named(EffectThread.NAME).forApplicationCode();
         this.events = events;
         this.workers = new ThreadPoolExecutor(
                 0,
@@ -42,7 +42,7 @@ final class EffectExecutor implements AutoCloseable {
                 IDLE_SECONDS,
                 TimeUnit.SECONDS,
                 new SynchronousQueue<>(),
-                work -> new EffectThread(work, application),
+                work -> threads.adopt(new EffectThread(work)),
                 new ThreadPoolExecutor.DiscardPolicy());
     }
 

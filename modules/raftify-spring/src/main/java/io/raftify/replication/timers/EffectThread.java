@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class EffectThread extends Thread {
 
+    static final String NAME = "raftify-effect";
+
     /** These restore an interrupt only after a wait that it did not end, such as {@code join()} or {@code lock()}. */
     private static final Pattern UNINTERRUPTIBLE =
             Pattern.compile("^java\\.util\\.concurrent\\.(CompletableFuture|ForkJoinTask|locks\\.)");
@@ -18,11 +20,9 @@ final class EffectThread extends Thread {
 
     private boolean noticed;
 
-    EffectThread(Runnable work, ClassLoader application) {
+    EffectThread(Runnable work) {
         // Inheritable thread locals belong to whichever caller happened to start the thread.
-        super(null, work, "raftify-effect", 0, false);
-        setDaemon(true);
-        setContextClassLoader(application);
+        super(null, work, NAME, 0, false);
     }
 
     /** The task whose effect the current thread runs; null if there is none. */

@@ -1,5 +1,6 @@
 package io.raftify.replication.timers;
 
+import io.raftify.internal.DaemonThreads;
 import io.raftify.internal.FormatFeature;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.RaftException;
@@ -9,7 +10,6 @@ import io.raftify.node.ReadUnavailableException;
 import io.raftify.node.Role;
 import io.raftify.replication.model.StateGate;
 import io.raftify.replication.support.Compatibility;
-import io.raftify.replication.support.DaemonThreads;
 import io.raftify.replication.support.Waiting;
 import io.raftify.replication.wire.Series;
 import io.raftify.replication.wire.TaskChange;

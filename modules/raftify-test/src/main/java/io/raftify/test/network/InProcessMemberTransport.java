@@ -1,6 +1,7 @@
 package io.raftify.test.network;
 
 import com.google.protobuf.ByteString;
+import io.raftify.internal.DaemonThreads;
 import io.raftify.node.NodeStartException;
 import io.raftify.node.PeerAddress;
 import io.raftify.node.RaftNodeSettings;
@@ -51,9 +52,10 @@ final class InProcessMemberTransport implements MemberTransport {
     InProcessMemberTransport(RaftNodeSettings settings, InProcessNetwork network) {
         this.settings = settings;
         this.network = network;
+        DaemonThreads threads =
+                DaemonThreads.named("raftify-" + settings.nodeId() + "-network").forApplicationCode();
         this.thread = new ScheduledThreadPoolExecutor(1, task -> {
-            Thread created = new Thread(task, "raftify-" + settings.nodeId() + "-network");
-            created.setDaemon(true);
+            Thread created = threads.newThread(task);
             own = created;
             return created;
         });

@@ -1,5 +1,6 @@
 package io.raftify.test.network;
 
+import io.raftify.internal.DaemonThreads;
 import io.raftify.node.PeerAddress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -108,9 +109,9 @@ public final class Relay implements AutoCloseable {
     }
 
     private void spawn(Task task) {
-        Thread thread = new Thread(() -> run(task), "raftify-test-relay-" + name);
-        thread.setDaemon(true);
-        thread.start();
+        DaemonThreads.named("raftify-test-relay-" + name)
+                .newThread(() -> run(task))
+                .start();
     }
 
     private void run(Task task) {
