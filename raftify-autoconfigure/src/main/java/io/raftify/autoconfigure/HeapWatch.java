@@ -3,6 +3,7 @@ package io.raftify.autoconfigure;
 import com.sun.management.GarbageCollectorMXBean;
 import com.sun.management.GcInfo;
 import io.raftify.internal.DaemonThreads;
+import io.raftify.internal.DataLayout;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.RaftNode;
 import java.io.IOException;
@@ -105,9 +106,9 @@ final class HeapWatch implements AutoCloseable {
             return status.storage().sizeBytes();
         }
         // With tables on disk, a snapshot's table file holds recent changes or a transfer, and is never loaded twice.
-        boolean tablesOnDisk = Files.isDirectory(Path.of(directory, "tables"));
-        try (Stream<Path> files = Files.walk(Path.of(directory, "snapshots"))) {
-            return files.filter(file -> !(tablesOnDisk && file.endsWith("tables")))
+        boolean tablesOnDisk = Files.isDirectory(Path.of(directory, DataLayout.TABLES));
+        try (Stream<Path> files = Files.walk(Path.of(directory, DataLayout.SNAPSHOTS))) {
+            return files.filter(file -> !(tablesOnDisk && file.endsWith(DataLayout.SNAPSHOT_TABLES)))
                     .mapToLong(file -> file.toFile().length())
                     .sum();
         }

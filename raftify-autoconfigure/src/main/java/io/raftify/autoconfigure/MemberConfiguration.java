@@ -1,5 +1,6 @@
 package io.raftify.autoconfigure;
 
+import io.raftify.internal.DataLayout;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.RepairEvent;
@@ -48,7 +49,7 @@ class MemberConfiguration {
                         properties, bundles.getIfAvailable(DefaultSslBundleRegistry::new))
                 .settings(prepared.peers());
         String dataDir = properties.dataDir();
-        if (settings.dataDir() == null && dataDir != null && new File(dataDir, "member.id").exists()) {
+        if (settings.dataDir() == null && dataDir != null && new File(dataDir, DataLayout.IDENTITY).exists()) {
             log.warn(
                     "raftify.storage.type is 'memory', so this member ignores the data in {}, starts empty and loses every write when it stops. Remove the property to use that data.",
                     dataDir);

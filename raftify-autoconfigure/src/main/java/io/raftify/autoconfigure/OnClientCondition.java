@@ -1,5 +1,6 @@
 package io.raftify.autoconfigure;
 
+import io.raftify.internal.DataLayout;
 import io.raftify.replication.support.Compatibility;
 import java.io.File;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +38,7 @@ final class OnClientCondition extends SpringBootCondition {
                     "The property 'raftify.client.members' is ignored, because of {} and '{}'. To run a client, remove the latter.",
                     Compatibility.AS_PREVIEW_3,
                     setting);
-        } else if (setting != null || (!dataDir.isEmpty() && new File(dataDir, "member.id").exists())) {
+        } else if (setting != null || (!dataDir.isEmpty() && new File(dataDir, DataLayout.IDENTITY).exists())) {
             log.warn(
                     "This application starts as a client, because 'raftify.client.members' is set, although it has {}. The cluster may"
                             + " now lack a member. If the property is your own, rename it or set {}. If this is a client, remove the"

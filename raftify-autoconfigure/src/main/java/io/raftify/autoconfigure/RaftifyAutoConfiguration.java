@@ -1,5 +1,6 @@
 package io.raftify.autoconfigure;
 
+import io.raftify.internal.DataLayout;
 import io.raftify.node.StorageType;
 import io.raftify.replication.ReplicatedBeans;
 import io.raftify.replication.ReplicationConfiguration;
@@ -84,6 +85,6 @@ public final class RaftifyAutoConfiguration {
                         "raftify.proposal.timeout", properties.proposal().timeout()),
                 MemberSettings.timeout("raftify.read.timeout", properties.read().timeout()),
                 properties.determinism().check(),
-                dataDir == null ? null : Path.of(dataDir, "diverged"));
+                dataDir == null ? null : Path.of(dataDir, DataLayout.DIVERGED));
     }
 }

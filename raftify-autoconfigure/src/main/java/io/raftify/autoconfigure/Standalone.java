@@ -1,5 +1,6 @@
 package io.raftify.autoconfigure;
 
+import io.raftify.internal.DataLayout;
 import io.raftify.node.StorageType;
 import java.io.File;
 import java.io.FileNotFoundException;
@@ -84,7 +85,7 @@ final class Standalone {
     void checkAlone(Map<String, String> peers) {
         if (values.isTrue(NAME)
                 && peers.size() > 1
-                && !new File(values.get(DataDirProperty.NAME), "member.id").exists()) {
+                && !new File(values.get(DataDirProperty.NAME), DataLayout.IDENTITY).exists()) {
             throw new ConfigurationException(
                     "The property '" + NAME + "' is true, but '" + PeersProperty.NAME + "' lists " + peers.keySet()
                             + ".",

@@ -1,6 +1,7 @@
 package io.raftify.cli;
 
 import io.raftify.engine.BackupArchive;
+import io.raftify.internal.DataLayout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +27,7 @@ final class Restore extends Subcommand {
                     Failure.REFUSED,
                     "Not restored: " + file + " is not a file. Give the backup first, then the directory.");
         }
-        if (Files.exists(directory.toAbsolutePath().normalize().resolveSibling("member.id"))) {
+        if (Files.exists(directory.toAbsolutePath().normalize().resolveSibling(DataLayout.IDENTITY))) {
             throw new Failure(
                     Failure.REFUSED,
                     "Not restored: " + directory + " is inside a member's data directory. Choose another.");

@@ -1,5 +1,6 @@
 package io.raftify.engine;
 
+import io.raftify.internal.DataLayout;
 import io.raftify.member.apply.SnapshotDirectory;
 import io.raftify.node.NodeStartException;
 import io.raftify.storage.DataDirectory;
@@ -38,9 +39,8 @@ public final class BackupArchive {
         }
     }
 
-    private static final String NOTE = "restored.txt";
-    private static final String SNAPSHOTS = "snapshots";
-    private static final Pattern SNAPSHOT_FILE = Pattern.compile("snapshots/snapshot_(\\d{1,18})/\\w+");
+    private static final Pattern SNAPSHOT_FILE =
+            Pattern.compile(DataLayout.SNAPSHOTS + "/" + DataLayout.SNAPSHOT.pattern() + "/\\w+");
 
     private final Path file;
     private final String name;
@@ -65,8 +65,8 @@ public final class BackupArchive {
                 }
                 copy(zip, entry, OutputStream.nullOutputStream(), "Checking");
             }
-            if (indexes.size() != 1 || zip.getEntry(NOTE) == null) {
-                throw rejected("it must hold " + NOTE + " and one snapshot");
+            if (indexes.size() != 1 || zip.getEntry(DataLayout.RESTORED_NOTE) == null) {
+                throw rejected("it must hold " + DataLayout.RESTORED_NOTE + " and one snapshot");
             }
             return indexes.iterator().next();
         } catch (ZipException | EOFException | IllegalArgumentException damaged) {
@@ -96,13 +96,16 @@ public final class BackupArchive {
                     "Not restored: " + directory + " is not empty. Stop its member and move the contents aside.");
         }
         // A member rejects a note without a snapshot, so the note comes first and the verified snapshot last.
-        Path note = Files.createFile(directory.resolve(NOTE), OwnerOnly.file(directory));
-        Path staging = directory.resolve("restore.partial");
+        Path note = Files.createFile(directory.resolve(DataLayout.RESTORED_NOTE), OwnerOnly.file(directory));
+        Path staging = directory.resolve(DataLayout.PARTIAL_RESTORE);
         try {
             DataDirectory.sync(directory);
             extract(staging, index);
-            Files.move(staging.resolve(NOTE), note, StandardCopyOption.ATOMIC_MOVE);
-            Files.move(staging.resolve(SNAPSHOTS), directory.resolve(SNAPSHOTS), StandardCopyOption.ATOMIC_MOVE);
+            Files.move(staging.resolve(DataLayout.RESTORED_NOTE), note, StandardCopyOption.ATOMIC_MOVE);
+            Files.move(
+                    staging.resolve(DataLayout.SNAPSHOTS),
+                    directory.resolve(DataLayout.SNAPSHOTS),
+                    StandardCopyOption.ATOMIC_MOVE);
             Files.delete(staging);
             DataDirectory.sync(directory);
             if (!existed) {
@@ -111,7 +114,7 @@ public final class BackupArchive {
             return index;
         } catch (IOException | RuntimeException failed) {
             DurableFiles.deleteTree(staging);
-            DurableFiles.deleteTree(directory.resolve(SNAPSHOTS));
+            DurableFiles.deleteTree(directory.resolve(DataLayout.SNAPSHOTS));
             Files.delete(note);
             if (!existed) {
                 Files.delete(directory);
@@ -122,12 +125,12 @@ public final class BackupArchive {
 
     /** The directory into which a starting member has downloaded this archive; null if the archive is elsewhere. */
     private @Nullable Path pending(Path directory) {
-        Path pending = directory.resolve(SnapshotDirectory.PENDING_RESTORE);
+        Path pending = directory.resolve(DataLayout.PENDING_RESTORE);
         return file.startsWith(pending) ? pending : null;
     }
 
     private void extract(Path staging, long index) throws IOException {
-        Path snapshot = staging.resolve(SNAPSHOTS).resolve("snapshot_" + index);
+        Path snapshot = staging.resolve(DataLayout.SNAPSHOTS).resolve(DataLayout.SNAPSHOT_PREFIX + index);
         Files.createDirectories(snapshot, OwnerOnly.directory(staging));
         try (ZipFile zip = new ZipFile(file.toFile())) {
             for (ZipEntry entry : files(zip)) {
@@ -143,21 +146,21 @@ public final class BackupArchive {
             if (found == null || found.index() != index) {
                 throw rejected("its snapshot does not end at entry " + index);
             }
-            if (!SnapshotTables.verifyFile(snapshot.resolve("state"))) {
+            if (!SnapshotTables.verifyFile(snapshot.resolve(DataLayout.SNAPSHOT_STATE))) {
                 throw rejected("it holds only the recent changes of its tables");
             }
         } catch (NodeStartException damaged) {
             throw rejected(String.valueOf(damaged.getCause()));
         }
         DataDirectory.sync(snapshot);
-        DataDirectory.sync(staging.resolve(SNAPSHOTS));
+        DataDirectory.sync(staging.resolve(DataLayout.SNAPSHOTS));
     }
 
     private List<? extends ZipEntry> files(ZipFile zip) {
         List<? extends ZipEntry> files =
                 zip.stream().filter(entry -> !entry.isDirectory()).toList();
         for (ZipEntry entry : files) {
-            if (!entry.getName().equals(NOTE)
+            if (!entry.getName().equals(DataLayout.RESTORED_NOTE)
                     && !SNAPSHOT_FILE.matcher(entry.getName()).matches()) {
                 throw rejected("unexpected entry '" + entry.getName() + "'");
             }

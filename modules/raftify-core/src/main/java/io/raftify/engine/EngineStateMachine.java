@@ -10,12 +10,12 @@ import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import com.alipay.sofa.jraft.util.Utils;
+import io.raftify.internal.DataLayout;
 import io.raftify.member.common.MemberThreads;
 import io.raftify.member.consensus.Outcome;
 import io.raftify.member.consensus.Replica;
 import io.raftify.member.consensus.ReplicaTables;
 import io.raftify.node.TimingListener.Step;
-import io.raftify.storage.table.SnapshotTables;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.ExecutorService;
@@ -137,7 +137,7 @@ final class EngineStateMachine extends StateMachineAdapter implements AutoClosea
     private void write(SnapshotWriter writer, Replica.SnapshotWriter state, Closure done) {
         long start = System.nanoTime();
         try {
-            state.write(Path.of(writer.getPath(), VerifiedSnapshots.STATE), () -> commit(writer, state.hasTables()));
+            state.write(Path.of(writer.getPath(), DataLayout.SNAPSHOT_STATE), () -> commit(writer, state.hasTables()));
         } catch (IOException notWritten) {
             fail(done, notWritten);
             return;
@@ -148,8 +148,8 @@ final class EngineStateMachine extends StateMachineAdapter implements AutoClosea
 
     /** Done here and not left to the engine, so that a failure is counted and retried instead of stopping the member. */
     private static void commit(SnapshotWriter writer, boolean withTables) throws IOException {
-        if ((withTables && !writer.addFile(SnapshotTables.NAME))
-                || !writer.addFile(VerifiedSnapshots.STATE)
+        if ((withTables && !writer.addFile(DataLayout.SNAPSHOT_TABLES))
+                || !writer.addFile(DataLayout.SNAPSHOT_STATE)
                 || !writer.saveMeta(writer.getCurrentMeta())) {
             throw new IOException("The engine did not take the file in " + writer.getPath());
         }
@@ -170,7 +170,7 @@ final class EngineStateMachine extends StateMachineAdapter implements AutoClosea
             if (hasFollowed) {
                 log.info("Member {} loads its leader's snapshot up to entry {}", self, index);
             }
-            replica.restore(index, Path.of(reader.getPath(), VerifiedSnapshots.STATE));
+            replica.restore(index, Path.of(reader.getPath(), DataLayout.SNAPSHOT_STATE));
             appliedIndex = index;
             hooks.retained().loaded(index);
             if (hasFollowed) {

@@ -6,6 +6,7 @@ import com.alipay.sofa.jraft.entity.LocalStorageOutter.StablePBMeta;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
+import io.raftify.internal.DataLayout;
 import io.raftify.member.apply.SnapshotFile;
 import io.raftify.member.consensus.Membership;
 import io.raftify.member.dedup.ExactlyOnce;
@@ -183,7 +184,7 @@ public record MemberFiles(Path dataDir) {
 
     /** The tables of the newest snapshot; null if there is no snapshot. */
     public SnapshotTables.@Nullable Summary tables() throws IOException {
-        return newest(snapshot -> SnapshotTables.describe(snapshot.resolve(VerifiedSnapshots.STATE)));
+        return newest(snapshot -> SnapshotTables.describe(snapshot.resolve(DataLayout.SNAPSHOT_STATE)));
     }
 
     /** Reads what a state machine wrote. */
@@ -195,7 +196,7 @@ public record MemberFiles(Path dataDir) {
     /** Reads the state machine's part of the newest snapshot, without its tables; null if there is no snapshot. */
     public <T> @Nullable T state(StateReader<T> reader) throws IOException {
         return newest(
-                snapshot -> reader.read(SnapshotFile.stateMachinePart(snapshot.resolve(VerifiedSnapshots.STATE))));
+                snapshot -> reader.read(SnapshotFile.stateMachinePart(snapshot.resolve(DataLayout.SNAPSHOT_STATE))));
     }
 
     private interface Reading<T> {
@@ -223,7 +224,7 @@ public record MemberFiles(Path dataDir) {
     }
 
     private Path snapshots() {
-        return dataDir.resolve("snapshots");
+        return dataDir.resolve(DataLayout.SNAPSHOTS);
     }
 
     private static Snapshot read(Path snapshot) throws IOException {
@@ -235,7 +236,7 @@ public record MemberFiles(Path dataDir) {
                 meta.getLastIncludedIndex(),
                 meta.getLastIncludedTerm(),
                 EngineNames.membership(members),
-                Files.size(snapshot.resolve(VerifiedSnapshots.STATE)));
+                Files.size(snapshot.resolve(DataLayout.SNAPSHOT_STATE)));
     }
 
     /** Reads everything, one entry after the other. What is damaged, and what to do; empty if nothing is. */

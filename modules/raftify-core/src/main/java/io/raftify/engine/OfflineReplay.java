@@ -2,6 +2,7 @@ package io.raftify.engine;
 
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
+import io.raftify.internal.DataLayout;
 import io.raftify.member.apply.OfflineReplica;
 import io.raftify.member.apply.SnapshotFile;
 import io.raftify.storage.StoreReader;
@@ -39,11 +40,11 @@ public final class OfflineReplay {
     /** Restores the newest snapshot, and returns the last index it covers; 0 if there is none. */
     public long restore(OfflineReplica replica) throws IOException {
         MemberFiles.Snapshot snapshot = files.snapshot();
-        Path directory = SnapshotFile.newest(files.dataDir().resolve("snapshots"));
+        Path directory = SnapshotFile.newest(files.dataDir().resolve(DataLayout.SNAPSHOTS));
         if (snapshot == null || directory == null) {
             return 0;
         }
-        replica.restore(directory.resolve(VerifiedSnapshots.STATE));
+        replica.restore(directory.resolve(DataLayout.SNAPSHOT_STATE));
         return snapshot.index();
     }
 
@@ -66,6 +67,6 @@ public final class OfflineReplay {
     }
 
     private boolean hasLog() {
-        return Files.isDirectory(files.dataDir().resolve("log"));
+        return Files.isDirectory(files.dataDir().resolve(DataLayout.LOG));
     }
 }

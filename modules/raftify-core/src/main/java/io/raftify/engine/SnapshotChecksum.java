@@ -1,6 +1,6 @@
 package io.raftify.engine;
 
-import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
+import io.raftify.internal.DataLayout;
 import io.raftify.storage.DataDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -14,14 +14,12 @@ import java.util.zip.CRC32C;
 /** Length and checksum of the engine's own file in a snapshot, kept beside it: it says which entries the snapshot stands for. */
 final class SnapshotChecksum {
 
-    static final String NAME = "raftify_seal";
-
     private SnapshotChecksum() {}
 
     /** Writes and syncs it. */
     static void write(Path snapshot) throws IOException {
         Files.write(
-                snapshot.resolve(NAME),
+                snapshot.resolve(DataLayout.SNAPSHOT_CHECKSUM),
                 of(snapshot),
                 StandardOpenOption.CREATE,
                 StandardOpenOption.TRUNCATE_EXISTING,
@@ -34,9 +32,9 @@ final class SnapshotChecksum {
     /** @throws IOException if the file is not what was sealed */
     static void verify(Path snapshot) throws IOException {
         try {
-            if (!Arrays.equals(Files.readAllBytes(snapshot.resolve(NAME)), of(snapshot))) {
-                throw new IOException("its file '" + Snapshot.JRAFT_SNAPSHOT_META_FILE
-                        + "' does not fit its checksum in '" + NAME + "'");
+            if (!Arrays.equals(Files.readAllBytes(snapshot.resolve(DataLayout.SNAPSHOT_CHECKSUM)), of(snapshot))) {
+                throw new IOException("its file '" + DataLayout.SNAPSHOT_META + "' does not fit its checksum in '"
+                        + DataLayout.SNAPSHOT_CHECKSUM + "'");
             }
         } catch (NoSuchFileException missing) {
             throw new IOException("its file '" + Path.of(missing.getFile()).getFileName() + "' is missing", missing);
@@ -44,7 +42,7 @@ final class SnapshotChecksum {
     }
 
     private static byte[] of(Path snapshot) throws IOException {
-        byte[] sealed = Files.readAllBytes(snapshot.resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE));
+        byte[] sealed = Files.readAllBytes(snapshot.resolve(DataLayout.SNAPSHOT_META));
         CRC32C checksum = new CRC32C();
         checksum.update(sealed);
         return ByteBuffer.allocate(2 * Long.BYTES)

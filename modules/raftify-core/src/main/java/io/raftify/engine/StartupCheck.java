@@ -3,7 +3,7 @@ package io.raftify.engine;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.storage.LogStorage;
-import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
+import io.raftify.internal.DataLayout;
 import io.raftify.member.apply.SnapshotFile;
 import io.raftify.node.NodeStartException;
 import io.raftify.node.NodeStartException.Reason;
@@ -42,7 +42,7 @@ final class StartupCheck {
             if (newest != null) {
                 // It may be an unpacked backup, or the last process may have ended before syncing its name.
                 for (Path file : DurableFiles.list(newest)) {
-                    if (!file.toString().endsWith(".tmp")) {
+                    if (!file.toString().endsWith(DataLayout.TEMPORARY_SUFFIX)) {
                         DurableFiles.sync(file);
                     }
                 }
@@ -66,7 +66,8 @@ final class StartupCheck {
     private static void requireOnlySnapshots(Path snapshots) throws IOException {
         for (Path entry : DurableFiles.exists(snapshots) ? DurableFiles.list(snapshots) : List.<Path>of()) {
             String name = String.valueOf(entry.getFileName());
-            if (name.startsWith(Snapshot.JRAFT_SNAPSHOT_PREFIX) && !name.matches("snapshot_\\d{1,18}")) {
+            if (name.startsWith(DataLayout.SNAPSHOT_PREFIX)
+                    && !DataLayout.SNAPSHOT.matcher(name).matches()) {
                 throw new NodeStartException(
                         Reason.ENGINE,
                         entry + " is named like a snapshot but has no log index. Move it out of " + snapshots + ".");

@@ -7,9 +7,9 @@ import com.alipay.sofa.jraft.storage.snapshot.local.SnapshotFileReader;
 import com.alipay.sofa.jraft.util.ByteBufferCollector;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.alipay.sofa.jraft.util.Utils;
+import io.raftify.internal.DataLayout;
 import io.raftify.member.common.MemberThreads;
 import io.raftify.member.consensus.ReplicaTables;
-import io.raftify.storage.table.SnapshotTables;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -32,7 +32,7 @@ final class TableTransfer extends SnapshotFileReader {
         super(snapshot.toString(), null);
         try {
             setMetaTable(VerifiedSnapshots.metaTable(snapshot));
-            rows = tables.export(snapshot.resolve(VerifiedSnapshots.STATE));
+            rows = tables.export(snapshot.resolve(DataLayout.SNAPSHOT_STATE));
         } catch (IOException failed) {
             failure = failed;
         }
@@ -49,7 +49,7 @@ final class TableTransfer extends SnapshotFileReader {
         if (rows == null) {
             throw new IOException("The snapshot in " + getPath() + " cannot be sent", failure);
         }
-        if (!name.equals(SnapshotTables.NAME)) {
+        if (!name.equals(DataLayout.SNAPSHOT_TABLES)) {
             return super.readFile(buffer, name, offset, maxCount);
         }
         if (offset == chunkOffset + chunk.length) {

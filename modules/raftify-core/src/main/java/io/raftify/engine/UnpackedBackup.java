@@ -1,6 +1,7 @@
 package io.raftify.engine;
 
 import com.alipay.sofa.jraft.storage.LogStorage;
+import io.raftify.internal.DataLayout;
 import io.raftify.member.apply.SnapshotFile;
 import io.raftify.node.NodeStartException;
 import io.raftify.storage.DurableFiles;
@@ -21,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 /** Detects mistakes in unpacking a backup by hand, after which a member would serve another state than the backup's. */
 final class UnpackedBackup {
 
-    private static final String NOTE = "restored.txt";
     private static final String RESTORE = " Run 'raftify restore FILE DIR' with an empty directory.";
     private static final Pattern ABOUT = Pattern.compile("up to entry (\\d{1,18}), written by member .* at (\\S+Z)");
     private static final Pattern CREATED = Pattern.compile("(?m)^created=(\\S+)");
@@ -33,17 +33,17 @@ final class UnpackedBackup {
         if (dataDir == null) {
             return;
         }
-        Path newest = SnapshotFile.newest(dataDir.resolve("snapshots"));
+        Path newest = SnapshotFile.newest(dataDir.resolve(DataLayout.SNAPSHOTS));
         if (newest == null) {
             if (log.getLastLogIndex() == 0) {
                 requireNoneMisplaced(dataDir);
             }
-        } else if (DurableFiles.exists(dataDir.resolve(NOTE))) {
+        } else if (DurableFiles.exists(dataDir.resolve(DataLayout.RESTORED_NOTE))) {
             requireUnmixed(dataDir, log.getFirstLogIndex(), log.getLastLogIndex());
             try {
                 SnapshotChecksum.verify(newest);
-                SnapshotFile.verify(newest.resolve(VerifiedSnapshots.STATE));
-                SnapshotTables.verifyFile(newest.resolve(VerifiedSnapshots.STATE));
+                SnapshotFile.verify(newest.resolve(DataLayout.SNAPSHOT_STATE));
+                SnapshotTables.verifyFile(newest.resolve(DataLayout.SNAPSHOT_STATE));
             } catch (IOException damaged) {
                 throw new NodeStartException(
                         NodeStartException.Reason.CORRUPT,
@@ -55,13 +55,13 @@ final class UnpackedBackup {
 
     /** A restored member has one snapshot, and a log that was created after the backup and begins after it. */
     static void requireUnmixed(Path dataDir, long firstIndex, long lastIndex) throws IOException {
-        Matcher about = ABOUT.matcher(text(dataDir.resolve(NOTE)));
+        Matcher about = ABOUT.matcher(text(dataDir.resolve(DataLayout.RESTORED_NOTE)));
         if (!about.find()) {
             return;
         }
         boolean olderLog = lastIndex >= firstIndex
                 && (firstIndex <= Long.parseLong(about.group(1)) || isCreatedBefore(dataDir, about.group(2)));
-        if (olderLog || snapshots(dataDir.resolve("snapshots")) > 1) {
+        if (olderLog || snapshots(dataDir.resolve(DataLayout.SNAPSHOTS)) > 1) {
             throw new NodeStartException(
                     NodeStartException.Reason.CORRUPT,
                     "A backup was unpacked over existing data in " + dataDir + ", which would mix two states. Move the"
@@ -73,12 +73,12 @@ final class UnpackedBackup {
         return !DurableFiles.exists(directory)
                 ? 0
                 : DurableFiles.list(directory).stream()
-                        .filter(each -> String.valueOf(each.getFileName()).startsWith("snapshot_"))
+                        .filter(each -> String.valueOf(each.getFileName()).startsWith(DataLayout.SNAPSHOT_PREFIX))
                         .count();
     }
 
     private static boolean isCreatedBefore(Path dataDir, String time) throws IOException {
-        Matcher created = CREATED.matcher(text(dataDir.resolve("member.id")));
+        Matcher created = CREATED.matcher(text(dataDir.resolve(DataLayout.IDENTITY)));
         try {
             return created.find() && Instant.parse(created.group(1)).isBefore(Instant.parse(time));
         } catch (DateTimeParseException edited) {
@@ -92,7 +92,7 @@ final class UnpackedBackup {
 
     private static void requireNoneMisplaced(Path dataDir) throws IOException {
         for (Path entry : DurableFiles.exists(dataDir) ? DurableFiles.list(dataDir) : List.<Path>of()) {
-            if (Files.exists(entry.resolve(NOTE)) || isArchive(entry)) {
+            if (Files.exists(entry.resolve(DataLayout.RESTORED_NOTE)) || isArchive(entry)) {
                 throw new NodeStartException(
                         NodeStartException.Reason.UNKNOWN_FORMAT,
                         "This member has no data, and would ignore the backup " + entry + "." + RESTORE
@@ -107,7 +107,7 @@ final class UnpackedBackup {
             return false;
         }
         try (ZipFile zip = new ZipFile(file.toFile())) {
-            return zip.getEntry(NOTE) != null;
+            return zip.getEntry(DataLayout.RESTORED_NOTE) != null;
         } catch (ZipException other) {
             return false;
         }

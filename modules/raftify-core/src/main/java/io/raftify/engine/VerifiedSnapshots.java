@@ -3,7 +3,6 @@ package io.raftify.engine;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.option.SnapshotCopierOptions;
-import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotCopier;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
@@ -14,6 +13,7 @@ import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotWriter;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.alipay.sofa.jraft.util.Utils;
+import io.raftify.internal.DataLayout;
 import io.raftify.member.apply.SnapshotFile;
 import io.raftify.member.consensus.ReplicaTables;
 import io.raftify.node.NodeStartException;
@@ -43,9 +43,6 @@ final class VerifiedSnapshots extends LocalSnapshotStorage {
 
     private static final Logger log = LoggerFactory.getLogger(VerifiedSnapshots.class);
 
-    /** The file with the member's state. */
-    static final String STATE = "state";
-
     private final Path path;
     private final Path temporary;
     private final RaftOptions options;
@@ -57,9 +54,9 @@ final class VerifiedSnapshots extends LocalSnapshotStorage {
     private volatile long arrivingIndex;
 
     VerifiedSnapshots(String path, RaftOptions options, ReplicaTables tables) {
-        super(path, Path.of(path, "temp").toString(), options);
+        super(path, Path.of(path, DataLayout.UNFINISHED_SNAPSHOT).toString(), options);
         this.path = Path.of(path);
-        this.temporary = Path.of(path, "temp");
+        this.temporary = Path.of(path, DataLayout.UNFINISHED_SNAPSHOT);
         this.options = options;
         this.tables = tables;
     }
@@ -103,7 +100,7 @@ final class VerifiedSnapshots extends LocalSnapshotStorage {
 
             @Override
             public String generateURIForCopy() {
-                if (!listFiles().contains(SnapshotTables.NAME)) {
+                if (!listFiles().contains(DataLayout.SNAPSHOT_TABLES)) {
                     return super.generateURIForCopy();
                 }
                 if (transfer == null) {
@@ -160,9 +157,9 @@ final class VerifiedSnapshots extends LocalSnapshotStorage {
     static void verify(Path snapshot) {
         try {
             SnapshotChecksum.verify(snapshot);
-            if (!SnapshotTables.exist(snapshot.resolve(STATE))
-                    && metaTable(snapshot).listFiles().contains(SnapshotTables.NAME)) {
-                throw new IOException("its file '" + SnapshotTables.NAME + "' is missing");
+            if (!SnapshotTables.exist(snapshot.resolve(DataLayout.SNAPSHOT_STATE))
+                    && metaTable(snapshot).listFiles().contains(DataLayout.SNAPSHOT_TABLES)) {
+                throw new IOException("its file '" + DataLayout.SNAPSHOT_TABLES + "' is missing");
             }
         } catch (IOException damaged) {
             throw damaged("The snapshot in " + snapshot + " is damaged: " + damaged.getMessage() + ".", damaged);
@@ -172,8 +169,8 @@ final class VerifiedSnapshots extends LocalSnapshotStorage {
     /** Whether its state is whole, which a member finds out when it restores it. */
     static void verifyState(Path snapshot) {
         try {
-            SnapshotFile.verify(snapshot.resolve(STATE));
-            SnapshotTables.verifyFile(snapshot.resolve(STATE));
+            SnapshotFile.verify(snapshot.resolve(DataLayout.SNAPSHOT_STATE));
+            SnapshotTables.verifyFile(snapshot.resolve(DataLayout.SNAPSHOT_STATE));
         } catch (IOException damaged) {
             throw damaged(
                     damaged instanceof NoSuchFileException
@@ -187,8 +184,8 @@ final class VerifiedSnapshots extends LocalSnapshotStorage {
     /** Reads every row of its tables. */
     static void verifyTables(Path snapshot) throws IOException {
         try {
-            if (metaTable(snapshot).listFiles().contains(SnapshotTables.NAME)) {
-                SnapshotTables.verify(snapshot.resolve(STATE));
+            if (metaTable(snapshot).listFiles().contains(DataLayout.SNAPSHOT_TABLES)) {
+                SnapshotTables.verify(snapshot.resolve(DataLayout.SNAPSHOT_STATE));
             }
         } catch (DamagedTablesException damaged) {
             throw damaged(String.valueOf(damaged.getMessage()), damaged);
@@ -197,9 +194,7 @@ final class VerifiedSnapshots extends LocalSnapshotStorage {
 
     static LocalSnapshotMetaTable metaTable(Path snapshot) throws IOException {
         LocalSnapshotMetaTable table = new LocalSnapshotMetaTable(new RaftOptions());
-        if (!table.loadFromFile(
-                        snapshot.resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE).toString())
-                || !table.hasMeta()) {
+        if (!table.loadFromFile(snapshot.resolve(DataLayout.SNAPSHOT_META).toString()) || !table.hasMeta()) {
             throw new IOException("the metadata of " + snapshot + " could not be read");
         }
         return table;
@@ -230,7 +225,7 @@ final class VerifiedSnapshots extends LocalSnapshotStorage {
     }
 
     private Path directoryOf(long index) {
-        return path.resolve(Snapshot.JRAFT_SNAPSHOT_PREFIX + index);
+        return path.resolve(DataLayout.SNAPSHOT_PREFIX + index);
     }
 
     /** For one that this member writes. Null would stop the member; without its directory, only the snapshot fails. */
@@ -306,13 +301,13 @@ final class VerifiedSnapshots extends LocalSnapshotStorage {
          */
         @Override
         public boolean sync() throws IOException {
-            if (!proven && listFiles().contains(STATE)) {
-                Path file = Path.of(getPath(), STATE);
+            if (!proven && listFiles().contains(DataLayout.SNAPSHOT_STATE)) {
+                Path file = Path.of(getPath(), DataLayout.SNAPSHOT_STATE);
                 DurableFiles.rewriteAndSync(file); // The engine has synced it, and ignored any failure.
                 SnapshotFile.verify(file);
                 proven = true;
             }
-            if (proven && !tablesProven && listFiles().contains(SnapshotTables.NAME)) {
+            if (proven && !tablesProven && listFiles().contains(DataLayout.SNAPSHOT_TABLES)) {
                 checkTables();
                 tablesProven = true;
             }
@@ -332,10 +327,10 @@ final class VerifiedSnapshots extends LocalSnapshotStorage {
 
         private void checkTables() throws IOException {
             if (arriving) {
-                Path file = temporary.resolve(SnapshotTables.NAME);
+                Path file = temporary.resolve(DataLayout.SNAPSHOT_TABLES);
                 tables.checkRoomToLoad(Files.size(file));
                 DurableFiles.rewriteAndSync(file);
-                if (!SnapshotTables.verifyFile(temporary.resolve(STATE))) {
+                if (!SnapshotTables.verifyFile(temporary.resolve(DataLayout.SNAPSHOT_STATE))) {
                     throw new IOException("The received snapshot does not hold all rows of its tables");
                 }
             } else if (getSnapshotIndex() == getLastSnapshotIndex()) {

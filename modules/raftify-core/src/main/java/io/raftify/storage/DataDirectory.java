@@ -1,5 +1,6 @@
 package io.raftify.storage;
 
+import io.raftify.internal.DataLayout;
 import io.raftify.node.NodeStartException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -86,7 +87,7 @@ public final class DataDirectory implements AutoCloseable {
         T opened = null;
         try {
             if (!DurableFiles.exists(directory.log())) {
-                StoreIdentity.requireNoFile(path.resolve(StoreIdentity.FILE));
+                StoreIdentity.requireNoFile(path.resolve(DataLayout.IDENTITY));
             }
             create(directory.log(), OwnerOnly.directory(path));
             if (OwnerOnly.isOpenToOthers(path)) {
@@ -122,10 +123,10 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Like {@link #open}, but creates, changes and locks nothing. */
     public static <T extends @Nullable Object> T look(Path dataDir, Look<T> look) throws IOException {
-        Path log = dataDir.resolve("log");
+        Path log = dataDir.resolve(DataLayout.LOG);
         try {
             if (!Files.exists(log)) {
-                StoreIdentity.requireNoFile(dataDir.resolve(StoreIdentity.FILE));
+                StoreIdentity.requireNoFile(dataDir.resolve(DataLayout.IDENTITY));
             }
             return look.into(log);
         } catch (DamagedException e) {
@@ -140,7 +141,7 @@ public final class DataDirectory implements AutoCloseable {
      */
     public static String identity(Path dataDir, byte @Nullable [] stored, String field)
             throws IOException, DamagedException {
-        Path file = dataDir.resolve(StoreIdentity.FILE);
+        Path file = dataDir.resolve(DataLayout.IDENTITY);
         if (stored == null) {
             StoreIdentity.requireNoFile(file);
             throw new NoSuchFileException(file.toString());
@@ -171,8 +172,11 @@ public final class DataDirectory implements AutoCloseable {
 
     private static void requireNoLinks(Path path) {
         try {
-            for (Path directory :
-                    List.of(path, path.resolve("log"), path.resolve("snapshots"), path.resolve("tables"))) {
+            for (Path directory : List.of(
+                    path,
+                    path.resolve(DataLayout.LOG),
+                    path.resolve(DataLayout.SNAPSHOTS),
+                    path.resolve(DataLayout.TABLES))) {
                 if (Files.isDirectory(directory)) {
                     try (Stream<Path> entries = Files.list(directory)) {
                         entries.filter(Files::isSymbolicLink).findAny().ifPresent(link -> {
@@ -229,7 +233,7 @@ public final class DataDirectory implements AutoCloseable {
 
     /** The directory of the log in it; it exists. */
     public Path log() {
-        return path.resolve("log");
+        return path.resolve(DataLayout.LOG);
     }
 
     /**
@@ -238,7 +242,7 @@ public final class DataDirectory implements AutoCloseable {
      * @throws DamagedException if this member had a log here
      */
     public byte[] newIdentity() throws DamagedException {
-        StoreIdentity.requireNoFile(path.resolve(StoreIdentity.FILE));
+        StoreIdentity.requireNoFile(path.resolve(DataLayout.IDENTITY));
         lock.accept();
         byte[] identity = StoreIdentity.drawn(clusterName, nodeId).text().getBytes(StandardCharsets.UTF_8);
         return type == null ? identity : StoredType.identityFor(identity, type);
@@ -253,7 +257,7 @@ public final class DataDirectory implements AutoCloseable {
     public String identify(byte[] stored) throws IOException, DamagedException {
         StoreIdentity identity = new StoreIdentity(new String(stored, StandardCharsets.UTF_8));
         identity.requireOf(path, clusterName, nodeId);
-        identity.match(path.resolve(StoreIdentity.FILE));
+        identity.match(path.resolve(DataLayout.IDENTITY));
         return identity.diskId();
     }
 
@@ -266,7 +270,7 @@ public final class DataDirectory implements AutoCloseable {
     public void logIsOpen(String file) throws IOException {
         sync(log());
         sync(path);
-        openFiles = List.of(OpenFile.of(log().resolve(file)), OpenFile.of(path.resolve(DirectoryLock.FILE)));
+        openFiles = List.of(OpenFile.of(log().resolve(file)), OpenFile.of(path.resolve(DataLayout.LOCK)));
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.raftify.storage;
 
+import io.raftify.internal.DataLayout;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.channels.FileLock;
@@ -17,8 +18,6 @@ import org.slf4j.LoggerFactory;
  * content only names the holder. Thread-safe.
  */
 final class DirectoryLock {
-
-    static final String FILE = "member.lock";
 
     private static final Logger log = LoggerFactory.getLogger(DirectoryLock.class);
 
@@ -47,7 +46,7 @@ final class DirectoryLock {
 
     /** Locks the directory, or throws a {@link NodeStartException} that says why it cannot. */
     static DirectoryLock acquire(Path directory, String owner) {
-        Path path = directory.resolve(FILE);
+        Path path = directory.resolve(DataLayout.LOCK);
         try {
             boolean created = create(path);
             DataDirectory.OpenFile expected = DataDirectory.OpenFile.of(path);
@@ -60,7 +59,8 @@ final class DirectoryLock {
                 throw failed;
             }
         } catch (IOException e) {
-            throw Failures.unwritable(directory, "the file " + FILE + " in it cannot be written (" + e + ")", e);
+            throw Failures.unwritable(
+                    directory, "the file " + DataLayout.LOCK + " in it cannot be written (" + e + ")", e);
         }
     }
 

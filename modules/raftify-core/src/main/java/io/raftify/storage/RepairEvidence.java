@@ -1,5 +1,6 @@
 package io.raftify.storage;
 
+import io.raftify.internal.DataLayout;
 import io.raftify.node.NodeStartException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -9,7 +10,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
-import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -24,9 +24,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RepairEvidence {
 
-    private static final List<String> MOVED =
-            List.of("log", "snapshots", "tables", "replay", "diverged", StoreIdentity.FILE);
-
     private final Path dataDir;
     private final String clusterName;
     private final String nodeId;
@@ -38,14 +35,14 @@ public final class RepairEvidence {
     }
 
     public Path root() {
-        return dataDir.resolve("repair");
+        return dataDir.resolve(DataLayout.REPAIR);
     }
 
     /** The disk ID in {@code member.id}; null unless that file names this member, this cluster and a known format. */
     public @Nullable String diskId() throws IOException {
         try {
             StoreIdentity identity = new StoreIdentity(
-                    new String(Files.readAllBytes(dataDir.resolve(StoreIdentity.FILE)), StandardCharsets.UTF_8));
+                    new String(Files.readAllBytes(dataDir.resolve(DataLayout.IDENTITY)), StandardCharsets.UTF_8));
             identity.requireOf(dataDir, clusterName, nodeId);
             return identity.diskId();
         } catch (NoSuchFileException | DamagedException | NodeStartException | NumberFormatException notOurs) {
@@ -61,7 +58,7 @@ public final class RepairEvidence {
     /** Whether a repair has moved the log, but not yet everything else. */
     public boolean isInterrupted() throws IOException {
         Path unfinished = unfinished();
-        return unfinished != null && DurableFiles.exists(unfinished.resolve("log"));
+        return unfinished != null && DurableFiles.exists(unfinished.resolve(DataLayout.LOG));
     }
 
     public long freeBytes() throws IOException {
@@ -71,7 +68,7 @@ public final class RepairEvidence {
     /** Throws if {@link #moveAside} is bound to fail, so that the member need not stop for it. */
     public void checkMovable() throws IOException {
         Files.createDirectories(root(), OwnerOnly.directory(dataDir));
-        for (String name : MOVED) {
+        for (String name : DataLayout.MEMBER_DATA) {
             Path source = dataDir.resolve(name);
             if (DurableFiles.exists(source) && !Files.getFileStore(source).equals(Files.getFileStore(root()))) {
                 throw new IOException(source + " and " + root() + " are on different file systems");
@@ -95,7 +92,7 @@ public final class RepairEvidence {
             writeCause(target, cause);
             DataDirectory.sync(root());
             DataDirectory.sync(dataDir);
-            for (String name : MOVED) {
+            for (String name : DataLayout.MEMBER_DATA) {
                 if (DurableFiles.exists(dataDir.resolve(name))) {
                     Files.move(dataDir.resolve(name), target.resolve(name), StandardCopyOption.ATOMIC_MOVE);
                     DataDirectory.sync(target);
@@ -108,7 +105,7 @@ public final class RepairEvidence {
 
     private static void writeCause(Path target, String cause) throws IOException {
         Files.writeString(
-                target.resolve("cause.txt"),
+                target.resolve(DataLayout.REPAIR_CAUSE),
                 Instant.now() + " " + cause + "\n",
                 StandardOpenOption.CREATE,
                 StandardOpenOption.APPEND,
@@ -117,7 +114,7 @@ public final class RepairEvidence {
 
     /** Where the snapshot of another member is stored until it replaces this member's. */
     public Path incoming() {
-        return root().resolve("incoming");
+        return root().resolve(DataLayout.REPAIR_INCOMING);
     }
 
     public void clearIncoming() throws IOException {
@@ -139,19 +136,22 @@ public final class RepairEvidence {
                 DurableFiles.sync(file);
             }
             DataDirectory.sync(snapshot);
-            Path copy = incoming().resolve("former");
+            Path copy = incoming().resolve(DataLayout.REPAIR_FORMER);
             DurableFiles.deleteTree(copy);
             Files.createDirectory(copy, OwnerOnly.directory(dataDir));
             writeCause(copy, cause);
-            for (String each : MOVED) {
+            for (String each : DataLayout.MEMBER_DATA) {
                 // The member deletes old snapshots and tables without changing them.
-                copyTree(dataDir.resolve(each), copy.resolve(each), each.equals("snapshots") || each.equals("tables"));
+                copyTree(
+                        dataDir.resolve(each),
+                        copy.resolve(each),
+                        each.equals(DataLayout.SNAPSHOTS) || each.equals(DataLayout.TABLES));
             }
             DataDirectory.sync(copy);
             Path target = Files.move(copy, next(), StandardCopyOption.ATOMIC_MOVE);
             DataDirectory.sync(root());
             DataDirectory.sync(dataDir);
-            Path snapshots = locked.path().resolve("snapshots");
+            Path snapshots = locked.path().resolve(DataLayout.SNAPSHOTS);
             Files.move(snapshot, snapshots.resolve(name), StandardCopyOption.ATOMIC_MOVE);
             DataDirectory.sync(snapshots);
             clearIncoming();
@@ -187,7 +187,7 @@ public final class RepairEvidence {
             return null;
         }
         Path newest = all.lastEntry().getValue();
-        for (String name : MOVED) {
+        for (String name : DataLayout.MEMBER_DATA) {
             if (DurableFiles.exists(newest.resolve(name)) && DurableFiles.exists(dataDir.resolve(name))) {
                 return null;
             }
@@ -205,7 +205,7 @@ public final class RepairEvidence {
         if (DurableFiles.exists(root())) {
             for (Path entry : DurableFiles.list(root())) {
                 String name = String.valueOf(entry.getFileName());
-                if (name.matches("[1-9][0-9]{0,5}")) {
+                if (DataLayout.REPAIR_NUMBER.matcher(name).matches()) {
                     all.put(Integer.valueOf(name), entry);
                 }
             }

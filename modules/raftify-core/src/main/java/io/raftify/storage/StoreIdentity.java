@@ -1,5 +1,6 @@
 package io.raftify.storage;
 
+import io.raftify.internal.DataLayout;
 import io.raftify.node.FormatVersion;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,8 +22,6 @@ import java.util.UUID;
  * acknowledged and whom it voted for.
  */
 record StoreIdentity(String text) {
-
-    static final String FILE = "member.id";
 
     /** Of a directory that is used for the first time. */
     static StoreIdentity drawn(String clusterName, String nodeId) {
@@ -90,7 +89,7 @@ record StoreIdentity(String text) {
 
     /** Whole or not at all, also if power is lost. */
     private void write(Path file) throws IOException {
-        Path written = file.resolveSibling(FILE + ".new");
+        Path written = file.resolveSibling(DataLayout.IDENTITY + DataLayout.NEW_SUFFIX);
         Files.deleteIfExists(written);
         try (FileChannel channel = FileChannel.open(
                 written, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), OwnerOnly.file(written))) {

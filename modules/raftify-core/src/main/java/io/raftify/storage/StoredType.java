@@ -1,5 +1,6 @@
 package io.raftify.storage;
 
+import io.raftify.internal.DataLayout;
 import io.raftify.node.NodeStartException;
 import io.raftify.node.StorageType;
 import java.io.IOException;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class StoredType {
 
     /** The subdirectory in which a migration stages its output. It is removed last. */
-    public static final String INCOMPLETE_MIGRATION = "migration-incomplete";
+    public static final String INCOMPLETE_MIGRATION = DataLayout.INCOMPLETE_MIGRATION;
 
     private static final String FIELD = "storage=";
 
@@ -93,17 +94,19 @@ public final class StoredType {
 
     private static @Nullable String inferred(List<String> files) {
         // First, because release 8d85181 left RocksDB's files beside a file log when started with the wrong type.
-        if (files.stream().anyMatch(name -> name.matches("\\p{Nd}{16}\\.log"))) {
+        if (files.stream().anyMatch(DataLayout.LOG_FILE.asMatchPredicate())) {
             return StorageType.FILE;
         }
-        if (files.stream().anyMatch(name -> name.equals("CURRENT") || name.startsWith("MANIFEST-"))) {
+        if (files.stream()
+                .anyMatch(name -> name.equals(DataLayout.ROCKSDB_CURRENT)
+                        || name.startsWith(DataLayout.ROCKSDB_MANIFEST_PREFIX))) {
             return "rocksdb";
         }
-        return files.contains("raft.lmdb") ? "lmdb" : null;
+        return files.contains(DataLayout.LMDB_LOG) ? "lmdb" : null;
     }
 
     private static List<String> identity(Path dataDir) {
-        Path file = dataDir.resolve(StoreIdentity.FILE);
+        Path file = dataDir.resolve(DataLayout.IDENTITY);
         try {
             return Files.isRegularFile(file)
                     ? new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
@@ -116,7 +119,7 @@ public final class StoredType {
     }
 
     private static List<String> logFiles(Path dataDir) {
-        Path log = dataDir.resolve("log");
+        Path log = dataDir.resolve(DataLayout.LOG);
         if (!Files.isDirectory(log)) {
             return List.of();
         }

@@ -1,5 +1,6 @@
 package io.raftify.replication;
 
+import io.raftify.internal.DataLayout;
 import io.raftify.node.InvalidSettingException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,7 +20,7 @@ public record HistorySettings(
         @Nullable Path directory, long acceptThrough, Set<String> discard, Duration shutdownTimeout) {
 
     /** The name of {@link #directory()} within a member's data directory. */
-    public static final String DIRECTORY_NAME = "replay";
+    public static final String DIRECTORY_NAME = DataLayout.REPLAY;
 
     public HistorySettings {
         if (acceptThrough < 0) {

@@ -1,6 +1,7 @@
 package io.raftify.test;
 
 import io.raftify.engine.OfflineReplay;
+import io.raftify.internal.DataLayout;
 import io.raftify.member.apply.OfflineReplica;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.HistorySettings;
@@ -37,7 +38,7 @@ record RecordedData<T>(Class<T> beanClass, List<Class<?>> others, List<String> p
 
     /** Checks what a restart would do, and then the commands that the snapshot covers, if they are still there. */
     void replay(Consumer<? super T> requirements) throws IOException {
-        if (Files.isDirectory(outcomes()) && !Files.isDirectory(directory.resolve("log"))) {
+        if (Files.isDirectory(outcomes()) && !Files.isDirectory(directory.resolve(DataLayout.LOG))) {
             throw new IOException("Its log is missing. Check that .gitignore does not exclude log/ or *.log there.");
         }
         OfflineReplay data = new OfflineReplay(directory);

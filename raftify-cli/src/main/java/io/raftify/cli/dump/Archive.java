@@ -1,7 +1,7 @@
 package io.raftify.cli.dump;
 
+import io.raftify.internal.DataLayout;
 import io.raftify.storage.FileBytes;
-import io.raftify.storage.table.SnapshotTables;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** Unpacks as much of a backup as possible into temporary files. The files have checksums of their own, so garbage does no harm. */
 final class Archive {
 
-    private static final String DIRECTORY = "snapshots/" + Source.SNAPSHOT_PREFIX;
+    private static final String DIRECTORY = DataLayout.SNAPSHOTS + "/" + DataLayout.SNAPSHOT_PREFIX;
     private static final Pattern INDEX = Pattern.compile("(\\d{1,18})/");
     private static final int MAX_INDEX_BYTES = 19;
     private static final int BUFFER_BYTES = 64 << 10;
@@ -56,8 +56,8 @@ final class Archive {
 
     private Source unpack() throws IOException {
         long index = findIndex();
-        String state = DIRECTORY + index + "/" + Source.STATE;
-        String tables = DIRECTORY + index + "/" + SnapshotTables.NAME;
+        String state = DIRECTORY + index + "/" + DataLayout.SNAPSHOT_STATE;
+        String tables = DIRECTORY + index + "/" + DataLayout.SNAPSHOT_TABLES;
         long tablesAt = raw.find(bytesOf(tables), 0);
         FileBytes unpacked = unpack(state, tablesAt);
         try {

@@ -1,5 +1,6 @@
 package io.raftify.cli.dump;
 
+import io.raftify.internal.DataLayout;
 import io.raftify.replication.encoding.SchemaType;
 import io.raftify.replication.graph.PlainGraph;
 import io.raftify.replication.state.PlainImage;
@@ -81,7 +82,7 @@ final class ImageDump implements PlainImage.Visitor, Closeable {
 
     private void printDamaged(Set<Owner> inTables) throws IOException {
         // The list of sections is unverified too, so the first gap stands for everything that no table holds.
-        report.gap(new Line("gap").with("file", Source.STATE), DAMAGED);
+        report.gap(new Line("gap").with("file", DataLayout.SNAPSHOT_STATE), DAMAGED);
         Set<Owner> named = new HashSet<>(inTables);
         for (Section section : sections()) {
             Owner owner = Owner.of(section);

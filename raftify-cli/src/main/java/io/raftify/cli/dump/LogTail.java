@@ -4,7 +4,7 @@ import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftify.engine.MemberFiles;
-import io.raftify.member.apply.SnapshotDirectory;
+import io.raftify.internal.DataLayout;
 import io.raftify.member.common.DamageText;
 import io.raftify.member.dedup.ExactlyOnce;
 import io.raftify.node.CommittedCommand;
@@ -58,7 +58,7 @@ final class LogTail {
                 lastIndex = index;
             }
         } catch (NoSuchFileException missing) {
-            if (Files.notExists(dataDir.resolve(SnapshotDirectory.RESTORED_NOTE))) {
+            if (Files.notExists(dataDir.resolve(DataLayout.RESTORED_NOTE))) {
                 problem = "the log is missing";
             }
         } catch (IOException | RaftException | UnsupportedEntryException unreadable) {

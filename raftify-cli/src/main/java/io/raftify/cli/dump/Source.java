@@ -1,8 +1,8 @@
 package io.raftify.cli.dump;
 
+import io.raftify.internal.DataLayout;
 import io.raftify.member.apply.SnapshotFile;
 import io.raftify.storage.FileBytes;
-import io.raftify.storage.table.SnapshotTables;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,17 +22,15 @@ record Source(
         boolean hasTables,
         @Nullable Path dataDir) implements Closeable {
 
-    static final String STATE = "state";
-    static final String SNAPSHOT_PREFIX = "snapshot_";
-
     static Source of(Path dataDir) throws IOException {
-        Path snapshot = SnapshotFile.newest(dataDir.resolve("snapshots"));
+        Path snapshot = SnapshotFile.newest(dataDir.resolve(DataLayout.SNAPSHOTS));
         if (snapshot == null) {
             return new Source(0, FileBytes.empty(), FileBytes.empty(), false, dataDir);
         }
-        long index = Long.parseLong(String.valueOf(snapshot.getFileName()).substring(SNAPSHOT_PREFIX.length()));
-        Path tables = snapshot.resolve(SnapshotTables.NAME);
-        FileBytes state = open(snapshot.resolve(STATE));
+        long index =
+                Long.parseLong(String.valueOf(snapshot.getFileName()).substring(DataLayout.SNAPSHOT_PREFIX.length()));
+        Path tables = snapshot.resolve(DataLayout.SNAPSHOT_TABLES);
+        FileBytes state = open(snapshot.resolve(DataLayout.SNAPSHOT_STATE));
         try {
             return new Source(index, state, open(tables), Files.exists(tables), dataDir);
         } catch (IOException unreadable) {

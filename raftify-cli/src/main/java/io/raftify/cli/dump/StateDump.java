@@ -2,6 +2,7 @@ package io.raftify.cli.dump;
 
 import io.raftify.cli.migration.MemberLock;
 import io.raftify.cli.migration.MigrationException;
+import io.raftify.internal.DataLayout;
 import io.raftify.node.NodeStartException;
 import io.raftify.storage.StoredType;
 import io.raftify.storage.lmdb.LmdbBlockPages;
@@ -34,7 +35,7 @@ public final class StateDump {
         requireDataDirectory(path);
         try (Closeable unusedLock = lock(path);
                 Source source = Source.of(path)) {
-            if (Files.exists(path.resolve("diverged/not-serving.txt"))) {
+            if (Files.exists(path.resolve(DataLayout.DIVERGED).resolve(DataLayout.DIVERGENCE_NOTE))) {
                 report.warn(
                         "This member's state has diverged from that of the others. Prefer a dump of another member.");
             }
@@ -43,7 +44,8 @@ public final class StateDump {
     }
 
     private static void requireDataDirectory(Path path) {
-        if (Stream.of("member.id", "snapshots").allMatch(name -> Files.notExists(path.resolve(name)))) {
+        if (Stream.of(DataLayout.IDENTITY, DataLayout.SNAPSHOTS)
+                .allMatch(name -> Files.notExists(path.resolve(name)))) {
             throw new DumpException(
                     "Not dumped: " + path + " is not a data directory. Check the path against raftify.data-dir.");
         }

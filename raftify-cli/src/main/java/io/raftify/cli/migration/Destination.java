@@ -1,5 +1,6 @@
 package io.raftify.cli.migration;
 
+import io.raftify.internal.DataLayout;
 import io.raftify.storage.DataDirectory;
 import io.raftify.storage.OwnerOnly;
 import io.raftify.storage.StoredType;
@@ -22,10 +23,11 @@ import java.util.stream.Stream;
 final class Destination implements Closeable {
 
     /** Belong to the directory, not to its data: ignored in the destination and not copied from the source. */
-    static final Set<String> IGNORED = Set.of(MemberLock.FILE, "lost+found");
+    static final Set<String> IGNORED = Set.of(DataLayout.LOCK, DataLayout.LOST_AND_FOUND);
 
     /** Written by the store. */
-    static final Set<String> STORE_FILES = Set.of("log", "member.id", "member.id.new");
+    static final Set<String> STORE_FILES =
+            Set.of(DataLayout.LOG, DataLayout.IDENTITY, DataLayout.IDENTITY + DataLayout.NEW_SUFFIX);
 
     private final Path path;
     private final Closeable lock;

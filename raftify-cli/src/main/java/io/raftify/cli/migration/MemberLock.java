@@ -1,5 +1,6 @@
 package io.raftify.cli.migration;
 
+import io.raftify.internal.DataLayout;
 import io.raftify.storage.OwnerOnly;
 import java.io.Closeable;
 import java.io.IOException;
@@ -14,21 +15,19 @@ import java.util.Set;
 /** Holds the lock that a member of any release takes on its data directory, without writing to the lock file. */
 public final class MemberLock {
 
-    static final String FILE = "member.lock";
-
     private static final long LOCKED_BYTE = Long.MAX_VALUE - 1;
 
     private MemberLock() {}
 
     /** Works on a read-only file system. A directory without the lock file has no running member. */
     public static Closeable forReading(Path dataDir) throws IOException {
-        Path file = dataDir.resolve(FILE);
+        Path file = dataDir.resolve(DataLayout.LOCK);
         return Files.exists(file) ? lock(dataDir, FileChannel.open(file, StandardOpenOption.READ), true) : () -> {};
     }
 
     static Closeable forWriting(Path dataDir) throws IOException {
         FileChannel channel = FileChannel.open(
-                dataDir.resolve(FILE),
+                dataDir.resolve(DataLayout.LOCK),
                 Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS),
                 OwnerOnly.file(dataDir));
         return lock(dataDir, channel, false);

@@ -1,6 +1,7 @@
 package io.raftify.cli.migration;
 
 import io.raftify.engine.MemberFiles;
+import io.raftify.internal.DataLayout;
 import io.raftify.member.apply.SnapshotFile;
 import io.raftify.node.StorageType;
 import io.raftify.storage.DataDirectory;
@@ -27,7 +28,6 @@ import java.util.stream.Stream;
 /** Copies one data directory: the store, the newest snapshot and every other file. The source is only read. */
 public final class Migration {
 
-    private static final String SNAPSHOTS = "snapshots";
     private static final int BUFFER_BYTES = 1 << 16;
 
     private final MemberStoreProvider provider;
@@ -55,7 +55,7 @@ public final class Migration {
     }
 
     public Result run(Path oldDirectory, Source.Opener opener, Path newDirectory) throws IOException {
-        if (Stream.of("log", "member.id", StoredType.INCOMPLETE_MIGRATION)
+        if (Stream.of(DataLayout.LOG, DataLayout.IDENTITY, StoredType.INCOMPLETE_MIGRATION)
                 .map(oldDirectory::resolve)
                 .noneMatch(Files::exists)) {
             throw new MigrationException(
@@ -94,17 +94,17 @@ public final class Migration {
 
     private void copyFiles(Path from, Source source, Path to) throws IOException {
         for (String name : Destination.names(from)) {
-            if (!name.equals(SNAPSHOTS) && !Destination.STORE_FILES.contains(name)) {
+            if (!name.equals(DataLayout.SNAPSHOTS) && !Destination.STORE_FILES.contains(name)) {
                 copy(from.resolve(name), to, Files::copy);
             }
         }
-        Path snapshot = SnapshotFile.newest(from.resolve(SNAPSHOTS));
+        Path snapshot = SnapshotFile.newest(from.resolve(DataLayout.SNAPSHOTS));
         if (snapshot != null) {
             for (String name : Destination.names(snapshot)) {
                 copy(
                         snapshot.resolve(name),
                         to.resolve(from.relativize(snapshot)),
-                        name.equals("state") ? source.state() : Files::copy);
+                        name.equals(DataLayout.SNAPSHOT_STATE) ? source.state() : Files::copy);
             }
         }
     }

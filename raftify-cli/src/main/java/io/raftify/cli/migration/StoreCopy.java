@@ -1,6 +1,7 @@
 package io.raftify.cli.migration;
 
 import com.alipay.sofa.jraft.entity.LogEntry;
+import io.raftify.internal.DataLayout;
 import io.raftify.node.PeerAddress;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.storage.EntryLog;
@@ -62,7 +63,7 @@ final class StoreCopy {
         }
         // The source's identity has replaced the new store's, or peers would assume a lost disk. Reopening rewrites its
         // file.
-        Files.delete(dataDir.resolve("member.id"));
+        Files.delete(dataDir.resolve(DataLayout.IDENTITY));
         provider.open(settings).close();
     }
 

@@ -1,5 +1,6 @@
 package io.raftify.member.apply;
 
+import io.raftify.internal.DataLayout;
 import io.raftify.internal.FormatFeature;
 import io.raftify.member.common.FailStop;
 import io.raftify.member.common.FormatLevel;
@@ -12,7 +13,6 @@ import io.raftify.storage.AddressSpaceException;
 import io.raftify.storage.table.BlockFile;
 import io.raftify.storage.table.DamagedTablesException;
 import io.raftify.storage.table.MemberTables;
-import io.raftify.storage.table.SnapshotTables;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -98,7 +98,7 @@ public final class Checkpoints implements ReplicaTables, MemberTables.Owner, Dis
         this.hasDisk = !snapshots.temporary();
         Path parent = Objects.requireNonNullElse(settings.dataDir(), snapshots.path());
         this.tables = new MemberTables(
-                parent.resolve(SnapshotTables.NAME).toAbsolutePath().normalize(), hasDisk, leastDueBytes, this);
+                parent.resolve(DataLayout.TABLES).toAbsolutePath().normalize(), hasDisk, leastDueBytes, this);
         this.snapshotDirectory = snapshots.path();
         room.attach(this);
     }

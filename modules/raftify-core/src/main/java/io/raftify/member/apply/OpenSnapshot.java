@@ -1,8 +1,8 @@
 package io.raftify.member.apply;
 
+import io.raftify.internal.DataLayout;
 import io.raftify.member.consensus.ReplicaTables;
 import io.raftify.storage.DurableFiles;
-import io.raftify.storage.table.SnapshotTables;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,7 +28,7 @@ public record OpenSnapshot(Path directory, Map<String, InputStream> files) imple
                 snapshot.open(tables);
                 // Otherwise it is being deleted, so files may be missing.
                 if (newest.equals(SnapshotFile.newest(snapshots))) {
-                    SnapshotFile.verify(newest.resolve("state"));
+                    SnapshotFile.verify(newest.resolve(DataLayout.SNAPSHOT_STATE));
                     return snapshot;
                 }
                 snapshot.close();
@@ -45,9 +45,9 @@ public record OpenSnapshot(Path directory, Map<String, InputStream> files) imple
     private void open(ReplicaTables tables) throws IOException {
         for (Path file : DurableFiles.list(directory)) {
             String name = String.valueOf(file.getFileName());
-            if (name.equals(SnapshotTables.NAME)) {
-                files.put(name, tables.export(directory.resolve("state")));
-            } else if (!name.endsWith(".tmp")) {
+            if (name.equals(DataLayout.SNAPSHOT_TABLES)) {
+                files.put(name, tables.export(directory.resolve(DataLayout.SNAPSHOT_STATE)));
+            } else if (!name.endsWith(DataLayout.TEMPORARY_SUFFIX)) {
                 files.put(name, Files.newInputStream(file));
             }
         }

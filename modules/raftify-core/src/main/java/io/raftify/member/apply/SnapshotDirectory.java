@@ -1,5 +1,6 @@
 package io.raftify.member.apply;
 
+import io.raftify.internal.DataLayout;
 import io.raftify.node.NodeStartException;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.storage.DurableFiles;
@@ -21,12 +22,6 @@ import org.slf4j.LoggerFactory;
  */
 public record SnapshotDirectory(Path path, boolean temporary) {
 
-    /** The file that marks a data directory as coming from a backup. */
-    public static final String RESTORED_NOTE = "restored.txt";
-
-    /** The directory that marks a restore at startup as unfinished, and holds its download. */
-    public static final String PENDING_RESTORE = "restore.pending";
-
     private static final Logger log = LoggerFactory.getLogger(SnapshotDirectory.class);
 
     public static SnapshotDirectory of(RaftNodeSettings settings) {
@@ -35,7 +30,7 @@ public record SnapshotDirectory(Path path, boolean temporary) {
             if (dataDir == null) {
                 return new SnapshotDirectory(Files.createTempDirectory("raftify-" + settings.nodeId() + "-"), true);
             }
-            Path snapshots = dataDir.resolve("snapshots");
+            Path snapshots = dataDir.resolve(DataLayout.SNAPSHOTS);
             checkBackup(dataDir, snapshots);
             return new SnapshotDirectory(snapshots, false); // The engine creates it once the log has been checked.
         } catch (IOException notMade) {
@@ -50,19 +45,19 @@ public record SnapshotDirectory(Path path, boolean temporary) {
     public static List<Path> contents(Path dataDir) throws IOException {
         return DurableFiles.exists(dataDir)
                 ? DurableFiles.list(dataDir).stream()
-                        .filter(entry -> !entry.endsWith("lost+found"))
+                        .filter(entry -> !entry.endsWith(DataLayout.LOST_AND_FOUND))
                         .toList()
                 : List.of();
     }
 
     /** Rejects a partly unpacked backup, from which a cluster would begin with no state. */
     private static void checkBackup(Path dataDir, Path snapshots) throws IOException {
-        Path note = dataDir.resolve(RESTORED_NOTE);
+        Path note = dataDir.resolve(DataLayout.RESTORED_NOTE);
         if (DurableFiles.exists(note)) {
             if (SnapshotFile.newest(snapshots) == null) {
                 throw new NodeStartException(
                         NodeStartException.Reason.CORRUPT,
-                        "The backup in " + dataDir + " is incomplete: it has " + RESTORED_NOTE
+                        "The backup in " + dataDir + " is incomplete: it has " + DataLayout.RESTORED_NOTE
                                 + " but no snapshot. Unpack it" + " again into an empty directory.");
             }
             DurableFiles.sync(note);

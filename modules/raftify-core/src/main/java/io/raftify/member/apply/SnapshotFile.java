@@ -1,5 +1,6 @@
 package io.raftify.member.apply;
 
+import io.raftify.internal.DataLayout;
 import io.raftify.member.common.FormatLevel;
 import io.raftify.node.FormatVersion;
 import io.raftify.node.NodeStartException;
@@ -153,14 +154,15 @@ public final class SnapshotFile {
 
     /** The directory of the newest snapshot; null if there is none. */
     public static @Nullable Path newest(Path snapshots) throws IOException {
-        String prefix = "snapshot_";
         if (!DurableFiles.exists(snapshots)) {
             return null;
         }
         try (Stream<Path> all = Files.list(snapshots)) {
-            return all.filter(path -> path.getFileName().toString().matches(prefix + "\\d{1,18}"))
-                    .max(Comparator.comparingLong(
-                            path -> Long.parseLong(path.getFileName().toString().substring(prefix.length()))))
+            return all.filter(path -> DataLayout.SNAPSHOT
+                            .matcher(path.getFileName().toString())
+                            .matches())
+                    .max(Comparator.comparingLong(path -> Long.parseLong(
+                            path.getFileName().toString().substring(DataLayout.SNAPSHOT_PREFIX.length()))))
                     .orElse(null);
         } catch (UncheckedIOException failed) {
             throw failed.getCause();

@@ -38,19 +38,13 @@ public final class MemberThreads {
     /** Runs tasks side by side, with a bounded queue in front; beyond that it refuses. */
     public static ExecutorService pool(String name, int threads, int queued) {
         ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                threads,
-                threads,
-                30,
-                TimeUnit.SECONDS,
-                new ArrayBlockingQueue<>(queued),
-                applicationFactory(name));
+                threads, threads, 30, TimeUnit.SECONDS, new ArrayBlockingQueue<>(queued), applicationFactory(name));
         pool.allowCoreThreadTimeOut(true);
         return pool;
     }
 
     public static ScheduledThreadPoolExecutor clock(String name) {
-        ScheduledThreadPoolExecutor clock =
-                new ScheduledThreadPoolExecutor(1, applicationFactory(name));
+        ScheduledThreadPoolExecutor clock = new ScheduledThreadPoolExecutor(1, applicationFactory(name));
         clock.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         return clock;
     }

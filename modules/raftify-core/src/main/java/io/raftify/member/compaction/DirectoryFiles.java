@@ -1,5 +1,6 @@
 package io.raftify.member.compaction;
 
+import io.raftify.internal.DataLayout;
 import io.raftify.member.apply.SnapshotFile;
 import io.raftify.storage.DataDirectory;
 import io.raftify.storage.DurableFiles;
@@ -11,13 +12,10 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The parts of a data directory that compaction measures or checks. For one thread. */
 final class DirectoryFiles {
-
-    private static final Pattern SNAPSHOT = Pattern.compile("snapshot_([0-9]{1,18})");
 
     private final Path dataDir;
     private final Path snapshots;
@@ -54,14 +52,16 @@ final class DirectoryFiles {
     /** About what the next snapshot needs. */
     long snapshotBytes() throws IOException {
         Path newest = SnapshotFile.newest(snapshots);
-        return newest == null ? 0 : newest.resolve("state").toFile().length();
+        return newest == null
+                ? 0
+                : newest.resolve(DataLayout.SNAPSHOT_STATE).toFile().length();
     }
 
     /** The engine deletes such a snapshot when its last transfer has ended. */
     List<Path> snapshotsBefore(long index) throws IOException {
         return DurableFiles.list(snapshots).stream()
                 .filter(snapshot -> {
-                    Matcher name = SNAPSHOT.matcher(String.valueOf(snapshot.getFileName()));
+                    Matcher name = DataLayout.SNAPSHOT.matcher(String.valueOf(snapshot.getFileName()));
                     return name.matches() && Long.parseLong(name.group(1)) < index;
                 })
                 .toList();
@@ -83,15 +83,15 @@ final class DirectoryFiles {
      * next snapshot makes it obsolete.
      */
     void deleteStateCopy() throws IOException {
-        Path replay = dataDir.resolve("replay");
-        if (Files.deleteIfExists(replay.resolve("state.v1"))) {
+        Path replay = dataDir.resolve(DataLayout.REPLAY);
+        if (Files.deleteIfExists(replay.resolve(DataLayout.REPLAY_STATE))) {
             DataDirectory.sync(replay);
         }
     }
 
     /** Throws if repairs have left files. Only an operator knows whether they are still needed. */
     void requireNoRepairFiles() throws IOException {
-        Path repair = dataDir.resolve("repair");
+        Path repair = dataDir.resolve(DataLayout.REPAIR);
         if (DurableFiles.exists(repair) && holdsFiles(repair)) {
             throw new IOException("everything else is erased, but " + repair
                     + " holds files from before a repair. Delete that directory once you no longer need them");

@@ -1,7 +1,7 @@
 package io.raftify.member.recovery;
 
+import io.raftify.internal.DataLayout;
 import io.raftify.member.apply.OpenSnapshot;
-import io.raftify.member.apply.SnapshotDirectory;
 import io.raftify.member.consensus.Consensus;
 import io.raftify.member.consensus.ReplicaTables;
 import io.raftify.member.peers.DiskIdentity;
@@ -43,9 +43,9 @@ public final class NewCluster {
         this.self = settings.nodeId();
         this.diskIdentity = diskIdentity;
         this.consensus = consensus;
-        this.note = settings.dataDir() == null ? null : settings.dataDir().resolve(SnapshotDirectory.RESTORED_NOTE);
+        this.note = settings.dataDir() == null ? null : settings.dataDir().resolve(DataLayout.RESTORED_NOTE);
         this.restored = note != null && !Files.notExists(note);
-        if (note != null && restored && !Files.exists(note.resolveSibling(SnapshotDirectory.PENDING_RESTORE))) {
+        if (note != null && restored && !Files.exists(note.resolveSibling(DataLayout.PENDING_RESTORE))) {
             log.warn("Member {} has its state from a backup, and waits to begin a new cluster: raftify recover", self);
         }
     }
@@ -94,11 +94,11 @@ public final class NewCluster {
         try (OpenSnapshot snapshot = OpenSnapshot.newest(snapshots, tables)) {
             ZipOutputStream zip = new RestartableZip(out);
             zip.setLevel(Deflater.BEST_SPEED);
-            zip.putNextEntry(new ZipEntry(SnapshotDirectory.RESTORED_NOTE));
+            zip.putNextEntry(new ZipEntry(DataLayout.RESTORED_NOTE));
             zip.write(about.getBytes(StandardCharsets.UTF_8));
             for (Map.Entry<String, InputStream> file : snapshot.files().entrySet()) {
-                zip.putNextEntry(
-                        new ZipEntry("snapshots/" + snapshot.directory().getFileName() + "/" + file.getKey()));
+                zip.putNextEntry(new ZipEntry(
+                        DataLayout.SNAPSHOTS + "/" + snapshot.directory().getFileName() + "/" + file.getKey()));
                 file.getValue().transferTo(zip);
             }
             zip.finish();

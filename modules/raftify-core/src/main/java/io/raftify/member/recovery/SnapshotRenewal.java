@@ -1,5 +1,6 @@
 package io.raftify.member.recovery;
 
+import io.raftify.internal.DataLayout;
 import io.raftify.member.apply.SnapshotFile;
 import io.raftify.member.apply.Snapshots;
 import io.raftify.member.calls.Calls;
@@ -62,8 +63,8 @@ public final class SnapshotRenewal {
         try {
             Path newest = SnapshotFile.newest(directory);
             if (newest != null) {
-                SnapshotFile.verify(newest.resolve("state"));
-                SnapshotTables.verifyFile(newest.resolve("state"));
+                SnapshotFile.verify(newest.resolve(DataLayout.SNAPSHOT_STATE));
+                SnapshotTables.verifyFile(newest.resolve(DataLayout.SNAPSHOT_STATE));
             }
         } catch (IOException damaged) {
             log.warn(

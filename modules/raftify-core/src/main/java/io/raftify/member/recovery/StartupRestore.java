@@ -1,5 +1,6 @@
 package io.raftify.member.recovery;
 
+import io.raftify.internal.DataLayout;
 import io.raftify.member.apply.SnapshotDirectory;
 import io.raftify.member.consensus.Consensus;
 import io.raftify.node.InvalidSettingException;
@@ -29,7 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Implements {@link io.raftify.node.RaftNode#restoreIfEmpty}. {@link SnapshotDirectory#PENDING_RESTORE} is the first entry of the data
+ * Implements {@link io.raftify.node.RaftNode#restoreIfEmpty}. {@link DataLayout#PENDING_RESTORE} is the first entry of the data
  * directory and is deleted last, so the next start can undo or finish a restore that was killed.
  */
 public final class StartupRestore {
@@ -37,7 +38,6 @@ public final class StartupRestore {
     private static final Logger log = LoggerFactory.getLogger(StartupRestore.class);
 
     private static final String PROPERTY = "raftify.backup.restore";
-    private static final String NAME_FILE = "name";
     private static final Duration SURVEY_TIMEOUT = Duration.ofMinutes(5);
     private static final int RECOVERY_ATTEMPTS = 20;
 
@@ -103,10 +103,12 @@ public final class StartupRestore {
         // The transport holds the member's port, so a second process stops before it changes the directory.
         try (MemberTransport transport = transports.apply(settings)) {
             boolean pending = DurableFiles.exists(pending());
-            boolean started = DurableFiles.exists(dataDir().resolve("log"));
+            boolean started = DurableFiles.exists(dataDir().resolve(DataLayout.LOG));
             boolean resumed =
-                    pending && started && DurableFiles.exists(dataDir().resolve(SnapshotDirectory.RESTORED_NOTE));
-            if (resumed && !Files.readString(pending().resolve(NAME_FILE)).equals(name)) {
+                    pending && started && DurableFiles.exists(dataDir().resolve(DataLayout.RESTORED_NOTE));
+            if (resumed
+                    && !Files.readString(pending().resolve(DataLayout.PENDING_BACKUP_NAME))
+                            .equals(name)) {
                 throw new IOException(dataDir() + " holds the unfinished restore of another backup."
                         + " Delete the data directories of all members");
             }
@@ -134,11 +136,11 @@ public final class StartupRestore {
         log.info("Member {} restores {}, since no member has data", settings.nodeId(), name);
         Files.createDirectories(pending(), OwnerOnly.directory(dataDir()));
         try {
-            DurableFiles.sync(Files.writeString(pending().resolve(NAME_FILE), name));
+            DurableFiles.sync(Files.writeString(pending().resolve(DataLayout.PENDING_BACKUP_NAME), name));
             DataDirectory.sync(pending());
             DataDirectory.sync(dataDir());
             DataDirectory.sync(dataDir().resolve(".."));
-            Path archive = pending().resolve("backup.zip");
+            Path archive = pending().resolve(DataLayout.PENDING_BACKUP);
             try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(archive))) {
                 download.accept(out);
             }
@@ -213,6 +215,6 @@ public final class StartupRestore {
     }
 
     private Path pending() {
-        return dataDir().resolve(SnapshotDirectory.PENDING_RESTORE);
+        return dataDir().resolve(DataLayout.PENDING_RESTORE);
     }
 }

@@ -1,6 +1,7 @@
 package io.raftify.member.repair;
 
 import com.google.protobuf.ByteString;
+import io.raftify.internal.DataLayout;
 import io.raftify.member.apply.SnapshotFile;
 import io.raftify.member.common.FailStop;
 import io.raftify.member.common.MemberThreads;
@@ -11,7 +12,6 @@ import io.raftify.member.wire.MemberReport;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.StateAgreement;
 import io.raftify.node.StateMachine;
-import io.raftify.storage.table.SnapshotTables;
 import io.raftify.transport.MemberTransport;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -127,13 +127,13 @@ final class RepairConsent implements MemberTransport.InboundHandler {
     /** The caller holds the rows twice while it loads them: as it received them, and in a block file that is a quarter larger. */
     private long bytesToInstall() throws IOException {
         Path dataDir = settings.dataDir();
-        Path newest = dataDir == null ? null : SnapshotFile.newest(dataDir.resolve("snapshots"));
+        Path newest = dataDir == null ? null : SnapshotFile.newest(dataDir.resolve(DataLayout.SNAPSHOTS));
         if (newest == null) {
             return 0;
         }
         long rows = parts.tables().storedBytes()
-                + newest.resolve(SnapshotTables.NAME).toFile().length();
-        return newest.resolve("state").toFile().length() + 2 * rows + rows / 4;
+                + newest.resolve(DataLayout.SNAPSHOT_TABLES).toFile().length();
+        return newest.resolve(DataLayout.SNAPSHOT_STATE).toFile().length() + 2 * rows + rows / 4;
     }
 
     private static void require(boolean condition, String otherwise) throws RepairBlockedException {

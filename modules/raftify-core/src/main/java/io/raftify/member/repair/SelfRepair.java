@@ -1,5 +1,6 @@
 package io.raftify.member.repair;
 
+import io.raftify.internal.DataLayout;
 import io.raftify.member.apply.SnapshotFile;
 import io.raftify.member.common.DamageText;
 import io.raftify.member.common.MemberThreads;
@@ -316,7 +317,7 @@ public final class SelfRepair {
                     + DamageText.withoutAdvice(divergence));
         }
         costlyTries++;
-        Path own = SnapshotFile.newest(dataDir.resolve("snapshots"));
+        Path own = SnapshotFile.newest(dataDir.resolve(DataLayout.SNAPSHOTS));
         if (own != null && TrustCalls.indexOf(own) >= snapshot.index()) {
             throw new RepairBlockedException(
                     "its own snapshot is the newer one. Restart it and repeat 'raftify trust'");

@@ -1,6 +1,6 @@
 package io.raftify.member.repair;
 
-import io.raftify.member.apply.SnapshotDirectory;
+import io.raftify.internal.DataLayout;
 import io.raftify.member.apply.SnapshotFile;
 import io.raftify.node.NodeStartException;
 import io.raftify.storage.DurableFiles;
@@ -15,7 +15,7 @@ final class StartupDamage {
     private StartupDamage() {}
 
     static boolean caused(NodeStartException rejected, Path dataDir) throws IOException {
-        if (DurableFiles.exists(dataDir.resolve(SnapshotDirectory.RESTORED_NOTE))
+        if (DurableFiles.exists(dataDir.resolve(DataLayout.RESTORED_NOTE))
                 || rejected.getCause() instanceof AccessDeniedException) {
             return false;
         }
@@ -27,11 +27,11 @@ final class StartupDamage {
     }
 
     private static boolean isStateDamaged(Path dataDir) throws IOException {
-        Path newest = SnapshotFile.newest(dataDir.resolve("snapshots"));
+        Path newest = SnapshotFile.newest(dataDir.resolve(DataLayout.SNAPSHOTS));
         if (newest == null) {
             return false;
         }
-        Path state = newest.resolve("state");
+        Path state = newest.resolve(DataLayout.SNAPSHOT_STATE);
         try {
             // An unknown version is damage too: later formats name their level inside the checksummed content.
             SnapshotFile.verify(state);

@@ -1,6 +1,7 @@
 package io.raftify.member.repair;
 
 import com.google.protobuf.ByteString;
+import io.raftify.internal.DataLayout;
 import io.raftify.member.apply.OpenSnapshot;
 import io.raftify.member.common.DamageText;
 import io.raftify.member.common.MemberCall;
@@ -74,7 +75,7 @@ final class Trust {
     Trust(RaftNodeSettings settings, Path dataDir, StateMachine stateMachine, MemberRuns runs) {
         this.settings = settings;
         this.self = settings.nodeId();
-        this.snapshots = dataDir.resolve("snapshots");
+        this.snapshots = dataDir.resolve(DataLayout.SNAPSHOTS);
         this.stateMachine = stateMachine;
         this.runs = runs;
         this.worker = MemberThreads.pool(self + "-trust", 1, 1);

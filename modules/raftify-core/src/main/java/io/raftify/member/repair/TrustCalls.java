@@ -1,6 +1,7 @@
 package io.raftify.member.repair;
 
 import com.google.protobuf.ByteString;
+import io.raftify.internal.DataLayout;
 import io.raftify.member.apply.SnapshotFile;
 import io.raftify.member.common.MemberCall;
 import io.raftify.member.common.MemberThreads;
@@ -29,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 /** Answers the member that an operator {@linkplain Trust trusts}, and stores its snapshot for this member's repair. */
 final class TrustCalls implements MemberTransport.InboundHandler {
 
-    private static final String SNAPSHOT_PREFIX = "snapshot_";
     private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(20);
 
     /** The answer to {@link MemberCall#TRUST_ASK}, which is sent by name. */
@@ -49,7 +49,7 @@ final class TrustCalls implements MemberTransport.InboundHandler {
     record Received(String peer, long index) {
 
         String name() {
-            return SNAPSHOT_PREFIX + index;
+            return DataLayout.SNAPSHOT_PREFIX + index;
         }
     }
 
@@ -73,7 +73,7 @@ final class TrustCalls implements MemberTransport.InboundHandler {
     }
 
     static long indexOf(Path snapshot) {
-        return Long.parseLong(String.valueOf(snapshot.getFileName()).substring(SNAPSHOT_PREFIX.length()));
+        return Long.parseLong(String.valueOf(snapshot.getFileName()).substring(DataLayout.SNAPSHOT_PREFIX.length()));
     }
 
     /** Begins the payload of each call of a transfer. The file is empty unless its next bytes follow. */
@@ -186,13 +186,13 @@ final class TrustCalls implements MemberTransport.InboundHandler {
     }
 
     private void verify(Path directory, RunningMember member) throws RepairBlockedException, IOException {
-        Path state = directory.resolve("state");
+        Path state = directory.resolve(DataLayout.SNAPSHOT_STATE);
         SnapshotFile.verify(state);
         if (!SnapshotTables.verifyFile(state)) {
             throw new RepairBlockedException("the snapshot does not hold all rows of its tables");
         }
         // For the copy of the log, and a block file that is a quarter larger than the rows.
-        long rows = directory.resolve(SnapshotTables.NAME).toFile().length();
+        long rows = directory.resolve(DataLayout.SNAPSHOT_TABLES).toFile().length();
         requireSpace(member.status().storage().sizeBytes() + rows + rows / 4);
     }
 

@@ -1,6 +1,7 @@
 package io.raftify.storage.file;
 
 import com.alipay.sofa.jraft.storage.LogStorage;
+import io.raftify.internal.DataLayout;
 import io.raftify.node.StorageStatus;
 import io.raftify.node.StorageType;
 import io.raftify.storage.DataDirectory;
@@ -62,10 +63,10 @@ public final class FileMemberStore extends DiskStore {
                     files.write(null, frame -> frame.addRecord(IDENTITY, identity));
                 }
                 String diskId = directory.identify(Objects.requireNonNull(files.record(IDENTITY), "just written"));
-                if (!DurableFiles.exists(directory.log().resolve(LogFiles.SYNCED))) {
+                if (!DurableFiles.exists(directory.log().resolve(DataLayout.SYNCED))) {
                     files.repair(); // The first start was interrupted.
                 }
-                directory.logIsOpen(LogFiles.SYNCED);
+                directory.logIsOpen(DataLayout.SYNCED);
                 store = new FileMemberStore(directory, diskId, files);
                 return store;
             } finally {

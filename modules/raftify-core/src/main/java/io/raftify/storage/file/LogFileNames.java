@@ -1,5 +1,6 @@
 package io.raftify.storage.file;
 
+import io.raftify.internal.DataLayout;
 import io.raftify.storage.DurableFiles;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,16 +10,12 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Names log files: 16 digits and {@code .log}. Other files in the directory are never changed. */
 final class LogFileNames {
 
     private static final int DIGITS = 16;
-
-    /** Release 8d85181 used the digits of the default locale. */
-    private static final Pattern NAME = Pattern.compile("\\p{Nd}{16}\\.log");
 
     private LogFileNames() {}
 
@@ -37,7 +34,7 @@ final class LogFileNames {
         String.format(Locale.ROOT, "%016d", previous == null ? 1 : number(previous) + 1)
                 .chars()
                 .forEach(digit -> next.append((char) (zero + digit - '0')));
-        return next + ".log";
+        return next + DataLayout.LOG_FILE_SUFFIX;
     }
 
     /**
@@ -47,7 +44,7 @@ final class LogFileNames {
      */
     static @Nullable Path misnamed(Path directory, long lastFrame) throws IOException {
         for (Path file : DurableFiles.list(directory)) {
-            if (name(file).endsWith(".log")
+            if (name(file).endsWith(DataLayout.LOG_FILE_SUFFIX)
                     && !isLogFile(file)
                     && Files.isRegularFile(file)
                     && Files.isReadable(file)) {
@@ -63,7 +60,7 @@ final class LogFileNames {
     }
 
     private static boolean isLogFile(Path file) {
-        return NAME.matcher(name(file)).matches();
+        return DataLayout.LOG_FILE.matcher(name(file)).matches();
     }
 
     private static long number(Path file) {

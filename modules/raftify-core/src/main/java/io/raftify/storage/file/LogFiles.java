@@ -2,6 +2,7 @@ package io.raftify.storage.file;
 
 import com.alipay.sofa.jraft.util.Utils;
 import io.raftify.internal.DaemonThreads;
+import io.raftify.internal.DataLayout;
 import io.raftify.node.NodeStartException;
 import io.raftify.storage.DamagedException;
 import io.raftify.storage.DataDirectory;
@@ -56,9 +57,6 @@ final class LogFiles implements Closeable {
     interface Sync {
         void of(AsynchronousFileChannel file) throws IOException;
     }
-
-    /** There as long as the log is. */
-    static final String SYNCED = "synced";
 
     private static final Logger logger = LoggerFactory.getLogger(LogFiles.class);
 
@@ -222,7 +220,7 @@ final class LogFiles implements Closeable {
             }
             index = file.nextIndex();
         }
-        Path marker = directory.resolve(SYNCED);
+        Path marker = directory.resolve(DataLayout.SYNCED);
         // The marker's name is durable once the first frame was acknowledged.
         if (last > 1 && !DurableFiles.exists(marker)) {
             throw new DamagedException(marker + ", which records where the log ends, is missing (if no other file was"
@@ -244,7 +242,7 @@ final class LogFiles implements Closeable {
         if (repaired || closed) {
             return;
         }
-        Path marker = directory.resolve(SYNCED);
+        Path marker = directory.resolve(DataLayout.SYNCED);
         if (!DurableFiles.exists(marker)) {
             Files.createFile(marker, OwnerOnly.file(marker));
         }
@@ -287,7 +285,7 @@ final class LogFiles implements Closeable {
         long named = last;
         if (named != markerSyncedAt) {
             try (AsynchronousFileChannel marker =
-                    AsynchronousFileChannel.open(directory.resolve(SYNCED), StandardOpenOption.WRITE)) {
+                    AsynchronousFileChannel.open(directory.resolve(DataLayout.SYNCED), StandardOpenOption.WRITE)) {
                 Objects.requireNonNull(sync, "open for writing").of(marker);
             }
             markerSyncedAt = named;
@@ -296,7 +294,7 @@ final class LogFiles implements Closeable {
 
     /** 0 if that is not known. */
     private long lastSynced() throws IOException {
-        Path file = directory.resolve(SYNCED);
+        Path file = directory.resolve(DataLayout.SYNCED);
         ByteBuffer content = ByteBuffer.wrap(DurableFiles.exists(file) ? Files.readAllBytes(file) : new byte[0]);
         return content.limit() == Long.BYTES + Integer.BYTES
                         && content.getInt(Long.BYTES) == Frame.checksum(content.array(), 0, Long.BYTES)
@@ -504,7 +502,10 @@ final class LogFiles implements Closeable {
                 try {
                     syncMarker();
                 } catch (IOException failed) {
-                    logger.warn("Could not sync {} on shutdown: {}", directory.resolve(SYNCED), failed.toString());
+                    logger.warn(
+                            "Could not sync {} on shutdown: {}",
+                            directory.resolve(DataLayout.SYNCED),
+                            failed.toString());
                 }
             }
             closed = true;

@@ -1,5 +1,6 @@
 package io.raftify.storage.table;
 
+import io.raftify.internal.DataLayout;
 import io.raftify.storage.CrcMath;
 import io.raftify.storage.FileBytes;
 import java.io.IOException;
@@ -39,7 +40,7 @@ final class FrameSalvage implements SalvagedRows {
     private @Nullable Manifest readManifest() throws IOException {
         byte[] first = readFrame();
         try {
-            return first == null ? null : Manifest.decode(first, Path.of(SnapshotTables.NAME));
+            return first == null ? null : Manifest.decode(first, Path.of(DataLayout.SNAPSHOT_TABLES));
         } catch (DamagedTablesException malformed) {
             damaged = true;
             return null;

@@ -1,6 +1,7 @@
 package io.raftify.storage.table;
 
 import io.raftify.internal.DaemonThreads;
+import io.raftify.internal.DataLayout;
 import io.raftify.node.StateTables;
 import io.raftify.storage.DataDirectory;
 import java.io.IOException;
@@ -171,7 +172,9 @@ public final class MemberTables implements AutoCloseable {
     private @Nullable Checkpoint replace(Manifest manifest, Rows rows, Restorer restorer) throws IOException {
         TableSet next = beginRestore(manifest);
         // A process that is killed during each attempt at a load must not fill the disk.
-        leftovers.stream().filter(file -> file.toString().endsWith(".tmp")).forEach(TableDirectory::delete);
+        leftovers.stream()
+                .filter(file -> file.toString().endsWith(DataLayout.TEMPORARY_SUFFIX))
+                .forEach(TableDirectory::delete);
         Checkpoint restored;
         try {
             restored = manifest.equals(Manifest.EMPTY) ? null : next.restore(manifest, rows);
@@ -211,7 +214,7 @@ public final class MemberTables implements AutoCloseable {
 
     /** Replaces a self-contained table file by an empty delta to the block file that was loaded from it. Either is valid after a crash. */
     private static void shrink(Path state, Manifest manifest, Checkpoint restored) {
-        Path replacement = state.resolveSibling(SnapshotTables.NAME + ".tmp");
+        Path replacement = state.resolveSibling(DataLayout.SNAPSHOT_TABLES + DataLayout.TEMPORARY_SUFFIX);
         try {
             restored.write(replacement, manifest.state());
             Files.move(replacement, SnapshotTables.fileOf(state), StandardCopyOption.ATOMIC_MOVE);

@@ -1,5 +1,6 @@
 package io.raftify.storage.table;
 
+import io.raftify.internal.DataLayout;
 import io.raftify.storage.DurableFiles;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -13,9 +14,6 @@ import java.util.List;
  */
 public final class SnapshotTables {
 
-    /** The name of the file in a snapshot, and of the directory in a data directory. */
-    public static final String NAME = "tables";
-
     private SnapshotTables() {}
 
     /**
@@ -26,7 +24,7 @@ public final class SnapshotTables {
     public record Summary(List<String> names, long bytes) {}
 
     static Path fileOf(Path state) {
-        return state.resolveSibling(NAME);
+        return state.resolveSibling(DataLayout.SNAPSHOT_TABLES);
     }
 
     public static boolean exist(Path state) throws IOException {
@@ -43,7 +41,7 @@ public final class SnapshotTables {
 
     static TableDirectory directoryOf(Path state) {
         return new TableDirectory(
-                state.toAbsolutePath().resolve("../../../" + NAME).normalize(),
+                state.toAbsolutePath().resolve("../../../" + DataLayout.TABLES).normalize(),
                 TableDirectory.findProvider(),
                 () -> {});
     }

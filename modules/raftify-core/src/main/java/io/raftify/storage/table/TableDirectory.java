@@ -1,5 +1,6 @@
 package io.raftify.storage.table;
 
+import io.raftify.internal.DataLayout;
 import io.raftify.storage.DataDirectory;
 import io.raftify.storage.DurableFiles;
 import io.raftify.storage.OwnerOnly;
@@ -10,7 +11,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.ServiceLoader;
 import java.util.UUID;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,7 +23,6 @@ import org.slf4j.LoggerFactory;
 record TableDirectory(Path path, @Nullable BlockFileProvider provider, RoomCheck room) {
 
     private static final Logger log = LoggerFactory.getLogger(TableDirectory.class);
-    private static final Pattern OWN_FILE = Pattern.compile("[0-9a-f]{16}\\.(lmdb|tmp)");
 
     /** Null without {@code raftify-lmdb}. Loads no native code. */
     static @Nullable BlockFileProvider findProvider() {
@@ -48,11 +47,11 @@ record TableDirectory(Path path, @Nullable BlockFileProvider provider, RoomCheck
     }
 
     Path fileOf(long generation) {
-        return path.resolve(HexFormat.of().toHexDigits(generation) + ".lmdb");
+        return path.resolve(HexFormat.of().toHexDigits(generation) + DataLayout.TABLE_FILE_SUFFIX);
     }
 
     Path temporaryFile() {
-        return path.resolve(HexFormat.of().toHexDigits(randomId()) + ".tmp");
+        return path.resolve(HexFormat.of().toHexDigits(randomId()) + DataLayout.TEMPORARY_SUFFIX);
     }
 
     void create() throws IOException {
@@ -111,7 +110,8 @@ record TableDirectory(Path path, @Nullable BlockFileProvider provider, RoomCheck
         return !DurableFiles.exists(path)
                 ? List.of()
                 : DurableFiles.list(path).stream()
-                        .filter(file -> OWN_FILE.matcher(String.valueOf(file.getFileName()))
+                        .filter(file -> DataLayout.TABLE_FILE
+                                .matcher(String.valueOf(file.getFileName()))
                                 .matches())
                         .toList();
     }

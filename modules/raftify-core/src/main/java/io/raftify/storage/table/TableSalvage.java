@@ -1,5 +1,6 @@
 package io.raftify.storage.table;
 
+import io.raftify.internal.DataLayout;
 import io.raftify.storage.FileBytes;
 import java.io.Closeable;
 import java.io.IOException;
@@ -88,7 +89,7 @@ public final class TableSalvage implements Closeable {
             return;
         }
         Path path =
-                dataDir == null ? null : find(new TableDirectory(dataDir.resolve(SnapshotTables.NAME), null, () -> {}));
+                dataDir == null ? null : find(new TableDirectory(dataDir.resolve(DataLayout.TABLES), null, () -> {}));
         if (path == null) {
             if (manifest != null) {
                 gaps.add(KeyGap.all("the LMDB file is missing"));
@@ -110,7 +111,7 @@ public final class TableSalvage implements Closeable {
             return Files.notExists(named) ? null : named;
         }
         return directory.files().stream()
-                .filter(file -> file.toString().endsWith(".lmdb"))
+                .filter(file -> file.toString().endsWith(DataLayout.TABLE_FILE_SUFFIX))
                 .findFirst()
                 .orElse(null);
     }

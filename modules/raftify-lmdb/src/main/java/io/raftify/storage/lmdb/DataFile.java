@@ -16,9 +16,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class DataFile implements Closeable {
 
-    /** Not LMDB's default {@code data.mdb}, which identifies a directory that needs a migration. */
-    static final String NAME = "raft.lmdb";
-
     static final int OVERFLOW_COUNT_AT = 12;
 
     private final FileChannel channel;

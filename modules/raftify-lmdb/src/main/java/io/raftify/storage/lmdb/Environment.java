@@ -1,5 +1,6 @@
 package io.raftify.storage.lmdb;
 
+import io.raftify.internal.DataLayout;
 import io.raftify.storage.OwnerOnly;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -88,7 +89,7 @@ final class Environment implements AutoCloseable {
     }
 
     static Path lockFile(Path file) {
-        return file.resolveSibling(file.getFileName() + "-lock");
+        return file.resolveSibling(file.getFileName() + DataLayout.LMDB_LOCK_SUFFIX);
     }
 
     /** LMDB would map a sparse file, and the first write to one of its pages on a full disk would crash the process. */

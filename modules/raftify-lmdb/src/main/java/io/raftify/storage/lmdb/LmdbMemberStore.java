@@ -2,6 +2,7 @@ package io.raftify.storage.lmdb;
 
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.storage.LogStorage;
+import io.raftify.internal.DataLayout;
 import io.raftify.node.StorageStatus;
 import io.raftify.node.StorageType;
 import io.raftify.storage.DataDirectory;
@@ -33,7 +34,7 @@ final class LmdbMemberStore extends DiskStore {
     private LmdbMemberStore(
             DataDirectory directory, String diskId, Environment environment, StoredLog stored, long mapSize) {
         super(directory, diskId);
-        this.path = directory.log().resolve(DataFile.NAME);
+        this.path = directory.log().resolve(DataLayout.LMDB_LOG);
         this.initialMapSize = mapSize;
         this.environment = environment;
         this.header = stored.header();
@@ -44,7 +45,7 @@ final class LmdbMemberStore extends DiskStore {
     static LmdbMemberStore open(Path dataDir, String clusterName, String nodeId, long mapSize) {
         return DataDirectory.open(dataDir, StorageType.LMDB, clusterName, nodeId, directory -> {
             NativeLibrary.load(dataDir);
-            Path path = directory.log().resolve(DataFile.NAME);
+            Path path = directory.log().resolve(DataLayout.LMDB_LOG);
             if (Files.notExists(path)) {
                 create(path, Header.ofNewLog(directory.newIdentity()), mapSize);
                 DataDirectory.sync(directory.log());
@@ -55,7 +56,7 @@ final class LmdbMemberStore extends DiskStore {
             }
             String diskId = directory.identify(stored.header().identity());
             rewriteTransactionId(path, stored.commit());
-            directory.logIsOpen(DataFile.NAME);
+            directory.logIsOpen(DataLayout.LMDB_LOG);
             return new LmdbMemberStore(directory, diskId, new Environment(path, mapSize), stored, mapSize);
         });
     }
@@ -170,7 +171,7 @@ final class LmdbMemberStore extends DiskStore {
     /** Windows cannot replace a mapped file. If the move fails, the old file is opened again. */
     private void continueWith(NewLogFile copy) throws IOException {
         AtomicReference<@Nullable IOException> notMoved = new AtomicReference<>();
-        boolean reopened = replace("replacing " + path, DataFile.NAME, () -> {
+        boolean reopened = replace("replacing " + path, DataLayout.LMDB_LOG, () -> {
             environment.close();
             try {
                 copy.moveIntoPlace();

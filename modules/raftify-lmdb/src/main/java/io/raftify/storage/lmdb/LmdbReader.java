@@ -1,6 +1,7 @@
 package io.raftify.storage.lmdb;
 
 import com.alipay.sofa.jraft.entity.LogEntry;
+import io.raftify.internal.DataLayout;
 import io.raftify.storage.DamagedException;
 import io.raftify.storage.DataDirectory;
 import io.raftify.storage.LogBounds;
@@ -42,7 +43,7 @@ final class LmdbReader implements StoreReader {
 
     static LmdbReader open(Path dataDir) throws IOException {
         return DataDirectory.look(dataDir, log -> {
-            Path path = log.resolve(DataFile.NAME);
+            Path path = log.resolve(DataLayout.LMDB_LOG);
             if (Files.notExists(path)) {
                 // Throws, and distinguishes a lost log from a directory that never had one.
                 DataDirectory.identity(dataDir, null, "disk-id");

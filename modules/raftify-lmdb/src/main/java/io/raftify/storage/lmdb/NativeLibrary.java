@@ -1,5 +1,6 @@
 package io.raftify.storage.lmdb;
 
+import io.raftify.internal.DataLayout;
 import io.raftify.node.NodeStartException;
 import io.raftify.storage.DurableFiles;
 import io.raftify.storage.ExtractionDirectory;
@@ -58,7 +59,7 @@ final class NativeLibrary {
             load();
             return;
         }
-        Path directory = dataDir.resolve("native").toAbsolutePath();
+        Path directory = dataDir.resolve(DataLayout.NATIVE).toAbsolutePath();
         List<String> unset = EXTRACT_DIRS.stream()
                 .filter(name -> System.getProperty(name) == null)
                 .toList();

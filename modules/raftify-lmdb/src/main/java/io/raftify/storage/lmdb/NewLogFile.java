@@ -1,5 +1,6 @@
 package io.raftify.storage.lmdb;
 
+import io.raftify.internal.DataLayout;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -22,7 +23,7 @@ final class NewLogFile {
 
     NewLogFile(Path target) {
         this.target = target;
-        this.temporary = target.resolveSibling(DataFile.NAME + ".new");
+        this.temporary = target.resolveSibling(DataLayout.LMDB_LOG + DataLayout.NEW_SUFFIX);
     }
 
     /** Writes and syncs the header, and the stored values of the entries from the header's first index on. */

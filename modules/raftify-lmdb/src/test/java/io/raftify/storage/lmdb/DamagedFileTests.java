@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.error.LogEntryCorruptedException;
 import io.raftify.fuzz.Fuzz;
+import io.raftify.internal.DataLayout;
 import io.raftify.node.NodeStartException;
 import io.raftify.storage.DamagedException;
 import io.raftify.storage.LogBounds;
@@ -57,7 +58,7 @@ class DamagedFileTests {
             store.keep("vote", new byte[] {7});
             store.log().appendEntry(expected(LAST));
         }
-        file = directory.resolve("log").resolve(DataFile.NAME);
+        file = directory.resolve("log").resolve(DataLayout.LMDB_LOG);
         healthy = Files.readAllBytes(file);
         try (DataFile data = new DataFile(file)) {
             latest = data.commits().latest();

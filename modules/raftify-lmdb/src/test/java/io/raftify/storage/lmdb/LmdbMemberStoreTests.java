@@ -5,6 +5,7 @@ import static io.raftify.storage.Entries.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftify.internal.DataLayout;
 import io.raftify.member.MemberParts;
 import io.raftify.node.NodeStartException;
 import io.raftify.node.PeerAddress;
@@ -46,7 +47,7 @@ class LmdbMemberStoreTests extends DurableStoreContract {
     }
 
     private Path file() {
-        return temporary.resolve("data/log").resolve(DataFile.NAME);
+        return temporary.resolve("data/log").resolve(DataLayout.LMDB_LOG);
     }
 
     private RaftNodeSettings.Builder settings() {
@@ -147,7 +148,7 @@ class LmdbMemberStoreTests extends DurableStoreContract {
     @Test
     void interruptedCreationIsRepeated() throws IOException {
         Path logDirectory = Files.createDirectories(temporary.resolve("new/log"));
-        Files.write(logDirectory.resolve(DataFile.NAME + ".new"), new byte[100]);
+        Files.write(logDirectory.resolve(DataLayout.LMDB_LOG + ".new"), new byte[100]);
 
         try (MemberStore created = open(temporary.resolve("new"))) {
             assertThat(created.log().appendEntry(entry(1, 1))).isTrue();

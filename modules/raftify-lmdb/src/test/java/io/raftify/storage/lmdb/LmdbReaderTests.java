@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.alipay.sofa.jraft.storage.LogStorage;
 import io.raftify.fuzz.Fuzz;
+import io.raftify.internal.DataLayout;
 import io.raftify.storage.LogBounds;
 import io.raftify.storage.MemberStore;
 import io.raftify.storage.StoreReader;
@@ -32,7 +33,7 @@ class LmdbReaderTests {
             store.log().truncatePrefix(10);
             store.keep("vote", new byte[] {7});
         }
-        Path file = directory.resolve("log").resolve(DataFile.NAME);
+        Path file = directory.resolve("log").resolve(DataLayout.LMDB_LOG);
         Files.delete(Environment.lockFile(file));
         byte[] before = Files.readAllBytes(file);
 

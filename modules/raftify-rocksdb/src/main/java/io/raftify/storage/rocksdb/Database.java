@@ -1,5 +1,6 @@
 package io.raftify.storage.rocksdb;
 
+import io.raftify.internal.DataLayout;
 import io.raftify.storage.DamagedException;
 import io.raftify.storage.DurableFiles;
 import io.raftify.storage.ExtractionDirectory;
@@ -61,7 +62,7 @@ final class Database implements AutoCloseable {
         loadLibrary();
         this.directory = directory;
         this.writable = !exists(directory);
-        if (!writable && !DurableFiles.exists(directory.resolve("CURRENT"))) {
+        if (!writable && !DurableFiles.exists(directory.resolve(DataLayout.ROCKSDB_CURRENT))) {
             throw new DamagedException("its file CURRENT is missing");
         }
         this.options = options();
@@ -85,14 +86,17 @@ final class Database implements AutoCloseable {
     /** The write-ahead logs and tables. No other file holds values. */
     static List<Path> dataFiles(Path directory) throws IOException {
         return DurableFiles.list(directory).stream()
-                .filter(file -> String.valueOf(file.getFileName()).matches("\\d+\\.(log|sst)"))
+                .filter(file -> DataLayout.ROCKSDB_DATA_FILE
+                        .matcher(String.valueOf(file.getFileName()))
+                        .matches())
                 .toList();
     }
 
     /** Removes what an interrupted creation left, which RocksDB would reject as a database without a write-ahead log. */
     static void discardUnfinished(Path directory) throws IOException {
         for (Path file : DurableFiles.list(directory)) {
-            if (String.valueOf(file.getFileName()).matches("CURRENT|MANIFEST-\\d+")) {
+            if (String.valueOf(file.getFileName())
+                    .matches(DataLayout.ROCKSDB_CURRENT + "|" + DataLayout.ROCKSDB_MANIFEST_PREFIX + "\\d+")) {
                 Files.delete(file);
             }
         }

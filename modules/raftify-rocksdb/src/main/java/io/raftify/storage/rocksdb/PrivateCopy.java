@@ -1,5 +1,6 @@
 package io.raftify.storage.rocksdb;
 
+import io.raftify.internal.DataLayout;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,7 +31,7 @@ record PrivateCopy(Path path) implements AutoCloseable {
         // Tables are large and immutable.
         boolean linked = name.endsWith(".sst") && link(path.resolve(name), file);
         // Reading the lock file would release the lock of a member in this process.
-        if (!linked && !name.equals("LOCK")) {
+        if (!linked && !name.equals(DataLayout.ROCKSDB_LOCK)) {
             Files.copy(file, path.resolve(name));
         }
     }

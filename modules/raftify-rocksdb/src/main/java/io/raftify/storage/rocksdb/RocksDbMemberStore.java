@@ -1,6 +1,7 @@
 package io.raftify.storage.rocksdb;
 
 import com.alipay.sofa.jraft.storage.LogStorage;
+import io.raftify.internal.DataLayout;
 import io.raftify.node.StorageStatus;
 import io.raftify.storage.DamagedException;
 import io.raftify.storage.DataDirectory;
@@ -139,7 +140,7 @@ final class RocksDbMemberStore extends DiskStore {
     @Override
     protected void prepareToWrite() throws IOException, DamagedException {
         database.makeWritable();
-        directory.logIsOpen("LOCK");
+        directory.logIsOpen(DataLayout.ROCKSDB_LOCK);
     }
 
     @Override

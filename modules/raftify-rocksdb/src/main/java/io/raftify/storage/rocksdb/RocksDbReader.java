@@ -1,6 +1,7 @@
 package io.raftify.storage.rocksdb;
 
 import com.alipay.sofa.jraft.entity.LogEntry;
+import io.raftify.internal.DataLayout;
 import io.raftify.storage.DamagedException;
 import io.raftify.storage.DataDirectory;
 import io.raftify.storage.EntryLog;
@@ -47,7 +48,9 @@ final class RocksDbReader implements StoreReader {
             complete = true;
         } catch (RocksDBException e) {
             String message = String.valueOf(e.getMessage())
-                    .replace(copy.path().toString(), dataDir.resolve("log").toString());
+                    .replace(
+                            copy.path().toString(),
+                            dataDir.resolve(DataLayout.LOG).toString());
             throw Database.translated(new RocksDBException(message, e.getStatus()));
         } finally {
             if (!complete) {
@@ -66,7 +69,7 @@ final class RocksDbReader implements StoreReader {
             // A running member replaces files. A view taken meanwhile may look damaged or lack entries.
             for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
                 Set<Path> before = files(log);
-                if (!before.contains(log.resolve("CURRENT"))) {
+                if (!before.contains(log.resolve(DataLayout.ROCKSDB_CURRENT))) {
                     throw new DamagedException("its file 'CURRENT' is missing");
                 }
                 try {

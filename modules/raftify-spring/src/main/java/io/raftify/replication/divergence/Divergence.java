@@ -1,5 +1,6 @@
 package io.raftify.replication.divergence;
 
+import io.raftify.internal.DataLayout;
 import io.raftify.node.StateAgreement;
 import io.raftify.replication.wire.Checkpoint;
 import io.raftify.replication.wire.DigestReport;
@@ -21,7 +22,7 @@ import org.slf4j.LoggerFactory;
 public final class Divergence {
 
     /** While this file is there, the member does not serve. */
-    static final String NOTE = "not-serving.txt";
+    static final String NOTE = DataLayout.DIVERGENCE_NOTE;
 
     /** Phrases of a reason, which is all that a restart remembers, that rule out an automatic repair. */
     static final String DIFFERENT_CODE = "the members run different code";

@@ -1,5 +1,6 @@
 package io.raftify.replication.replay;
 
+import io.raftify.internal.DataLayout;
 import io.raftify.node.CommittedCommand;
 import io.raftify.replication.divergence.CpuBudget;
 import io.raftify.replication.state.CodeVersion;
@@ -22,7 +23,6 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,8 +36,6 @@ public final class ReplayRecord implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(ReplayRecord.class);
 
-    private static final Pattern FILE_NAME = Pattern.compile("[0-9]{12}\\.v1");
-    private static final String STATE = "state.v1";
     private static final int BATCH_BYTES = 32_768;
     private static final long RETRY_NANOS = Duration.ofSeconds(10).toNanos();
 
@@ -76,7 +74,7 @@ public final class ReplayRecord implements AutoCloseable {
 
     private void load(Path file) throws IOException {
         String name = file.getFileName().toString();
-        if (FILE_NAME.matcher(name).matches()) {
+        if (DataLayout.REPLAY_FILE.matcher(name).matches()) {
             Segment segment = Segment.read(file);
             if (!segment.complete()) {
                 log.warn(
@@ -89,7 +87,7 @@ public final class ReplayRecord implements AutoCloseable {
     }
 
     private Path file(long fileNumber) {
-        return directory.resolve(String.format(Locale.ROOT, "%012d.v1", fileNumber));
+        return directory.resolve(String.format(Locale.ROOT, "%012d", fileNumber) + DataLayout.REPLAY_FILE_SUFFIX);
     }
 
     public synchronized boolean isEmpty() {
@@ -147,7 +145,7 @@ public final class ReplayRecord implements AutoCloseable {
             return;
         }
         try (OutputStream file = Channels.newOutputStream(Files.newByteChannel(
-                directory.resolve(STATE),
+                directory.resolve(DataLayout.REPLAY_STATE),
                 Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
                 permissions("rw-------")))) {
             file.write(state.toBytes());
@@ -157,7 +155,7 @@ public final class ReplayRecord implements AutoCloseable {
     }
 
     @Nullable RecordedState state() {
-        return RecordedState.read(directory.resolve(STATE));
+        return RecordedState.read(directory.resolve(DataLayout.REPLAY_STATE));
     }
 
     /** Hands the buffered outcomes to the operating system. */
@@ -262,7 +260,7 @@ public final class ReplayRecord implements AutoCloseable {
         batch.clear();
         closeFile();
         deleteBefore(Long.MAX_VALUE);
-        delete(directory.resolve(STATE));
+        delete(directory.resolve(DataLayout.REPLAY_STATE));
     }
 
     private void closeFile() {
