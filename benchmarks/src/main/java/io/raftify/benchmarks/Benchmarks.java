@@ -1,7 +1,7 @@
 package io.raftify.benchmarks;
 
 import io.raftify.benchmarks.contender.Cell;
-import io.raftify.benchmarks.process.Layout;
+import io.raftify.benchmarks.contender.Layout;
 import io.raftify.benchmarks.report.Fact;
 import io.raftify.benchmarks.report.Report;
 import io.raftify.benchmarks.report.Series;

@@ -1,8 +1,8 @@
 package io.raftify.benchmarks;
 
 import io.raftify.benchmarks.contender.Cell;
+import io.raftify.benchmarks.contender.Layout;
 import io.raftify.benchmarks.contender.Operation;
-import io.raftify.benchmarks.process.Layout;
 import java.util.List;
 
 /**

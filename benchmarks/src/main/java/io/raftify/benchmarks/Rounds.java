@@ -2,11 +2,11 @@ package io.raftify.benchmarks;
 
 import io.raftify.benchmarks.contender.Cell;
 import io.raftify.benchmarks.contender.Contender;
+import io.raftify.benchmarks.contender.Layout;
 import io.raftify.benchmarks.contender.Measurement;
 import io.raftify.benchmarks.contender.Operation;
-import io.raftify.benchmarks.process.ClassPaths;
-import io.raftify.benchmarks.process.Cluster;
-import io.raftify.benchmarks.process.Layout;
+import io.raftify.benchmarks.harness.ClassPaths;
+import io.raftify.benchmarks.harness.Cluster;
 import io.raftify.benchmarks.report.Series;
 import java.io.IOException;
 import java.io.PrintStream;

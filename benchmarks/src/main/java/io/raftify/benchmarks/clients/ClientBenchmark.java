@@ -4,8 +4,10 @@ import io.raftify.benchmarks.clients.ClientLoads.Hold;
 import io.raftify.benchmarks.contender.Measurement;
 import io.raftify.benchmarks.harness.BeanCluster;
 import io.raftify.benchmarks.harness.Callers;
+import io.raftify.benchmarks.harness.ChildJvm;
 import io.raftify.benchmarks.harness.Host;
 import io.raftify.benchmarks.harness.HostProcess;
+import io.raftify.benchmarks.harness.Ports;
 import io.raftify.benchmarks.harness.Results;
 import io.raftify.benchmarks.harness.Settings;
 import io.raftify.benchmarks.harness.Side;
@@ -13,7 +15,6 @@ import io.raftify.benchmarks.harness.Side.Load;
 import io.raftify.benchmarks.harness.Target;
 import io.raftify.benchmarks.peers.EtcdClient;
 import io.raftify.benchmarks.peers.EtcdCluster;
-import io.raftify.benchmarks.process.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -213,7 +214,7 @@ public final class ClientBenchmark {
 
     private static List<Hold> contend(HostProcess first, HostProcess second, Duration time) throws Exception {
         second.run(host -> {}); // Waits until it has started.
-        Host.Task<List<Hold>> task = host -> ClientLoads.contend(host, time);
+        ChildJvm.Task<Host, List<Hold>> task = host -> ClientLoads.contend(host, time);
         FutureTask<List<Hold>> other = new FutureTask<>(() -> second.call(task));
         new Thread(other).start();
         return Stream.concat(first.call(task).stream(), other.get().stream())

@@ -1,7 +1,6 @@
 package io.raftify.benchmarks.harness;
 
 import io.raftify.benchmarks.contender.Measurement;
-import io.raftify.benchmarks.process.Ports;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;

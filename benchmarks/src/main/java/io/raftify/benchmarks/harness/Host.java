@@ -7,10 +7,6 @@ import io.raftify.node.RaftNode;
 import io.raftify.node.ReadUnavailableException;
 import io.raftify.node.Role;
 import java.io.IOException;
-import java.io.ObjectInputStream;
-import java.io.ObjectOutputStream;
-import java.io.PrintStream;
-import java.io.Serializable;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.text.ParseException;
@@ -35,18 +31,8 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.annotation.ImportCandidates;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** A member's process. Runs the tasks that its parent sends, and exits when the parent does. */
+/** A member's process. Runs the tasks that a {@link HostProcess} sends. */
 public final class Host {
-
-    /** Runs in the member's process. The result must be serializable. */
-    public interface Task<T> extends Serializable {
-        T run(Host host) throws Exception;
-    }
-
-    /** A task without a result. */
-    public interface Action extends Serializable {
-        void run(Host host) throws Exception;
-    }
 
     private static final int BATCH = 10_000;
 
@@ -62,29 +48,17 @@ public final class Host {
 
     /** The arguments are the bean's class and Spring properties. */
     public static void main(String[] arguments) {
-        PrintStream replies = System.out;
-        System.setOut(System.err);
-        try (ObjectOutputStream out = new ObjectOutputStream(replies);
-                ObjectInputStream in = new ObjectInputStream(System.in)) {
-            out.flush();
+        ChildJvm.serve(() -> {
             // Meters and tracing are on the class path for other benchmarks.
             System.setProperty(
                     "spring.autoconfigure.exclude",
                     ImportCandidates.load(AutoConfiguration.class, null).getCandidates().stream()
                             .filter(name -> name.contains(".micrometer."))
                             .collect(Collectors.joining(",")));
-            Host host = new Host(new SpringApplicationBuilder(Application.class, Class.forName(arguments[0]))
+            return new Host(new SpringApplicationBuilder(Application.class, Class.forName(arguments[0]))
                     .web(WebApplicationType.NONE)
                     .run(arguments));
-            while (true) {
-                out.writeObject(((Task<?>) in.readObject()).run(host));
-                out.reset();
-                out.flush();
-            }
-        } catch (Throwable failure) {
-            failure.printStackTrace();
-            Runtime.getRuntime().halt(1);
-        }
+        });
     }
 
     public Accounts accounts() {

@@ -1,4 +1,4 @@
-/** Runs a bean in member processes, puts it under load, and compares the results. */
+/** Runs members in child processes, puts them under load, and compares the results. */
 @NullMarked
 package io.raftify.benchmarks.harness;
 

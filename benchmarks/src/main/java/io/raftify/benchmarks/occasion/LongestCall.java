@@ -1,18 +1,17 @@
 package io.raftify.benchmarks.occasion;
 
 import io.raftify.benchmarks.contender.Contender;
-import io.raftify.benchmarks.process.ClassPaths;
-import io.raftify.benchmarks.process.Cluster;
-import io.raftify.benchmarks.process.Layout;
-import io.raftify.benchmarks.process.MemberProcess;
-import io.raftify.benchmarks.process.Request;
+import io.raftify.benchmarks.contender.Layout;
+import io.raftify.benchmarks.harness.ChildJvm;
+import io.raftify.benchmarks.harness.ClassPaths;
+import io.raftify.benchmarks.harness.Cluster;
+import io.raftify.benchmarks.harness.MemberMain;
 import io.raftify.benchmarks.report.Spread;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.springframework.util.FileSystemUtils;
 
@@ -57,14 +56,14 @@ public final class LongestCall {
 
     private static long measure(Cluster cluster, Failure failure) throws IOException, InterruptedException {
         boolean leases = failure == Failure.KILL_WITH_LEASES;
-        call(cluster, cluster.processOf(cluster.leader()), new Request.LongestCall(WARM_UP, leases))
-                .forEach(CompletableFuture::join);
-        MemberProcess leader = cluster.processOf(cluster.leader());
-        List<CompletableFuture<Long>> longest = call(cluster, leader, new Request.LongestCall(MEASURED, leases));
+        call(cluster, cluster.processOf(cluster.leader()), WARM_UP, leases).forEach(CompletableFuture::join);
+        ChildJvm<MemberMain> leader = cluster.processOf(cluster.leader());
+        List<CompletableFuture<Long>> longest = call(cluster, leader, MEASURED, leases);
         Thread.sleep(BEFORE_FAILURE.toMillis());
         if (failure != Failure.FREEZE) {
-            leader.kill();
-        } else if (new ProcessBuilder("sh", "-c", "kill -STOP " + leader.pid())
+            leader.process().destroyForcibly();
+        } else if (new ProcessBuilder(
+                                "sh", "-c", "kill -STOP " + leader.process().pid())
                         .start()
                         .waitFor()
                 != 0) {
@@ -73,11 +72,12 @@ public final class LongestCall {
         return longest.stream().mapToLong(CompletableFuture::join).max().orElseThrow();
     }
 
-    private static List<CompletableFuture<Long>> call(Cluster cluster, MemberProcess leader, Request request) {
+    private static List<CompletableFuture<Long>> call(
+            Cluster cluster, ChildJvm<MemberMain> leader, Duration time, boolean leases) {
         return cluster.processes().stream()
                 .filter(process -> process != leader)
                 .map(process -> CompletableFuture.supplyAsync(
-                        () -> (Long) Objects.requireNonNull(process.ask(request)), task -> new Thread(task).start()))
+                        () -> process.call(main -> main.longestCall(time, leases)), task -> new Thread(task).start()))
                 .toList();
     }
 }

@@ -2,9 +2,9 @@ package io.raftify.benchmarks.report;
 
 import io.raftify.benchmarks.contender.Cell;
 import io.raftify.benchmarks.contender.Contender;
+import io.raftify.benchmarks.contender.Layout;
 import io.raftify.benchmarks.contender.Measurement;
 import io.raftify.benchmarks.contender.Operation;
-import io.raftify.benchmarks.process.Layout;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;

@@ -2,8 +2,8 @@ package io.raftify.benchmarks.report;
 
 import io.raftify.benchmarks.contender.Cell;
 import io.raftify.benchmarks.contender.Contender;
+import io.raftify.benchmarks.contender.Layout;
 import io.raftify.benchmarks.contender.Measurement;
-import io.raftify.benchmarks.process.Layout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package io.raftify.benchmarks.report;
 
 import io.raftify.benchmarks.contender.Cell;
 import io.raftify.benchmarks.contender.Contender;
+import io.raftify.benchmarks.contender.Layout;
 import io.raftify.benchmarks.contender.Measurement;
-import io.raftify.benchmarks.process.Layout;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,9 +1,10 @@
 package io.raftify.benchmarks.stored;
 
+import io.raftify.benchmarks.harness.ChildJvm;
 import io.raftify.benchmarks.harness.Host;
 import io.raftify.benchmarks.harness.HostProcess;
+import io.raftify.benchmarks.harness.Ports;
 import io.raftify.benchmarks.harness.Settings;
-import io.raftify.benchmarks.process.Ports;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -65,7 +66,7 @@ final class OrdersMember implements AutoCloseable {
         return System.nanoTime() - started;
     }
 
-    private void stop() throws IOException {
+    private void stop() {
         if (process != null) {
             process.run(Host::shutDown);
             process.kill();
@@ -73,11 +74,11 @@ final class OrdersMember implements AutoCloseable {
         }
     }
 
-    <T> T call(Host.Task<T> task) throws IOException {
+    <T> T call(ChildJvm.Task<Host, T> task) {
         return Objects.requireNonNull(process).call(task);
     }
 
-    void run(Host.Action action) throws IOException {
+    void run(ChildJvm.Action<Host> action) {
         Objects.requireNonNull(process).run(action);
     }
 

@@ -4,6 +4,7 @@ import io.raftify.benchmarks.contender.Measurement;
 import io.raftify.benchmarks.harness.Accounts;
 import io.raftify.benchmarks.harness.Await;
 import io.raftify.benchmarks.harness.BeanCluster;
+import io.raftify.benchmarks.harness.ChildJvm;
 import io.raftify.benchmarks.harness.Host;
 import io.raftify.benchmarks.harness.HostProcess;
 import io.raftify.benchmarks.harness.Results;
@@ -92,7 +93,7 @@ public final class StoredBenchmark {
 
     private String retry() throws Exception {
         UUID key = UUID.randomUUID();
-        Host.Task<Long> call = host -> host.accounts().keyed(key).join();
+        ChildJvm.Task<Host, Long> call = host -> host.accounts().keyed(key).join();
         long first = stored.leader().call(call);
         long started = System.nanoTime();
         long succeeded = 0;
@@ -137,7 +138,7 @@ public final class StoredBenchmark {
         HostProcess member = stored.join();
         double seconds = (System.nanoTime() - started) / 1e9;
         Measurement calls = leader.call(host -> host.stopCallersAfter(Duration.ZERO));
-        Host.Task<List<Long>> sample =
+        ChildJvm.Task<Host, List<Long>> sample =
                 host -> List.of((long) host.accounts().size(), host.accounts().balance(0));
         if (!member.call(sample).equals(leader.call(sample))) {
             throw new IllegalStateException("The new member's state differs from the leader's.");

@@ -1,4 +1,4 @@
-package io.raftify.benchmarks.process;
+package io.raftify.benchmarks.contender;
 
 import java.util.List;
 
@@ -21,11 +21,16 @@ public enum Layout {
         return text;
     }
 
-    List<List<Integer>> members() {
+    public List<List<Integer>> members() {
         return members;
     }
 
-    List<String> jvmOptions() {
+    /** The index in {@link #members()} of the process that runs a member. */
+    public int processOf(int member) {
+        return this == ONE_PROCESS ? 0 : member;
+    }
+
+    public List<String> jvmOptions() {
         return jvmOptions;
     }
 }

@@ -1,7 +1,8 @@
-package io.raftify.benchmarks.process;
+package io.raftify.benchmarks.harness;
 
 import io.raftify.benchmarks.contender.Cell;
 import io.raftify.benchmarks.contender.Contender;
+import io.raftify.benchmarks.contender.Layout;
 import io.raftify.benchmarks.contender.Measurement;
 import io.raftify.benchmarks.contender.Operation;
 import java.io.IOException;
@@ -10,12 +11,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Collectors;
 
 /** Three members of one contender, in the processes that a layout says. */
 public final class Cluster implements AutoCloseable {
@@ -24,13 +24,15 @@ public final class Cluster implements AutoCloseable {
     private static final int PORTS = 12;
 
     private final Contender contender;
+    private final Layout layout;
     private final Path directory;
-    private final List<MemberProcess> processes = new ArrayList<>();
+    private final List<ChildJvm<MemberMain>> processes = new ArrayList<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
 
     /** Starts them and waits for a leader. */
     public Cluster(ClassPaths classPaths, Contender contender, Layout layout, Path work) throws IOException {
         this.contender = contender;
+        this.layout = layout;
         this.directory = Files.createDirectories(
                 work.resolve(contender.id() + "-" + layout.name().toLowerCase(java.util.Locale.ROOT)));
         List<Integer> ports = new ArrayList<>();
@@ -39,9 +41,15 @@ public final class Cluster implements AutoCloseable {
         }
         try {
             for (List<Integer> members : layout.members()) {
-                processes.add(new MemberProcess(classPaths, contender, members, ports, directory, layout.jvmOptions()));
+                processes.add(new ChildJvm<>(
+                        contender.text() + " " + members,
+                        MemberMain.class,
+                        classPaths.of(contender),
+                        layout.jvmOptions(),
+                        List.of(contender.id(), directory.toString(), joined(ports), joined(members)),
+                        directory.resolve("process-" + joined(members) + ".log")));
             }
-            all(process -> process.ask(new Request.Start()));
+            all(process -> process.run(MemberMain::start));
             leader();
         } catch (IOException | RuntimeException notStarted) {
             close();
@@ -49,28 +57,29 @@ public final class Cluster implements AutoCloseable {
         }
     }
 
+    private static String joined(List<Integer> numbers) {
+        return numbers.stream().map(String::valueOf).collect(Collectors.joining(","));
+    }
+
     public Contender contender() {
         return contender;
     }
 
-    public List<MemberProcess> processes() {
+    public List<ChildJvm<MemberMain>> processes() {
         return processes;
     }
 
     /** The process in which a member is. */
-    public MemberProcess processOf(int member) {
-        return processes.stream()
-                .filter(each -> each.members().contains(member))
-                .findFirst()
-                .orElseThrow();
+    public ChildJvm<MemberMain> processOf(int member) {
+        return processes.get(layout.processOf(member));
     }
 
     /** The index of the member that leads; waits for one. */
     public int leader() {
         long deadline = System.nanoTime() + ELECTION_PATIENCE.toNanos();
         while (System.nanoTime() < deadline) {
-            for (MemberProcess process : processes) {
-                int leading = (int) Objects.requireNonNull(process.ask(new Request.Leading()));
+            for (ChildJvm<MemberMain> process : processes) {
+                int leading = process.call(MemberMain::leader);
                 if (leading >= 0) {
                     return leading;
                 }
@@ -97,32 +106,32 @@ public final class Cluster implements AutoCloseable {
             measuring.addAll(List.of((member + 1) % 3, (member + 2) % 3));
         }
         long cpuBefore = cpuNanos();
-        List<CompletableFuture<@Nullable Object>> answers = new ArrayList<>();
-        for (MemberProcess process : processes) {
-            List<Integer> here =
-                    measuring.stream().filter(process.members()::contains).toList();
+        List<CompletableFuture<Measurement>> answers = new ArrayList<>();
+        for (ChildJvm<MemberMain> process : processes) {
+            List<Integer> here = measuring.stream()
+                    .filter(each -> processOf(each).equals(process))
+                    .toList();
             if (!here.isEmpty()) {
-                Request request = new Request.Measure(here, share, warmUp, time);
-                CompletableFuture<@Nullable Object> answer =
-                        CompletableFuture.supplyAsync(() -> process.ask(request), threads);
+                CompletableFuture<Measurement> answer = CompletableFuture.supplyAsync(
+                        () -> process.call(main -> main.measure(here, share, warmUp, time)), threads);
                 answers.add(here.contains(member) ? 0 : answers.size(), answer);
             }
         }
         answers.forEach(CompletableFuture::join);
-        Measurement measurement =
-                (Measurement) Objects.requireNonNull(answers.get(0).join());
+        Measurement measurement = answers.get(0).join();
         for (int i = 1; spread && i < answers.size(); i++) {
-            measurement = measurement.plus(
-                    (Measurement) Objects.requireNonNull(answers.get(i).join()));
+            measurement = measurement.plus(answers.get(i).join());
         }
         return measurement.withCpu(cpuNanos() - cpuBefore, warmUp.plus(time).toNanos() / 1e9);
     }
 
     private long cpuNanos() {
-        return processes.stream().mapToLong(MemberProcess::cpuNanos).sum();
+        return processes.stream()
+                .mapToLong(process -> process.call(MemberMain::cpuNanos))
+                .sum();
     }
 
-    private void all(Consumer<MemberProcess> action) {
+    private void all(Consumer<ChildJvm<MemberMain>> action) {
         CompletableFuture.allOf(processes.stream()
                         .map(process -> CompletableFuture.runAsync(() -> action.accept(process), threads))
                         .toArray(CompletableFuture<?>[]::new))
@@ -131,7 +140,7 @@ public final class Cluster implements AutoCloseable {
 
     @Override
     public void close() {
-        processes.forEach(MemberProcess::close);
+        processes.forEach(ChildJvm::kill);
         threads.shutdownNow();
     }
 }

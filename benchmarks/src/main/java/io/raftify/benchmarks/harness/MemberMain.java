@@ -1,13 +1,10 @@
-package io.raftify.benchmarks.process;
+package io.raftify.benchmarks.harness;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.raftify.benchmarks.contender.Cell;
 import io.raftify.benchmarks.contender.Contender;
 import io.raftify.benchmarks.contender.Measurement;
 import io.raftify.benchmarks.contender.Member;
-import java.io.EOFException;
-import java.io.ObjectInputStream;
-import java.io.ObjectOutputStream;
-import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,7 +20,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
-import org.jspecify.annotations.Nullable;
 
 /** A process with one or all members of one contender; does what it is told and ends when nobody talks to it any more. */
 public final class MemberMain {
@@ -32,68 +28,32 @@ public final class MemberMain {
 
     private final Map<Integer, Member> members = new LinkedHashMap<>();
 
-    private MemberMain() {}
-
-    /** Arguments: contender, directory, ports, indexes of the members here; lists with commas. */
-    public static void main(String[] arguments) throws Exception {
-        PrintStream answers = System.out;
-        // What libraries print must not get between the answers.
-        System.setOut(System.err);
-        int status = 0;
-        try (ObjectOutputStream out = new ObjectOutputStream(answers);
-                ObjectInputStream in = new ObjectInputStream(System.in)) {
-            out.flush();
-            new MemberMain().serve(arguments, in, out);
-        } catch (EOFException ourParentHasGone) {
-            status = 1;
-        }
-        // Not every contender ends its threads, and none has anything to lose that was not synced.
-        Runtime.getRuntime().halt(status);
-    }
-
-    private void serve(String[] arguments, ObjectInputStream in, ObjectOutputStream out) throws Exception {
+    private MemberMain(String[] arguments) throws Exception {
         Contender contender = Contender.of(arguments[0]);
         Path directory = Path.of(arguments[1]);
         List<Integer> ports = numbers(arguments[2]);
         for (int index : numbers(arguments[3])) {
             members.put(index, contender.member(index, ports, directory.resolve("n" + (index + 1))));
         }
-        while (true) {
-            Request request = (Request) in.readObject();
-            Object answer;
-            try {
-                answer = answer(request);
-            } catch (Exception | LinkageError failed) {
-                failed.printStackTrace();
-                answer = new Failure(failed.toString());
-            }
-            out.writeObject(answer);
-            out.reset();
-            out.flush();
-        }
     }
 
-    private @Nullable Object answer(Request request) throws Exception {
-        if (request instanceof Request.Start) {
-            start();
-            return null;
-        } else if (request instanceof Request.Leading) {
-            for (Map.Entry<Integer, Member> member : members.entrySet()) {
-                if (member.getValue().leading()) {
-                    return member.getKey();
-                }
+    /** Arguments: contender, directory, ports, indexes of the members here; lists with commas. */
+    public static void main(String[] arguments) {
+        ChildJvm.serve(() -> new MemberMain(arguments));
+    }
+
+    /** The index of the member of this process that leads, or -1. */
+    int leader() {
+        for (Map.Entry<Integer, Member> member : members.entrySet()) {
+            if (member.getValue().leading()) {
+                return member.getKey();
             }
-            return -1;
-        } else if (request instanceof Request.Measure measure) {
-            return measure(measure);
-        } else if (request instanceof Request.LongestCall calls) {
-            return longestCall(calls);
         }
-        return cpuNanos();
+        return -1;
     }
 
     /** All at once, since some return only when a majority is there. */
-    private void start() throws InterruptedException {
+    void start() throws InterruptedException {
         List<Thread> starting = members.values().stream()
                 .map(member -> new Thread(() -> {
                     try {
@@ -110,12 +70,12 @@ public final class MemberMain {
         }
     }
 
-    private long longestCall(Request.LongestCall request) throws Exception {
+    /** Writes and reads, one call of each kind at a time. Returns the longest call, in nanoseconds. */
+    public long longestCall(Duration time, boolean leases) throws Exception {
         Member member = members.values().iterator().next();
-        FutureTask<Long> reads =
-                new FutureTask<>(() -> longest(request.leases() ? member::leaseRead : member::read, request.time()));
+        FutureTask<Long> reads = new FutureTask<>(() -> longest(leases ? member::leaseRead : member::read, time));
         new Thread(reads).start();
-        return Math.max(longest(() -> member.write(new byte[WRITTEN]), request.time()), reads.get());
+        return Math.max(longest(() -> member.write(new byte[WRITTEN]), time), reads.get());
     }
 
     private static long longest(Callable<Future<?>> call, Duration time) throws Exception {
@@ -129,13 +89,15 @@ public final class MemberMain {
         return longest;
     }
 
-    private Measurement measure(Request.Measure request) throws InterruptedException, ExecutionException {
-        ExecutorService threads = Executors.newFixedThreadPool(request.members().size());
+    /** Measures on these members at once, and returns the measurement of the first. */
+    Measurement measure(List<Integer> indexes, Cell cell, Duration warmUp, Duration time)
+            throws InterruptedException, ExecutionException {
+        ExecutorService threads = Executors.newFixedThreadPool(indexes.size());
         try {
             List<Future<Measurement>> measuring = new ArrayList<>();
-            for (int index : request.members()) {
+            for (int index : indexes) {
                 Member member = Objects.requireNonNull(members.get(index), "no such member here");
-                measuring.add(threads.submit(() -> member.measure(request.cell(), request.warmUp(), request.time())));
+                measuring.add(threads.submit(() -> member.measure(cell, warmUp, time)));
             }
             for (Future<Measurement> each : measuring) {
                 each.get();
@@ -146,14 +108,11 @@ public final class MemberMain {
         }
     }
 
-    private static long cpuNanos() {
+    long cpuNanos() {
         return ((OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getProcessCpuTime();
     }
 
     private static List<Integer> numbers(String list) {
         return Arrays.stream(list.split(",", -1)).map(Integer::valueOf).toList();
     }
-
-    /** The answer to what could not be done. */
-    record Failure(String text) implements java.io.Serializable {}
 }

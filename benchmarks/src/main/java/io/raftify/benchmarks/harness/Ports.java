@@ -1,4 +1,4 @@
-package io.raftify.benchmarks.process;
+package io.raftify.benchmarks.harness;
 
 import java.io.IOException;
 import java.net.BindException;

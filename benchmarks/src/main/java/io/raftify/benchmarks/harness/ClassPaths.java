@@ -1,7 +1,6 @@
-package io.raftify.benchmarks.process;
+package io.raftify.benchmarks.harness;
 
 import io.raftify.benchmarks.contender.Contender;
-import io.raftify.benchmarks.harness.Baseline;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
