@@ -12,6 +12,7 @@ import io.raftify.cli.DataDirectories.Run;
 import io.raftify.node.StateSnapshot;
 import io.raftify.replication.StoredMap;
 import io.raftify.replication.StreamedState;
+import io.raftify.testing.Processes;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -378,15 +379,12 @@ class DumpTests {
                 .filter(entry -> !entry.contains("springframework") || entry.contains("spring-core"))
                 .collect(Collectors.joining(File.pathSeparator));
         Path err = Files.createTempFile("dump", ".err");
-        ProcessBuilder command = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Dfile.encoding=US-ASCII",
-                        "-cp",
+        ProcessBuilder command = Processes.java(
+                        List.of("-Dfile.encoding=US-ASCII"),
                         classPath,
-                        Raftify.class.getName(),
-                        "dump",
-                        "--commands",
-                        root.resolve("member").toString())
+                        Raftify.class,
+                        List.of("dump", "--commands", root.resolve("member")))
+                .redirectErrorStream(false)
                 .redirectError(err.toFile());
 
         for (boolean toTheEnd : List.of(true, false)) {

@@ -1,12 +1,13 @@
 package io.raftify.compatibility;
 
+import io.raftify.testing.JavaProcess;
+import io.raftify.testing.Processes;
 import java.io.File;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -39,10 +40,8 @@ final class Jvm {
     }
 
     static ProcessBuilder command(List<Path> classPath, List<String> options, Class<?> main, List<String> arguments) {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC"));
+        List<String> command =
+                new ArrayList<>(List.of(Processes.jdkTool("java"), "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
         command.addAll(options);
         command.add(main.getName());
         command.addAll(arguments);
@@ -54,19 +53,10 @@ final class Jvm {
         return builder;
     }
 
-    static Process start(ProcessBuilder builder, Path log) throws IOException {
-        return builder.redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
-                .start();
-    }
-
     /** Returns whether the process exited with 0 within 20 minutes. */
-    static boolean succeeds(ProcessBuilder builder, Path log) throws IOException, InterruptedException {
-        Process process = start(builder, log);
-        try {
-            return process.waitFor(20, TimeUnit.MINUTES) && process.exitValue() == 0;
-        } finally {
-            process.destroyForcibly();
+    static boolean succeeds(ProcessBuilder builder, Path log) throws InterruptedException {
+        try (JavaProcess process = new JavaProcess(log, Duration.ofMinutes(1)).start(builder)) {
+            return process.exitsWithin(Duration.ofMinutes(20)) && process.exitCode() == 0;
         }
     }
 }

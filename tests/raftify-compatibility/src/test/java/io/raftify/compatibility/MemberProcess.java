@@ -1,18 +1,15 @@
 package io.raftify.compatibility;
 
-import static java.util.Objects.requireNonNull;
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.raftify.member.FreePorts;
+import io.raftify.testing.JavaProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /** One member or client as a process, which can restart on another version with the same ports and data directory. */
@@ -23,11 +20,12 @@ final class MemberProcess {
     private final int raftPort = FreePorts.one();
     private final int servicePort = FreePorts.one();
     private final Http http = new Http(FreePorts.one());
-    private @Nullable Process process;
+    private final JavaProcess process;
 
     MemberProcess(String id, Path work) {
         this.id = id;
         this.work = work;
+        this.process = new JavaProcess(work.resolve(id + ".log"), LocalCluster.TIMEOUT);
     }
 
     Http http() {
@@ -35,10 +33,10 @@ final class MemberProcess {
     }
 
     Path log() {
-        return work.resolve(id + ".log");
+        return process.log();
     }
 
-    void start(List<Path> classPath, List<MemberProcess> peers, String... options) throws IOException {
+    void start(List<Path> classPath, List<MemberProcess> peers, String... options) {
         List<String> arguments = new ArrayList<>(List.of(
                 "--spring.grpc.server.port=" + servicePort,
                 "--raftify.node-id=" + id,
@@ -48,7 +46,7 @@ final class MemberProcess {
         launch(classPath, arguments);
     }
 
-    void startClient(List<Path> classPath, List<MemberProcess> members, String... options) throws IOException {
+    void startClient(List<Path> classPath, List<MemberProcess> members, String... options) {
         List<String> arguments = new ArrayList<>(List.of(options));
         arguments.add(members.stream()
                 .map(member -> "127.0.0.1:" + member.servicePort)
@@ -56,10 +54,10 @@ final class MemberProcess {
         launch(classPath, arguments);
     }
 
-    private void launch(List<Path> classPath, List<String> arguments) throws IOException {
+    private void launch(List<Path> classPath, List<String> arguments) {
         arguments.add("--spring.main.web-application-type=servlet");
         arguments.add("--server.port=" + http.port());
-        process = Jvm.start(Jvm.command(classPath, LedgerApplication.class, arguments), log());
+        process.start(Jvm.command(classPath, LedgerApplication.class, arguments));
     }
 
     void lead() {
@@ -78,24 +76,17 @@ final class MemberProcess {
     JsonNode call(String method, String path) {
         return await(method + " " + path + "; see " + log())
                 .atMost(LocalCluster.TIMEOUT)
-                .failFast(
-                        id + " exited; see " + log(),
-                        () -> !requireNonNull(process).isAlive())
+                .failFast(id + " exited; see " + log(), () -> !process.isAlive())
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .until(() -> http.json(method, path), Objects::nonNull);
     }
 
-    void stop(boolean gracefully) throws InterruptedException {
-        if (process == null) {
-            return;
-        }
+    void stop(boolean gracefully) {
         if (gracefully) {
-            process.destroy();
+            process.terminate();
         } else {
-            process.destroyForcibly();
+            process.kill();
         }
-        assertThat(process.waitFor(LocalCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
-                .as("%s exited", id)
-                .isTrue();
+        process.awaitExit();
     }
 }

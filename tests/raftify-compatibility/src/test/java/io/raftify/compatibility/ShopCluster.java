@@ -3,6 +3,7 @@ package io.raftify.compatibility;
 import static org.awaitility.Awaitility.await;
 
 import io.raftify.member.FreePorts;
+import io.raftify.testing.JavaProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,7 +11,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import tools.jackson.databind.JsonNode;
 
 /** Three processes of the application in {@code src/test/application}. */
@@ -18,8 +18,7 @@ final class ShopCluster implements AutoCloseable {
 
     private final List<Integer> webPorts = FreePorts.find(3);
     private final List<Integer> raftPorts = FreePorts.find(3);
-    private final List<Process> processes = new ArrayList<>();
-    private final List<Path> logs = new ArrayList<>();
+    private final List<JavaProcess> processes = new ArrayList<>();
 
     void start(String name, List<String> launcher, Path directory) throws IOException {
         for (int member = 0; member < 3; member++) {
@@ -33,8 +32,8 @@ final class ShopCluster implements AutoCloseable {
             for (int peer = 0; peer < 3; peer++) {
                 command.add("--raftify.cluster.peers.n" + peer + "=127.0.0.1:" + raftPorts.get(peer));
             }
-            logs.add(Workspace.newLog(name + "-n" + member));
-            processes.add(Jvm.start(Workspace.process(directory, command), logs.get(member)));
+            Path log = Workspace.newLog(name + "-n" + member);
+            processes.add(new JavaProcess(log, Duration.ofMinutes(1)).start(Workspace.process(directory, command)));
         }
         for (int member = 0; member < 3; member++) {
             get(member, "/actuator/health/readiness");
@@ -46,33 +45,26 @@ final class ShopCluster implements AutoCloseable {
     }
 
     String output(int member) throws IOException {
-        return Files.readString(logs.get(member));
+        return Files.readString(processes.get(member).log());
     }
 
     /** Retries while the member is starting or the cluster is unavailable. */
     JsonNode get(int member, String path) {
-        return await(path + "; see " + logs.get(member))
+        return await(path + "; see " + processes.get(member).log())
                 .atMost(Duration.ofMinutes(5))
                 .failFast(
-                        "The member exited; see " + logs.get(member),
+                        "The member exited; see " + processes.get(member).log(),
                         () -> !processes.get(member).isAlive())
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .until(() -> http(member).json("GET", path), Objects::nonNull);
     }
 
     void kill(int member) {
-        processes
-                .get(member)
-                .destroyForcibly()
-                .onExit()
-                .orTimeout(1, TimeUnit.MINUTES)
-                .join();
+        processes.get(member).close();
     }
 
     @Override
     public void close() {
-        for (int member = 0; member < processes.size(); member++) {
-            kill(member);
-        }
+        processes.forEach(JavaProcess::close);
     }
 }

@@ -7,6 +7,7 @@ import static io.raftify.chart.Release.TIMEOUT;
 import static org.awaitility.Awaitility.await;
 
 import io.raftify.member.FreePorts;
+import io.raftify.testing.JavaProcess;
 import io.raftify.testing.Processes;
 import java.io.File;
 import java.io.IOException;
@@ -48,7 +49,7 @@ final class LocalPods implements AutoCloseable {
     private final Path work;
     private Release release = new Release(List.of());
 
-    private record Pod(JsonNode template, Path root, Process process) {}
+    private record Pod(JsonNode template, Path root, JavaProcess process) {}
 
     LocalPods(Path work) {
         this.work = work;
@@ -77,12 +78,9 @@ final class LocalPods implements AutoCloseable {
     }
 
     void delete(String name) {
-        Process process = Objects.requireNonNull(running.remove(name)).process();
-        process.destroy();
-        try {
-            await().atMost(TIMEOUT).until(() -> !process.isAlive());
-        } finally {
-            process.destroyForcibly();
+        try (JavaProcess process = Objects.requireNonNull(running.remove(name)).process()) {
+            process.terminate();
+            process.awaitExit();
         }
     }
 
@@ -149,9 +147,8 @@ final class LocalPods implements AutoCloseable {
             String value = variable.path("value").asString(name).replace("$(POD_NAME)", name);
             java.environment().put(variable.path("name").asString(), localize(value, name, template, root));
         }
-        File log = Files.createDirectories(LOGS).resolve(name + ".log").toFile();
-        java.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(log));
-        running.put(name, new Pod(template, root, java.start()));
+        Path log = Files.createDirectories(LOGS).resolve(name + ".log");
+        running.put(name, new Pod(template, root, new JavaProcess(log, TIMEOUT).start(java)));
     }
 
     private void fill(Path directory, JsonNode mount, String pod, JsonNode template, Path root) throws Exception {
@@ -228,9 +225,7 @@ final class LocalPods implements AutoCloseable {
 
     @Override
     public void close() {
-        running.values().forEach(pod -> pod.process().destroyForcibly());
-        await().atMost(TIMEOUT)
-                .until(() ->
-                        running.values().stream().noneMatch(pod -> pod.process().isAlive()));
+        running.values().forEach(pod -> pod.process().kill());
+        running.values().forEach(pod -> pod.process().awaitExit());
     }
 }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.raftify.chaos.process.Wire.Answer;
 import io.raftify.chaos.process.Wire.Request;
 import io.raftify.chaos.round.Await;
+import io.raftify.testing.JavaProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -18,7 +19,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -33,11 +33,9 @@ final class MemberProcess {
     private final List<String> command;
     private final Path data;
     private final Path socket;
-    private final Path log;
-    private volatile @Nullable Process process;
+    private final JavaProcess process;
     private volatile @Nullable MemberLink link;
     private final Map<String, String> environment;
-    private volatile boolean paused;
     private boolean joins;
 
     /**
@@ -52,7 +50,7 @@ final class MemberProcess {
         this.command = List.copyOf(command);
         this.environment = Map.copyOf(environment);
         this.socket = socket;
-        this.log = log;
+        this.process = new JavaProcess(log, Duration.ofMinutes(2));
     }
 
     /** The JVM of this rig, its class path, and a member's settings. */
@@ -78,7 +76,7 @@ final class MemberProcess {
     }
 
     Path log() {
-        return log;
+        return process.log();
     }
 
     synchronized void start() {
@@ -91,20 +89,16 @@ final class MemberProcess {
             if (joins) {
                 all.add("--raftify.cluster.join=true");
             }
-            ProcessBuilder builder = new ProcessBuilder(all)
-                    .redirectErrorStream(true)
-                    .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
+            ProcessBuilder builder = new ProcessBuilder(all);
             builder.environment().putAll(environment);
-            process = builder.start();
-            paused = false;
+            process.start(builder);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
     boolean alive() {
-        Process current = process;
-        return current != null && current.isAlive();
+        return process.isAlive();
     }
 
     /** Whether it can be asked now. */
@@ -120,31 +114,17 @@ final class MemberProcess {
 
     /** {@code kill -9}; others can be killed at the same moment. */
     synchronized void signalKill() {
-        Process current = process;
-        if (current != null) {
-            current.destroyForcibly();
-        }
+        process.kill();
     }
 
     /** {@code SIGTERM}, and waits until it is gone. */
     synchronized void terminate() {
-        Process current = process;
-        if (current != null) {
-            current.destroy();
-        }
+        process.terminate();
         awaitEnd();
     }
 
     synchronized void awaitEnd() {
-        Process current = process;
-        try {
-            if (current != null && !current.waitFor(120, TimeUnit.SECONDS)) {
-                throw new IllegalStateException(name + " does not end");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException(e);
-        }
+        process.awaitExit();
         MemberLink old = link;
         if (old != null) {
             old.end();
@@ -182,30 +162,17 @@ final class MemberProcess {
 
     /** {@code SIGSTOP}, and waits until nothing runs in it any more: on a busy machine that takes some milliseconds. */
     synchronized void pause() {
-        Process current = process;
-        if (current != null && current.isAlive()) {
-            long pid = pid(current);
-            signal("STOP", pid);
-            paused = true;
+        if (process.isAlive()) {
+            long pid = process.pid();
+            process.pause();
             Await.until(name + " stands still", PATIENCE_FOR_SIGNALS, () -> stillRunning(pid));
         }
     }
 
     synchronized void resume() {
-        Process current = process;
-        if (paused && current != null && current.isAlive()) {
-            signal("CONT", pid(current));
+        if (process.isPaused() && process.isAlive()) {
+            process.resume();
         }
-        paused = false;
-    }
-
-    /** Of the member itself, when a command in front of it waits for it. */
-    private static long pid(Process process) {
-        return process.descendants().findFirst().map(ProcessHandle::pid).orElse(process.pid());
-    }
-
-    private static void signal(String signal, long pid) {
-        Commands.run("kill", "-" + signal, Long.toString(pid));
     }
 
     /** The threads of a process that has been told to stop and that have not yet; null once there are none. */

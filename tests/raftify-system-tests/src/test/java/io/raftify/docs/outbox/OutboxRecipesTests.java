@@ -194,7 +194,7 @@ class OutboxRecipesTests {
                     startAll();
                 }
                 case GRACEFUL_STOP -> {
-                    held.stop();
+                    held.process().terminate();
                     restart(held);
                 }
                 case RECEIVER_OUTAGE -> {
@@ -219,7 +219,7 @@ class OutboxRecipesTests {
 
     /** The former leader executes its statements after its successor has deleted the row and sent later events. */
     private void writeLate(ShopProcess formerLeader) throws Exception {
-        formerLeader.pause();
+        formerLeader.process().pause();
         change(REMOVED_ITEM, Shop.REMOVED);
         patiently()
                 .until(() -> events().contains("item " + REMOVED_ITEM + " costs " + Shop.REMOVED)
@@ -228,7 +228,7 @@ class OutboxRecipesTests {
                                 .query(Boolean.class)
                                 .optional()
                                 .orElse(false));
-        formerLeader.resume();
+        formerLeader.process().resume();
         int before = formerLeader.status().lateStatements();
         int held = formerLeader.status().held();
         formerLeader.post("/release");
@@ -236,12 +236,12 @@ class OutboxRecipesTests {
     }
 
     private void killAndRestart(ShopProcess member) throws Exception {
-        member.kill();
+        member.process().kill();
         restart(member);
     }
 
     private void restart(ShopProcess member) throws Exception {
-        member.awaitExit();
+        member.process().awaitExit();
         member.start();
         patiently().untilAsserted(member::state);
     }
@@ -295,10 +295,10 @@ class OutboxRecipesTests {
         members.forEach(member -> patiently().untilAsserted(member::state));
     }
 
-    private void killAll() throws InterruptedException {
-        members.forEach(ShopProcess::kill);
+    private void killAll() {
+        members.forEach(member -> member.process().kill());
         for (ShopProcess member : members) {
-            member.awaitExit();
+            member.process().awaitExit();
         }
     }
 

@@ -1,19 +1,16 @@
 package io.raftify.docs.outbox;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.raftify.docs.outbox.ShopApplication.State;
 import io.raftify.docs.outbox.ShopApplication.Status;
 import io.raftify.member.FreePorts;
-import java.io.IOException;
+import io.raftify.testing.JavaProcess;
+import io.raftify.testing.Processes;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import org.springframework.http.client.SimpleClientHttpRequestFactory;
 import org.springframework.web.client.RestClient;
 
@@ -24,21 +21,13 @@ final class ShopProcess {
     private final Path data;
     private final ProcessBuilder builder;
     private final RestClient http;
-    private volatile @Nullable Process process;
-    private volatile boolean paused;
+    private final JavaProcess process;
 
     ShopProcess(String id, Path data, Path log, List<String> settings) {
         this.id = id;
         this.data = data;
         int port = FreePorts.one();
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx256m",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-cp",
-                System.getProperty("java.class.path"),
-                ShopApplication.class.getName(),
+        List<String> arguments = new ArrayList<>(List.of(
                 "--spring.config.name=none", // The sample's application.yml is on the class path.
                 "--server.address=127.0.0.1",
                 "--server.port=" + port,
@@ -49,10 +38,10 @@ final class ShopProcess {
                 "--raftify.data-dir=" + data,
                 "--raftify.snapshot.entries=500",
                 "--raftify.effects.drain-timeout=3s"));
-        command.addAll(settings);
-        builder = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
+        arguments.addAll(settings);
+        builder = Processes.java(
+                List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"), ShopApplication.class, arguments);
+        process = new JavaProcess(log, Duration.ofMinutes(2));
         SimpleClientHttpRequestFactory requests = new SimpleClientHttpRequestFactory();
         requests.setConnectTimeout(Duration.ofSeconds(5));
         requests.setReadTimeout(Duration.ofSeconds(30));
@@ -66,50 +55,16 @@ final class ShopProcess {
         return data;
     }
 
-    void start() throws IOException {
-        process = builder.start();
+    JavaProcess process() {
+        return process;
+    }
+
+    void start() {
+        process.start(builder);
     }
 
     boolean isRunning() {
-        Process current = process;
-        return current != null && current.isAlive() && !paused;
-    }
-
-    /** Sends SIGKILL, without waiting. */
-    void kill() {
-        Process current = process;
-        if (current != null) {
-            current.destroyForcibly();
-        }
-    }
-
-    /** Sends SIGTERM, without waiting. */
-    void stop() {
-        Objects.requireNonNull(process).destroy();
-    }
-
-    void awaitExit() throws InterruptedException {
-        Process current = process;
-        assertThat(current == null || current.waitFor(2, TimeUnit.MINUTES))
-                .as("%s exits", id)
-                .isTrue();
-    }
-
-    void pause() throws IOException, InterruptedException {
-        paused = true;
-        signal("STOP");
-    }
-
-    void resume() throws IOException, InterruptedException {
-        signal("CONT");
-        paused = false;
-    }
-
-    private void signal(String name) throws IOException, InterruptedException {
-        Programs.run(List.of(
-                "sh",
-                "-c",
-                "kill -" + name + " " + Objects.requireNonNull(process).pid()));
+        return process.isAlive() && !process.isPaused();
     }
 
     void post(String path) {

@@ -1,13 +1,14 @@
 package io.raftify.sample.drill;
 
+import io.raftify.testing.JavaProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
 /** One member: {@code java -jar} with the packaged sample. */
 final class MemberProcess {
@@ -17,10 +18,9 @@ final class MemberProcess {
     private final String address;
     private final Path program;
     private final Path data;
-    private final Path log;
     private final List<String> command = new ArrayList<>();
     private final BoxOfficeClient client;
-    private Process process;
+    private final JavaProcess process;
     private volatile boolean inService;
 
     /** @param peers its {@code raftify.cluster.peers}, itself included */
@@ -31,7 +31,7 @@ final class MemberProcess {
         this.address = peers.get(id);
         this.program = options.program();
         this.data = work.resolve(id);
-        this.log = work.resolve(id + ".log");
+        this.process = new JavaProcess(work.resolve(id + ".log"), Duration.ofSeconds(30));
         this.client = new BoxOfficeClient(restPort);
         List<String> parts = command;
         parts.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -99,7 +99,7 @@ final class MemberProcess {
     }
 
     Path log() {
-        return log;
+        return process.log();
     }
 
     String describe() {
@@ -109,47 +109,34 @@ final class MemberProcess {
     synchronized void start() {
         try {
             Files.createDirectories(data.getParent());
-            process = new ProcessBuilder(command)
-                    .redirectErrorStream(true)
-                    .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
-                    .start();
+            process.start(new ProcessBuilder(command));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
     synchronized boolean alive() {
-        return process != null && process.isAlive();
+        return process.isAlive();
     }
 
     /** {@code kill -9}, without waiting for the end. */
     synchronized void kill() {
-        process.destroyForcibly();
+        process.kill();
     }
 
     synchronized void awaitEnd() {
-        try {
-            if (process != null && !process.waitFor(30, TimeUnit.SECONDS)) {
-                throw new IllegalStateException(id + " does not end");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException(e);
-        }
+        process.awaitExit();
     }
 
     /** Asks it to stop, as Ctrl-C does, and insists after a while. */
     synchronized void stop() {
-        if (process == null) {
-            return;
-        }
-        process.destroy();
+        process.terminate();
         try {
-            if (!process.waitFor(20, TimeUnit.SECONDS)) {
-                process.destroyForcibly();
+            if (!process.exitsWithin(Duration.ofSeconds(20))) {
+                process.kill();
             }
         } catch (InterruptedException e) {
-            process.destroyForcibly();
+            process.kill();
             Thread.currentThread().interrupt();
         }
     }
