@@ -43,7 +43,11 @@ public final class IndexComponents {
 
     private IndexComponents() {}
 
-    /** @throws IllegalArgumentException if the class cannot be an index of any map */
+    /**
+     * Checks the class alone, without a map's types.
+     *
+     * @throws IllegalArgumentException if the class cannot be an index of any map
+     */
     public static void check(Class<?> index) {
         if (!index.isRecord() && ValueClasses.isApplicationClass(index)) {
             checkClass(index);
