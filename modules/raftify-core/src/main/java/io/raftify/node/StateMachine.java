@@ -81,6 +81,15 @@ public interface StateMachine {
         return false;
     }
 
+    /**
+     * The same object at every call.
+     *
+     * @since 0.1.0
+     */
+    default LeaderNotes leaderNotes() {
+        return LeaderNotes.NONE;
+    }
+
     /** How this state compares with that of the other members. Called from any thread. */
     default StateAgreement agreement() {
         return StateAgreement.NO_DIFFERENCE;

@@ -69,7 +69,8 @@ public final class HistoryGuard implements AutoCloseable {
                 record.close();
             });
         };
-        context.getBeanProvider(DivergenceWatch.class).ifAvailable(watch -> started.announce(watch.versions()));
+        context.getBeanProvider(DivergenceWatch.class)
+                .ifAvailable(watch -> started.announce(watch, machine::lastCommand));
         context.getBeanProvider(RaftNode.class).ifAvailable(node -> {
             started.addWarningsTo(node);
             node.addWarning(

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftify.internal.DaemonThreads;
 import io.raftify.node.CommittedCommand;
+import io.raftify.node.LeaderNotes;
 import io.raftify.node.MigratedKeys;
 import io.raftify.node.StateAgreement;
 import io.raftify.node.StateMachine;
@@ -17,6 +18,7 @@ import io.raftify.replication.apply.CommandApplication;
 import io.raftify.replication.apply.CommandEffects;
 import io.raftify.replication.apply.CommandReader;
 import io.raftify.replication.apply.MigratedCommands;
+import io.raftify.replication.divergence.Answers;
 import io.raftify.replication.divergence.Checkpoints;
 import io.raftify.replication.divergence.Divergence;
 import io.raftify.replication.encoding.Waiver;
@@ -77,6 +79,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
     private final TimerTable timers;
     private final StateGate gate;
     private final Divergence divergence;
+    private final Answers answers;
     private final AppliedCommands appliedCommands;
     private final RejectedEntryCheck rejectedEntries;
     private final Waiver waiver;
@@ -101,6 +104,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         this.timers = parts.tasks.table();
         this.gate = parts.gate;
         this.divergence = parts.divergence;
+        this.answers = parts.answers;
         this.appliedCommands = parts.appliedCommands;
         this.rejectedEntries = parts.admission.rejectedEntries();
         this.waiver = parts.codecs.waiver();
@@ -114,7 +118,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         this.digests = new StateDigests(applicationState);
         this.checkpoints =
                 new Checkpoints(digests, divergence, task -> HASHING.execute(DaemonThreads.withCurrentLoader(task)));
-        this.origin = new StateOrigin(checkpoints);
+        this.origin = new StateOrigin(checkpoints, gate.verification());
         this.image = new StateImage(applicationState, List.of(appliedCommands, origin));
     }
 
@@ -122,6 +126,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         History guarded = histories.apply(digests, checkpoints);
         origin.runs(guarded.version().fingerprint());
         history = guarded;
+        answers.onComparison(() -> ifIdle(guarded::compare));
         return guarded;
     }
 
@@ -180,6 +185,11 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
     @Override
     public boolean isSnapshotOfOtherCode() {
         return origin.isSnapshotOfOtherCode();
+    }
+
+    @Override
+    public LeaderNotes leaderNotes() {
+        return answers;
     }
 
     @Override
@@ -371,6 +381,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         applicationState.storedMaps().restored(snapshot);
         timers.tablesRestored();
         restored = true;
+        answers.restored();
         if (history != null) {
             history.restored();
         }

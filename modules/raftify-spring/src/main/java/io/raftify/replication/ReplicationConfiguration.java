@@ -99,6 +99,8 @@ public final class ReplicationConfiguration {
         DivergenceWatch watch = new DivergenceWatch(
                 member,
                 beans.parts().divergence,
+                beans.parts().gate.verification(),
+                beans.parts().answers,
                 beans.parts().admission::runsSameBuild,
                 (index, members, fields) -> events.publishEvent(new StateDivergence(index, members, fields)));
         watch.begin();

@@ -19,6 +19,7 @@ import io.raftify.replication.call.ReplicatedMethodInterceptor;
 import io.raftify.replication.client.ClientCalls;
 import io.raftify.replication.client.RemoteCluster;
 import io.raftify.replication.codec.Codecs;
+import io.raftify.replication.divergence.Answers;
 import io.raftify.replication.divergence.Checkpoints;
 import io.raftify.replication.divergence.Divergence;
 import io.raftify.replication.encoding.CborFormat;
@@ -81,6 +82,7 @@ final class ReplicationParts {
     final StateGate gate = new StateGate();
     final CommandWatch watch = new CommandWatch();
     final Divergence divergence = new Divergence(gate::condemn, gate::mended);
+    final Answers answers = new Answers(gate.verification());
     final Compatibility compatibility;
     final Codecs codecs;
     final ApplicationState state;
@@ -230,7 +232,15 @@ final class ReplicationParts {
 
     History history(StateDigests digests, Checkpoints checkpoints) {
         return new History(
-                catalog.beans(), state, gate, build().keyOrders(), dataLoss, historySettings(), digests, checkpoints);
+                catalog.beans(),
+                state,
+                gate,
+                build().keyOrders(),
+                dataLoss,
+                historySettings(),
+                digests,
+                checkpoints,
+                answers);
     }
 
     private CommandCaller newCommandCaller() {

@@ -53,6 +53,8 @@ public final class Calls {
 
     private static final Duration PATIENCE_WITH_QUESTIONS = Duration.ofSeconds(10);
 
+    static final Duration PATIENCE_WITH_NOTES = Duration.ofSeconds(2);
+
     private static final SecureRandom RANDOM = new SecureRandom();
 
     /** Puts an entry into the log here, and tells what became of it. */
@@ -178,6 +180,11 @@ public final class Calls {
     /** Like {@link #appendNothing}, but in this member's session, so that many of them displace no other session. */
     CompletableFuture<byte[]> appendEmpty() {
         return begin(new Call(Entry.newBuilder(), 0, false, PATIENCE_WITH_QUESTIONS));
+    }
+
+    /** See {@link io.raftify.node.LeaderNotes.Log#append}. Having no command, it always completes exceptionally. */
+    public CompletableFuture<byte[]> appendNote(boolean compare) {
+        return begin(new Call(Entry.newBuilder().setCompare(compare), 0, false, PATIENCE_WITH_NOTES));
     }
 
     private CompletableFuture<byte[]> begin(Call call) {

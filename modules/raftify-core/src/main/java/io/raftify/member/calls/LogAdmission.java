@@ -43,6 +43,7 @@ final class LogAdmission implements Calls.Leader {
         String overlayFull = checkpoints.refusal();
         boolean chosen = (tooFewHaveRoom != null || shortOfRoom != null)
                 && room.reserve().admits(entry, stateMachine);
+        String unverified = NoteStamp.refusal(stateMachine.leaderNotes(), consensus.storedTerm(), entry);
         String usedUp = chosen && tooFewHaveRoom != null ? room.refusalOfReserve() : null;
         if (parked != null) {
             ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, parked));
@@ -56,6 +57,8 @@ final class LogAdmission implements Calls.Leader {
         } else if (consensus.role() != Role.LEADER) {
             // The engine would say so as well, but in the same words as of a command that it has appended.
             ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, "member " + self + " does not lead"));
+        } else if (unverified != null) {
+            ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, unverified));
         } else if (overlayFull != null && !chosen) {
             ended.accept(Outcome.of(Outcome.Kind.OVERLOADED, overlayFull));
         } else if (overlayFull != null && !checkpoints.hasSpaceInOverlay()) {
@@ -70,7 +73,7 @@ final class LogAdmission implements Calls.Leader {
             if (leveled == null) {
                 ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, "the format level is being determined"));
             } else {
-                consensus.propose(time.stamp(leveled), ended);
+                consensus.propose(time.stamp(NoteStamp.add(stateMachine.leaderNotes(), leveled)), ended);
             }
         }
     }

@@ -78,6 +78,7 @@ public final class ExactlyOnce {
     public Outcome apply(long index, long term, ByteBuffer bytes) {
         Entry entry = parse(index, bytes);
         format.apply(index, entry);
+        stateMachine.leaderNotes().received(term, entry.getNote().toByteArray(), entry.getCompare());
         if (keyed instanceof KeyedOutcomes inHeap && FormatFeature.KEYS_ON_DISK.isOn(format.current())) {
             keyed = StoredKeys.takeOver(
                     inHeap, tables, entry.getTablesInHeap() ? KeyPolicy.HEAP_DEFAULT : KeyPolicy.DEFAULT);

@@ -121,7 +121,8 @@ final class Trust {
             } catch (RepairBlockedException blocked) {
                 throw new ProposalRejectedException("Nothing changed: " + blocked.getMessage() + ".");
             }
-            return repairAll(run, peers) || resumed;
+            boolean unverified = stateMachine.leaderNotes().accept();
+            return repairAll(run, peers) || resumed || unverified;
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
             throw new OutcomeUnknownException(

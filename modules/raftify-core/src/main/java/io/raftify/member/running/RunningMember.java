@@ -27,6 +27,7 @@ import io.raftify.member.consensus.ReplicaTables;
 import io.raftify.member.dedup.ExactlyOnce;
 import io.raftify.member.dedup.KeyRetentionWatch;
 import io.raftify.member.membership.ChangeParts;
+import io.raftify.member.membership.CheckedHandOver;
 import io.raftify.member.membership.MembershipChanges;
 import io.raftify.member.peers.Announcements;
 import io.raftify.member.peers.ClusterTime;
@@ -42,6 +43,7 @@ import io.raftify.node.FormatStatus;
 import io.raftify.node.Impairment;
 import io.raftify.node.KeyBudget;
 import io.raftify.node.KeyRetention;
+import io.raftify.node.LeaderNotes;
 import io.raftify.node.NodeStartException;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.RaftNode;
@@ -106,6 +108,7 @@ public final class RunningMember implements Replica, PeerRules {
     private final CompactionParts compaction;
     private final StatusView view;
     private final PeerCalls peerCalls;
+    private final LeaderNotes notes;
 
     private final AtomicBoolean looking = new AtomicBoolean();
     private int ticks;
@@ -118,6 +121,7 @@ public final class RunningMember implements Replica, PeerRules {
         this.store = store;
         this.failStop = failStop;
         this.listeners = setup.listeners();
+        this.notes = setup.stateMachine().leaderNotes();
         this.announcements = setup.announcements();
         // First: it may fail, and what comes after it has threads and files open.
         SnapshotDirectory directory = SnapshotDirectory.of(settings);
@@ -169,6 +173,7 @@ public final class RunningMember implements Replica, PeerRules {
         transport.start(peerCalls);
         recovery.founder().checkStart(transport, consensus.storedTerm() == 0 && apply.storedIndex(consensus) == 0);
         applier.attachTables();
+        notes.attach(calls::appendNote);
         try {
             consensus.start();
         } catch (NodeStartException notStarted) {
@@ -215,7 +220,8 @@ public final class RunningMember implements Replica, PeerRules {
             changes.transfer().leadNoMore("parked");
         }
         peers.time().update();
-        peers.watch().ask(everySecond);
+        // The reports carry the digests that an unverified leader waits for.
+        peers.watch().ask(everySecond || (self.equals(leader.get()) && isUnverified()));
         if (everySecond) {
             peers.identity().look();
             peers.clockWarnings().check();
@@ -234,6 +240,10 @@ public final class RunningMember implements Replica, PeerRules {
                 looking.set(false);
             }
         }
+    }
+
+    private boolean isUnverified() {
+        return notes.refusal(consensus.storedTerm()) != null;
     }
 
     /** Nothing leaves a member that has failed, from the first moment on; the rest has time until the clock comes by. */
@@ -325,7 +335,7 @@ public final class RunningMember implements Replica, PeerRules {
         members.queried(peer, query);
         apply.room().reserve().queried(query);
         MemberReport.Builder report =
-                view.report().setSupportedFormatLevel(calls.format().offered());
+                view.report().setSupportedFormatLevel(calls.format().offered()).setUnverified(isUnverified());
         announcements.asked(peer, query, report);
         peers.time().describe(report);
         return report;
@@ -446,7 +456,7 @@ public final class RunningMember implements Replica, PeerRules {
     }
 
     public boolean handOverLeadership(Duration timeout) {
-        return changes.transfer().handOver(timeout);
+        return new CheckedHandOver(changes.transfer(), consensus, peers.watch(), calls.commands(), notes).run(timeout);
     }
 
     public MembershipChanges changes() {
@@ -518,6 +528,9 @@ public final class RunningMember implements Replica, PeerRules {
     public void leaderChanged(long term, @Nullable String leaderId) {
         recovery.founder().leaderChanged(leaderId);
         calls.format().leaderChanged(leaderId);
+        if (self.equals(leaderId)) {
+            notes.leads(term);
+        }
         leader.set(leaderId);
         if (leaderId == null) {
             log.info("Member {}: no leader is known any more, term {}", self, term);

@@ -140,12 +140,28 @@ public final class QueryCaller {
         @Nullable Object run(Reading<Throwable> query) throws Throwable {
             Object value;
             try {
-                value = runInGate(query);
+                try {
+                    value = runInGate(query);
+                } finally {
+                    awaitConfirmation();
+                }
             } catch (Throwable thrown) {
                 throw failed(thrown);
             }
             observed.end(Outcome.VALUE, null);
             return value;
+        }
+
+        /** An exception of the query is an answer too. */
+        private void awaitConfirmation() throws Throwable {
+            boolean current = wanted.consistency() == ReadConsistency.LINEARIZABLE
+                    || wanted.consistency() == ReadConsistency.LEADER_LEASE;
+            if (current && gate.verification().isSuspect() && observed.isAnswered()) {
+                Waiting.blocking(() -> {
+                    gate.verification().awaitConfirmation(left(), gate::broken);
+                    return null;
+                });
+            }
         }
 
         Throwable failed(Throwable why) {

@@ -105,6 +105,11 @@ public final class Checkpoints implements LibraryState {
         }
     }
 
+    /** Whether a digest at this index is announced. */
+    boolean has(long index) {
+        return divergence.digests().getCheckpointsList().stream().anyMatch(each -> each.getIndex() == index);
+    }
+
     boolean isSampling() {
         return sampling;
     }

@@ -66,9 +66,19 @@ public final class DigestSampler {
 
     /** Takes and announces a digest of the current state, unless that is done or has to wait. */
     public void announce(long index) {
-        if (index == announcedIndex || !background.isAvailable() || checkpoints.isSampling()) {
-            return;
+        if (index != announcedIndex && background.isAvailable() && !checkpoints.isSampling()) {
+            take(index);
         }
+    }
+
+    /** As {@link #announce}, regardless of the budget, because commands or queries wait for it. */
+    public void announceNow(long index) {
+        if (!checkpoints.has(index) && !checkpoints.isSampling()) {
+            take(index);
+        }
+    }
+
+    private void take(long index) {
         announcedIndex = index;
         background.spend(() -> {
             StateDigests.Captured state = capture();

@@ -29,6 +29,9 @@ public final class Divergence {
 
     static final String NO_MAJORITY = "every majority of the members";
 
+    /** The phrase of a reason whose member may be one of a majority, which no ordinary repair can replace. */
+    static final String ANSWERED = "whose results the callers have received";
+
     private static final Logger log = LoggerFactory.getLogger(Divergence.class);
 
     private final Consumer<String> condemn;
@@ -152,7 +155,9 @@ public final class Divergence {
         String withAction = why
                 + (why.contains(NO_MAJORITY)
                         ? ". Choose the member whose state counts, run 'raftify trust' on it, then fix the cause"
-                        : ". Fix the cause, then run 'raftify repair' on that member");
+                        : why.contains(ANSWERED)
+                                ? ". Stop the calls that differ, then run 'raftify trust' on the leader"
+                                : ". Fix the cause, then run 'raftify repair' on that member");
         reason = withAction;
         condemn.accept(withAction);
     }

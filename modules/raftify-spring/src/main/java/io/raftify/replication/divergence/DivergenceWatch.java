@@ -1,15 +1,19 @@
 package io.raftify.replication.divergence;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftify.internal.DaemonThreads;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.PeerStatus;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeListener;
+import io.raftify.replication.divergence.Verification.Standing;
+import io.raftify.replication.state.CodeVersion;
+import io.raftify.replication.state.FieldForm;
+import io.raftify.replication.state.KeyOrders;
 import io.raftify.replication.wire.Checkpoint;
 import io.raftify.replication.wire.DigestReport;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,6 +22,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiPredicate;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,9 +39,6 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
     /** Under which digests are announced. */
     public static final String PART = "digests";
 
-    /** Beside the digests, members announce what their builds have. */
-    private static final int MOST_BYTES = RaftNode.MAX_ANNOUNCEMENT_BYTES / 2;
-
     /** What it would answer as leader may be wrong; on a quiet cluster nothing else ends its leadership. */
     private static final Duration HAND_OVER_WAIT = Duration.ofSeconds(5);
 
@@ -46,12 +48,29 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
     /** Digests of all members come within moments of each other. */
     private static final Duration TOGETHER = Duration.ofMillis(100);
 
+    private static final long TICK_MILLIS = 100;
+    private static final int TICKS_PER_SECOND = 10;
+
     private final RaftNode member;
     private final Divergence divergence;
     private final BiPredicate<RaftNode, String> sameBuild;
     private final Listener listener;
     private final PeerVersions versions;
-    private volatile boolean unannounced;
+    private final Verification verification;
+    private final Answers answers;
+    private final Takeover takeover;
+    private final DigestExchange exchange;
+    private volatile LongSupplier lastCommand = () -> 0;
+
+    /** The newest digest's index and the members that agree on it. Used by the comparing thread, like the next two. */
+    private long agreedIndex = -1;
+
+    private Set<String> agreeing = Set.of();
+
+    /** Whether a verdict or a verification waits for the leader's results. */
+    private boolean postponed;
+
+    private int ticks;
 
     private final ScheduledExecutorService comparing = DaemonThreads.executor("raftify-divergence-watch", 1);
 
@@ -89,12 +108,82 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
      *     another one writes in another form need not be another value
      */
     public DivergenceWatch(
-            RaftNode member, Divergence divergence, BiPredicate<RaftNode, String> sameBuild, Listener listener) {
+            RaftNode member,
+            Divergence divergence,
+            Verification verification,
+            Answers answers,
+            BiPredicate<RaftNode, String> sameBuild,
+            Listener listener) {
         this.member = member;
         this.divergence = divergence;
         this.sameBuild = sameBuild;
         this.listener = listener;
         this.versions = new PeerVersions(member);
+        this.verification = verification;
+        this.answers = answers;
+        this.exchange = new DigestExchange(member, divergence, verification, answers);
+        this.takeover = new Takeover(member, verification, versions);
+    }
+
+    /**
+     * Tells the other members which version runs here, and starts to verify this state against the deciding one. To be called once,
+     * before the member starts.
+     */
+    public void runs(CodeVersion version, List<FieldForm> looseForms, KeyOrders keyOrders, LongSupplier lastCommand) {
+        if (!versions.announce(version, looseForms, keyOrders)) {
+            return;
+        }
+        this.lastCommand = lastCommand;
+        answers.activate(version.fingerprint(), new Answers.Context() {
+            @Override
+            public boolean anyPeerRunsOtherCode() {
+                return versions.anyOtherBuild();
+            }
+
+            @Override
+            public String unverified() {
+                return takeover.reason();
+            }
+
+            @Override
+            public void leadsUnverified() {
+                later(Duration.ZERO, DivergenceWatch.this::checkTakeover);
+            }
+        });
+        member.addWarning("leaderUnverified", takeover::warning);
+        announceOwn();
+        var unused = comparing.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void tick() {
+        try {
+            boolean everySecond = ++ticks % TICKS_PER_SECOND == 0;
+            if (exchange.isOutdated()) {
+                announceOwn();
+            } else if (postponed && everySecond) {
+                compareSoon();
+            }
+            if (verification.isUnverified()) {
+                checkTakeover();
+            } else if (versions.anyOtherBuild() && divergence.reason() == null) {
+                takeover.switchIfOutnumbered(member.status(), exchange::verifiesItsState);
+            }
+        } catch (RuntimeException failure) {
+            log.warn("The comparison with the other members failed, and is repeated", failure);
+        }
+    }
+
+    private void checkTakeover() {
+        NodeStatus status = member.status();
+        boolean leads = status.leading() && answers.leadsIn(status.term());
+        if (leads) {
+            // An earlier agreement may precede the latest doubt.
+            compare(false);
+        }
+        takeover.check(
+                status,
+                leads && divergence.reason() == null,
+                agreedIndex == lastCommand.getAsLong() ? agreeing : Set.of());
     }
 
     public PeerVersions versions() {
@@ -109,28 +198,11 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
         }
         divergence.onDigests(this::announceOwn);
         member.addListener(this);
-        member.addWarning(
-                "checkFailing",
-                () -> unannounced
-                        ? "This member's state is not compared with that of others, because its digests do not fit into its announcements. Announce less."
-                        : null);
+        member.addWarning("checkFailing", exchange::warning);
     }
 
     private void announceOwn() {
-        DigestReport.Builder own = divergence.digests().toBuilder();
-        while (own.getCheckpointsCount() > 1 && own.build().getSerializedSize() > MOST_BYTES) {
-            own.removeCheckpoints(0);
-        }
-        try {
-            member.announce(PART, own.build().toByteArray());
-            unannounced = false;
-        } catch (IllegalArgumentException tooMuch) {
-            unannounced = true;
-            log.warn(
-                    "The digests of this member's state are not announced, so that it cannot be compared with that of others:"
-                            + " {} Let the application announce less.",
-                    tooMuch.getMessage());
-        }
+        exchange.announce();
         compareSoon();
     }
 
@@ -156,7 +228,7 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
     private void compare(boolean patienceIsOver) {
         NodeStatus status = member.status();
         Map<String, DigestReport> reports = reports(status);
-        DigestReport own = divergence.digests();
+        DigestReport own = exchange.own();
         told.keySet()
                 .retainAll(own.getCheckpointsList().stream()
                         .map(Checkpoint::getIndex)
@@ -168,6 +240,9 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
                     .forEach(theirs -> disputedThrough = Math.max(disputedThrough, theirs.getIndex()));
         }
         boolean disputed = false;
+        postponed = false;
+        // What a member has answered from a state that was already wrong gives it no authority.
+        Set<String> discredited = new HashSet<>();
         for (Checkpoint mine : own.getCheckpointsList()) {
             if (!awaitsChoice && mine.getIndex() <= disputedThrough) {
                 continue;
@@ -177,7 +252,24 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
             reports.forEach((peer, report) -> report.getCheckpointsList().stream()
                     .filter(theirs -> theirs.getIndex() == mine.getIndex())
                     .forEach(theirs -> taken.put(peer, theirs)));
-            DigestVote vote = vote(taken, status);
+            Map<String, Standing> standings = new TreeMap<>();
+            for (String id : taken.keySet()) {
+                long index = discredited.contains(id) ? 0 : mine.getIndex();
+                standings.put(
+                        id,
+                        DigestExchange.standing(reports.getOrDefault(id, own)).at(index));
+            }
+            DigestVote vote = vote(taken, standings, status);
+            if (awaitsResults(vote, standings, mine.getIndex())) {
+                postponed = disputed = true;
+                var unused = verification.request(false);
+                break;
+            }
+            discredited.addAll(vote.odd());
+            if (!vote.undecided() && !vote.odd().contains(status.nodeId())) {
+                standings.keySet().removeAll(vote.odd());
+                agree(status.nodeId(), mine, standings);
+            }
             if (vote.undecided() || taken.size() > (status.peers().size() + 1) / 2) {
                 // Oldest first, so a later decision overrides it.
                 disputed = vote.undecided();
@@ -193,12 +285,60 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
         divergence.undecided(disputed);
     }
 
+    /** Whether the member that would be overruled may have given answers that the majority has not compared yet. */
+    private static boolean awaitsResults(DigestVote vote, Map<String, Standing> standings, long index) {
+        Standing certain = Standing.FULL.at(index);
+        return vote.answered().isEmpty()
+                && vote.odd().stream().anyMatch(id -> certain.equals(standings.get(id)))
+                && standings.entrySet().stream()
+                        .anyMatch(each -> !vote.odd().contains(each.getKey())
+                                && each.getValue().checked() < index);
+    }
+
+    /** These members had the same state as this one, as far as it can be compared. */
+    private void agree(String self, Checkpoint mine, Map<String, Standing> standings) {
+        agreedIndex = mine.getIndex();
+        agreeing = Set.copyOf(standings.keySet());
+        if (!verification.isUnverified()
+                || divergence.reason() != null
+                || !divergence.digests().getCheckpointsList().contains(mine)) {
+            return;
+        }
+        for (Map.Entry<String, Standing> peer : standings.entrySet()) {
+            if (peer.getValue().verified() <= verification.standing().verified()) {
+                continue;
+            }
+            String mismatch = verification.mismatch();
+            Set<String> uncompared = versions.uncomparedWith(peer.getKey());
+            if (mismatch != null && verification.isSuspect() && !uncompared.isEmpty()) {
+                stopServing(
+                        self,
+                        mine,
+                        "the state of member " + self + " cannot be compared in " + uncompared + " with that of "
+                                + peer.getKey() + ", " + Divergence.ANSWERED + ": " + Divergence.DIFFERENT_CODE
+                                + ", and " + mismatch);
+                return;
+            }
+            long checked = verification.standing().checked();
+            if (uncompared.isEmpty() || checked >= mine.getIndex()) {
+                verification.matched(peer.getValue());
+            } else {
+                // The results are all that can be compared.
+                postponed = true;
+                var unused = verification.request(false);
+            }
+        }
+    }
+
     /** All members vote on the fields they share. If they agree, those of this version vote on all of its fields. */
-    private DigestVote vote(Map<String, Checkpoint> taken, NodeStatus status) {
+    private DigestVote vote(Map<String, Checkpoint> taken, Map<String, Standing> standings, NodeStatus status) {
         int voters = status.peers().size() + 1;
         DigestVote ofAll = DigestVote.of(taken, voters);
         if (!ofAll.agreed()) {
-            return ofAll;
+            Map<String, Long> verified = new TreeMap<>();
+            standings.forEach((id, standing) -> verified.put(id, standing.verified()));
+            boolean mixed = taken.keySet().stream().anyMatch(id -> runsOtherVersion(status.nodeId(), id));
+            return ofAll.forAnswers(taken, verified, mixed);
         }
         Map<String, Checkpoint> alike = new TreeMap<>(taken);
         alike.keySet().removeIf(id -> runsOtherVersion(status.nodeId(), id));
@@ -235,20 +375,12 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
     private Map<String, DigestReport> reports(NodeStatus status) {
         Map<String, DigestReport> reports = new TreeMap<>();
         for (PeerStatus peer : status.peers()) {
-            byte[] announced = member.announced(peer.nodeId(), PART);
-            if (announced == null) {
-                continue;
-            }
-            try {
-                DigestReport report = DigestReport.parseFrom(announced);
-                DigestReport comparable = runsOtherVersion(status.nodeId(), peer.nodeId())
-                        ? versions.translate(peer.nodeId(), report)
-                        : report;
-                if (comparable != null) {
-                    reports.put(peer.nodeId(), comparable);
-                }
-            } catch (InvalidProtocolBufferException unreadable) {
-                log.warn("The digests that {} announces cannot be read: {}", peer.nodeId(), unreadable.getMessage());
+            DigestReport report = exchange.announcedBy(peer.nodeId());
+            DigestReport comparable = report != null && runsOtherVersion(status.nodeId(), peer.nodeId())
+                    ? versions.translate(peer.nodeId(), report)
+                    : report;
+            if (comparable != null) {
+                reports.put(peer.nodeId(), comparable);
             }
         }
         return reports;
@@ -270,6 +402,17 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
             if (!stopServing(self, mine, taken, vote, cause)) {
                 return;
             }
+        } else if (!vote.answered().isEmpty()) {
+            log.error(
+                    "The state of {} differs from that of {}, {}, after entry {} in {}: {}. They stop serving."
+                            + " Stop the calls that differ, then run 'raftify trust' on the leader.",
+                    vote.odd(),
+                    vote.answered(),
+                    Divergence.ANSWERED,
+                    index,
+                    vote.fields(),
+                    cause);
+            putIntoSnapshot(index);
         } else {
             log.error(
                     "The state of {} differs from that of the majority after entry {} in {}: {}."
@@ -303,14 +446,22 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
     private boolean stopServing(
             String self, Checkpoint mine, Map<String, Checkpoint> taken, DigestVote vote, String cause) {
         boolean nobodyIsRight = vote.odd().equals(taken.keySet());
+        String majority = nobodyIsRight ? Divergence.NO_MAJORITY : "the majority";
+        String mismatch = verification.mismatch();
         String where = "the state of member " + self + " differs from that of "
-                + (nobodyIsRight ? Divergence.NO_MAJORITY : "the majority") + " after entry " + mine.getIndex()
-                + " in " + vote.fields() + (nobodyIsRight ? " (" + vote.sides(taken) + ")" : "") + ": " + cause;
+                + (vote.answered().isEmpty() ? majority : vote.answered() + ", " + Divergence.ANSWERED + ",")
+                + " after entry " + mine.getIndex()
+                + " in " + vote.fields() + (nobodyIsRight ? " (" + vote.sides(taken) + ")" : "") + ": " + cause
+                + (mismatch == null ? "" : "; " + mismatch);
+        return stopServing(self, mine, where);
+    }
+
+    private boolean stopServing(String self, Checkpoint mine, String where) {
         if (!divergence.found(where, mine)) {
             return false;
         }
         log.error("Member {} stops serving: {}.", self, divergence.reason());
-        compareSoon(); // Takes note of the disputed digests.
+        announceOwn(); // Gives up its authority, and takes note of the disputed digests.
         if (!member.handOverLeadership(HAND_OVER_WAIT)) {
             // It parks at the next entry and hands over then.
             log.debug("Member {} leads until the next entry: nobody took over", self);

@@ -45,20 +45,24 @@ public final class PeerVersions {
     /** By peer, the fields that both have and whose digests are not comparable. */
     private final Map<String, Set<String>> uncompared = new ConcurrentHashMap<>();
 
+    private final Set<String> otherBuilds = ConcurrentHashMap.newKeySet();
+
     PeerVersions(RaftNode member) {
         this.member = member;
     }
 
-    /** Tells the other members which version runs here. To be called once, before the member starts. */
-    public void announce(CodeVersion version, List<FieldForm> looseForms, KeyOrders keyOrders) {
+    /** Tells the other members which version runs here, and returns whether that fits. To be called once, before the member starts. */
+    boolean announce(CodeVersion version, List<FieldForm> looseForms, KeyOrders keyOrders) {
         CodeVersion loose = new CodeVersion(version.fingerprint(), looseForms);
         own = new Own(version, loose, keyOrders);
+        boolean announced = true;
         try {
             member.announce(PART, version.toBytes());
             member.announce(LOOSE_PART, loose.toBytes());
         } catch (IllegalArgumentException tooLarge) {
             String message = "This member's state is not compared with that of other application versions: "
                     + tooLarge.getMessage() + " Announce less.";
+            announced = false;
             log.warn("{}", message);
             member.addWarning("checkSkipped", () -> message);
         }
@@ -69,9 +73,15 @@ public final class PeerVersions {
                 hear(peer);
             }
         });
+        return announced;
     }
 
     private void hear(String peer) {
+        if (otherBuild(peer) == 0) {
+            otherBuilds.remove(peer);
+        } else {
+            otherBuilds.add(peer);
+        }
         Set<String> fields = uncomparedWith(peer);
         if (fields.isEmpty()) {
             uncompared.remove(peer);
@@ -80,7 +90,7 @@ public final class PeerVersions {
         }
     }
 
-    private Set<String> uncomparedWith(String peer) {
+    Set<String> uncomparedWith(String peer) {
         Own mine = own;
         CodeVersion theirs = of(peer, PART);
         Set<String> fields = new TreeSet<>();
@@ -119,6 +129,20 @@ public final class PeerVersions {
         return "Divergence from " + String.join(", ", byPeer.keySet()) + " in " + fields
                 + " may go unnoticed: the version there has other types or code for this state, so"
                 + " at most the number of entries is compared. Finish the deployment, or roll it back.";
+    }
+
+    /** The fingerprint of a peer's code if it is known and differs from this member's; otherwise 0. */
+    long otherBuild(String peer) {
+        Own mine = own;
+        CodeVersion theirs = of(peer, PART);
+        return mine == null || theirs == null || theirs.fingerprint() == mine.version.fingerprint()
+                ? 0
+                : theirs.fingerprint();
+    }
+
+    /** Cheap, but may lag behind the announcements. */
+    boolean anyOtherBuild() {
+        return !otherBuilds.isEmpty();
     }
 
     boolean runsOtherCode(String peer) {
@@ -179,7 +203,7 @@ public final class PeerVersions {
         for (FieldForm field : theirs.fields()) {
             mine.version.successorOf(field).ifPresent(here -> names.put(field.name() + SIZE, here.name() + SIZE));
         }
-        DigestReport.Builder translated = DigestReport.newBuilder();
+        DigestReport.Builder translated = report.toBuilder().clearCheckpoints();
         for (Checkpoint checkpoint : report.getCheckpointsList()) {
             Checkpoint.Builder comparable = translated.addCheckpointsBuilder().setIndex(checkpoint.getIndex());
             for (FieldDigest digest : checkpoint.getFieldsList()) {

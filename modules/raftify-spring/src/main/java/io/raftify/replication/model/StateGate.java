@@ -3,6 +3,7 @@ package io.raftify.replication.model;
 import io.raftify.annotation.CommandContext;
 import io.raftify.annotation.ReadConsistency;
 import io.raftify.node.ReadUnavailableException;
+import io.raftify.replication.divergence.Verification;
 import io.raftify.replication.stored.StateAccess;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
@@ -39,6 +40,7 @@ public final class StateGate implements StateAccess {
     /** Closed while a replay is being verified. */
     private volatile CountDownLatch verified = new CountDownLatch(0);
 
+    private final Verification verification = new Verification();
     private final LongSupplier clock;
     private final CommandTurn turn;
 
@@ -50,6 +52,11 @@ public final class StateGate implements StateAccess {
     StateGate(LongSupplier clock) {
         this.clock = clock;
         this.turn = new CommandTurn(clock);
+    }
+
+    /** Whether the state is known to be the one from which callers were answered. */
+    public Verification verification() {
+        return verification;
     }
 
     public Inside inside() {

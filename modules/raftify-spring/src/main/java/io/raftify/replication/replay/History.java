@@ -7,10 +7,11 @@ import io.raftify.replication.HistorySettings;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.admission.KeyOrderCheck;
 import io.raftify.replication.bytecode.CodeFingerprint;
+import io.raftify.replication.divergence.Answers;
 import io.raftify.replication.divergence.Checkpoints;
 import io.raftify.replication.divergence.CpuBudget;
 import io.raftify.replication.divergence.DigestSampler;
-import io.raftify.replication.divergence.PeerVersions;
+import io.raftify.replication.divergence.DivergenceWatch;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.model.StateGate;
 import io.raftify.replication.state.ApplicationState;
@@ -25,6 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,6 +46,7 @@ public final class History {
     private final HistorySettings settings;
     private final StateDigests digests;
     private final Checkpoints checkpoints;
+    private final Answers answers;
     private final CodeVersion version;
 
     /** The commands of raftify's own library beans. Only a format level changes their effect. */
@@ -72,7 +75,9 @@ public final class History {
             DataLossCheck dataLoss,
             HistorySettings settings,
             StateDigests digests,
-            Checkpoints checkpoints) {
+            Checkpoints checkpoints,
+            Answers answers) {
+        this.answers = answers;
         this.state = state;
         this.gate = gate;
         this.keyOrders = keyOrders;
@@ -105,9 +110,9 @@ public final class History {
     }
 
     /** Lets members of other versions compare their state with this one's. */
-    public void announce(PeerVersions versions) {
-        versions.announce(version, digests.looseForms(), keyOrders.all());
-        checkpoints.compareSizesFor(versions);
+    public void announce(DivergenceWatch watch, LongSupplier lastCommand) {
+        watch.runs(version, digests.looseForms(), keyOrders.all(), lastCommand);
+        checkpoints.compareSizesFor(watch.versions());
     }
 
     /** Whether the state may still turn out to be wrong. Callable from any thread. */
@@ -126,6 +131,7 @@ public final class History {
         if (record == null && directory != null) {
             open(directory, command);
         }
+        answers.applying(command.index());
     }
 
     private void open(Path directory, CommittedCommand first) {
@@ -160,6 +166,12 @@ public final class History {
      * @throws UnsupportedEntryException if it produced something else before; the state is not served any more
      */
     public void applied(CommittedCommand command, CommandOutcome outcome) {
+        if (!outcome.getCodec().equals(ReplayCheck.SKIPPED)) {
+            answers.applied(
+                    command.index(),
+                    outcome.getCommand(),
+                    OutcomeHash.of(command, outcome).result());
+        }
         ReplayCheck replay = check;
         if (replay != null) {
             try {
@@ -168,6 +180,7 @@ public final class History {
                 gate.condemn(String.valueOf(rejected.getMessage()));
                 throw rejected;
             }
+            answers.matchedRecord(command.index(), replay.recordedBy(command.index()));
             if (command.index() >= replay.lastIndex()) {
                 unconfirmedReplay = replay.finish(ownCommands);
                 endReplay();
@@ -236,6 +249,13 @@ public final class History {
             if (index != copiedIndex && copying.isAvailable()) {
                 copying.spend(() -> copy(index));
             }
+        }
+    }
+
+    /** A leader or a query waits for a digest of the state after the command at this index. */
+    public void compare(long index) {
+        if (check == null) {
+            sampler.announceNow(index);
         }
     }
 

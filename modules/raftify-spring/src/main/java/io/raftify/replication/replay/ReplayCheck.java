@@ -58,6 +58,8 @@ public final class ReplayCheck {
     private final @Nullable RecordedState copy;
     private final CopyReader copies;
     private long lastIndex;
+    private long recordingBuild;
+    private long matchedIndex;
     private boolean codeChanged;
     private boolean warnedOfResult;
 
@@ -158,8 +160,14 @@ public final class ReplayCheck {
                         index);
             }
         }
+        matchedIndex = index;
         String difference = stateDifference(index);
         return difference != null || retyped.isEmpty() ? difference : retypedDifference(index);
+    }
+
+    /** The fingerprint of the code whose record of this entry was just compared; 0 if there was none. */
+    long recordedBy(long index) {
+        return index == matchedIndex && lastIndex != 0 ? recordingBuild : 0;
     }
 
     private @Nullable String retypedDifference(long index) {
@@ -194,7 +202,8 @@ public final class ReplayCheck {
             if (outcomes.isEmpty()) {
                 Segment segment = Segment.read(files.remove());
                 outcomes.addAll(segment.outcomes());
-                codeChanged = segment.version().fingerprint() != version.fingerprint();
+                recordingBuild = segment.version().fingerprint();
+                codeChanged = recordingBuild != version.fingerprint();
             } else if (outcomes.element().index() < index) {
                 outcomes.remove();
             } else {

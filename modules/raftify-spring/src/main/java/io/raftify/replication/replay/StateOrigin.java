@@ -1,5 +1,6 @@
 package io.raftify.replication.replay;
 
+import io.raftify.replication.divergence.Verification;
 import io.raftify.replication.state.LibraryState;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -14,12 +15,14 @@ import java.util.Arrays;
 public final class StateOrigin implements LibraryState {
 
     private final LibraryState host;
+    private final Verification verification;
     private volatile long lastCommand;
     private volatile long ownCode;
     private volatile long snapshotCode;
 
-    public StateOrigin(LibraryState host) {
+    public StateOrigin(LibraryState host, Verification verification) {
         this.host = host;
+        this.verification = verification;
     }
 
     public void runs(long fingerprint) {
@@ -49,16 +52,19 @@ public final class StateOrigin implements LibraryState {
         host.write(out);
         out.writeLong(lastCommand);
         out.writeLong(ownCode);
+        verification.write(out);
     }
 
     @Override
     public Runnable read(DataInputStream in) throws IOException {
         Runnable restoreHost = host.read(in);
-        ByteBuffer trailer = ByteBuffer.wrap(Arrays.copyOf(in.readNBytes(2 * Long.BYTES), 2 * Long.BYTES));
+        int size = 2 * Long.BYTES + Verification.STORED_BYTES;
+        ByteBuffer trailer = ByteBuffer.wrap(Arrays.copyOf(in.readNBytes(size), size));
         return () -> {
             restoreHost.run();
             lastCommand = trailer.getLong(0);
             snapshotCode = trailer.getLong(Long.BYTES);
+            verification.restore(trailer.position(2 * Long.BYTES));
         };
     }
 }

@@ -221,6 +221,9 @@ final class TimerRunner implements AutoCloseable {
             touchedAt = 0;
             return 0;
         }
+        if (gate.verification().isSuspect()) {
+            return TICK_MILLIS;
+        }
         if (table.size() > 0 && FormatFeature.TIMERS_ON_DISK.isOn(node.formatLevel())) {
             moveToDisk();
         }

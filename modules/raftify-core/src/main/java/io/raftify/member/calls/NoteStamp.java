@@ -1,0 +1,47 @@
+package io.raftify.member.calls;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnsafeByteOperations;
+import io.raftify.member.wire.Entry;
+import io.raftify.node.LeaderNotes;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** Adds the {@link LeaderNotes} to serialized entries. */
+final class NoteStamp {
+
+    /** Well within {@link Calls#ENTRY_OVERHEAD}. */
+    private static final int BYTES_BESIDE_COMMAND = 192;
+
+    /** An entry this short has no command, or one that leaves room in any frame. */
+    private static final int SHORT_ENTRY_BYTES = 256;
+
+    private static final int BYTES_IN_SHORT_ENTRY = 16 << 10;
+
+    private NoteStamp() {}
+
+    /** Entries without a command always pass, because they bring about the comparison that ends a refusal. */
+    static @Nullable String refusal(LeaderNotes notes, long term, byte[] entry) {
+        String refusal = notes.refusal(term);
+        try {
+            return refusal != null && Entry.parseFrom(entry).hasCommand() ? refusal : null;
+        } catch (InvalidProtocolBufferException unreadable) {
+            return refusal;
+        }
+    }
+
+    static byte[] add(LeaderNotes notes, byte[] entry) {
+        byte[] note = notes.next(entry.length <= SHORT_ENTRY_BYTES ? BYTES_IN_SHORT_ENTRY : BYTES_BESIDE_COMMAND);
+        if (note.length == 0) {
+            return entry;
+        }
+        byte[] field = Entry.newBuilder()
+                .setNote(UnsafeByteOperations.unsafeWrap(note))
+                .build()
+                .toByteArray();
+        return ByteBuffer.allocate(entry.length + field.length)
+                .put(entry)
+                .put(field)
+                .array();
+    }
+}

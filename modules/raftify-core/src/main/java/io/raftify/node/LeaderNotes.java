@@ -1,0 +1,63 @@
+package io.raftify.node;
+
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets the leader's state machine tell the others, in the log, which code decides an entry and which results callers have received.
+ * Implemented for replicated beans; not meant for applications. Notes do not affect how an entry is applied, and earlier releases
+ * ignore them. Implementations are thread-safe and must not block.
+ *
+ * @since 0.1.0
+ */
+public interface LeaderNotes {
+
+    /** Writes no notes, and never holds commands back. */
+    LeaderNotes NONE = new LeaderNotes() {};
+
+    /** Appends entries that have a note but no command. */
+    @FunctionalInterface
+    interface Log {
+
+        /**
+         * Completes, normally or not, when this member has applied the entry or has given up.
+         *
+         * @param compare whether every member is to announce a digest of its state at that entry
+         */
+        CompletableFuture<?> append(boolean compare);
+    }
+
+    /** Whether notes are written and read. */
+    default boolean isActive() {
+        return false;
+    }
+
+    /** Called whenever the member starts. */
+    default void attach(Log log) {}
+
+    /** This member leads in that term, and has applied the entries of all earlier terms. */
+    default void leads(long term) {}
+
+    /** Why this member, if it leads in that term, may not append commands yet, as a clause; null if it may. */
+    default @Nullable String refusal(long term) {
+        return null;
+    }
+
+    /** The note for the next entry that this leader appends; empty for none. */
+    default byte[] next(int maxBytes) {
+        return new byte[0];
+    }
+
+    /** Whether this member has given answers that are in no note yet. */
+    default boolean hasUnsentResults() {
+        return false;
+    }
+
+    /** Called on the apply thread before every entry, also one without a note or a command. */
+    default void received(long term, byte[] note, boolean compare) {}
+
+    /** An operator vouches for this member's state. Returns whether it was unverified. */
+    default boolean accept() {
+        return false;
+    }
+}

@@ -1,0 +1,250 @@
+package io.raftify.replication.divergence;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftify.node.LeaderNotes;
+import io.raftify.replication.wire.LeaderNote;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes the leader's build and results to the other members in the notes of log entries, and compares them with what happens here.
+ * What follows from that is kept in the {@link Verification}. Thread-safe.
+ */
+public final class Answers implements LeaderNotes {
+
+    /** The result of a command that threw. Otherwise the upper half stands for the result's type, and the lower for its value. */
+    public static final long THREW = 0;
+
+    /** More than a leader can have in flight. Older results count as never compared. */
+    private static final int MAX_WAITING = 100_000;
+
+    private static final int NOTE_OVERHEAD = 32;
+    private static final int BYTES_PER_RESULT = 14;
+
+    /** What only the comparison with the peers knows or does. */
+    interface Context {
+
+        boolean anyPeerRunsOtherCode();
+
+        /** Why this leader's state is not verified yet, and what to do, as a clause. */
+        String unverified();
+
+        void leadsUnverified();
+    }
+
+    private record Result(long index, long hash, String command, boolean foreign) {}
+
+    private final Verification verification;
+
+    /** On the leader, the results that are in no note yet. */
+    private final Deque<Result> unsent = new ArrayDeque<>();
+
+    /** On a follower, the results that wait for the leader's. */
+    private final Deque<Result> unchecked = new ArrayDeque<>();
+
+    private volatile @Nullable Context context;
+    private volatile Runnable takeDigest = () -> {};
+    private volatile long build;
+    private volatile long ledTerm = -1;
+
+    /** The build in the note of the current or last entry; 0 if it has none. */
+    private volatile long decidingBuild;
+
+    private boolean ownEntry;
+    private long lastTerm;
+    private long lastResult;
+
+    public Answers(Verification verification) {
+        this.verification = verification;
+    }
+
+    /** Digests settle every doubt, so nothing is noted or doubted until they are compared. */
+    void activate(long build, Context context) {
+        this.context = context;
+        this.build = build;
+    }
+
+    /** Sets what an entry runs, on the apply thread, if it asks for a comparison. */
+    public void onComparison(Runnable action) {
+        takeDigest = action;
+    }
+
+    @Override
+    public boolean isActive() {
+        return build != 0;
+    }
+
+    @Override
+    public void attach(Log log) {
+        ledTerm = -1;
+        verification.attach(log);
+    }
+
+    @Override
+    public void leads(long term) {
+        ledTerm = term;
+        Context known = context;
+        if (known != null && verification.isUnverified()) {
+            known.leadsUnverified();
+        }
+    }
+
+    /** Whether this member leads in that term, and has applied all that its predecessors decided. */
+    boolean leadsIn(long term) {
+        return term == ledTerm;
+    }
+
+    @Override
+    public @Nullable String refusal(long term) {
+        Context known = context;
+        if (known == null) {
+            return null;
+        }
+        // In this order: the doubts of earlier terms are recorded before the term is.
+        if (term != ledTerm && (decidingBuild != build || known.anyPeerRunsOtherCode())) {
+            return "the new leader is still applying the entries of its predecessor";
+        }
+        return verification.isUnverified() ? known.unverified() : null;
+    }
+
+    @Override
+    public synchronized byte[] next(int maxBytes) {
+        if (!isActive()) {
+            return new byte[0];
+        }
+        LeaderNote.Builder note = LeaderNote.newBuilder().setBuild(build);
+        int count = Math.min(unsent.size(), (maxBytes - NOTE_OVERHEAD) / BYTES_PER_RESULT);
+        long through = count == unsent.size()
+                ? lastResult
+                : unsent.stream().skip(count).findFirst().orElseThrow().index - 1;
+        for (int i = 0; i < count; i++) {
+            Result result = unsent.remove();
+            note.addDistances(through - result.index).addResults(result.hash);
+        }
+        return note.setThrough(through).build().toByteArray();
+    }
+
+    @Override
+    public synchronized boolean hasUnsentResults() {
+        return !unsent.isEmpty();
+    }
+
+    @Override
+    public void received(long term, byte[] bytes, boolean compare) {
+        if (isActive()) {
+            read(term, parse(bytes));
+        }
+        if (compare) {
+            takeDigest.run();
+        }
+    }
+
+    /** A note that cannot be read tells as little as none. */
+    private static LeaderNote parse(byte[] bytes) {
+        try {
+            LeaderNote note = LeaderNote.parseFrom(bytes);
+            return note.getDistancesCount() == note.getResultsCount() ? note : LeaderNote.getDefaultInstance();
+        } catch (InvalidProtocolBufferException unreadable) {
+            return LeaderNote.getDefaultInstance();
+        }
+    }
+
+    private synchronized void read(long term, LeaderNote note) {
+        decidingBuild = note.getBuild();
+        ownEntry = term == ledTerm;
+        if (!ownEntry) {
+            unsent.clear();
+        }
+        for (int i = 0; i < note.getResultsCount(); i++) {
+            long index = note.getThrough() - note.getDistances(i);
+            giveUpThrough(index - 1);
+            Result own = unchecked.peek();
+            if (own != null && own.index == index) {
+                compare(unchecked.remove(), note.getResults(i));
+            }
+        }
+        giveUpThrough(term != lastTerm || decidingBuild == 0 ? Long.MAX_VALUE : note.getThrough());
+        lastTerm = term;
+        publishChecked();
+    }
+
+    private void compare(Result own, long leaders) {
+        boolean threwOnOne = (own.hash == THREW) != (leaders == THREW);
+        boolean sameType = own.hash >> Integer.SIZE == leaders >> Integer.SIZE;
+        if (threwOnOne || (sameType && own.hash != leaders)) {
+            verification.mismatch(own.index, own.command, threwOnOne || own.foreign);
+        }
+    }
+
+    private void giveUpThrough(long index) {
+        while (!unchecked.isEmpty() && unchecked.element().index <= index) {
+            Result own = unchecked.remove();
+            // A digest may have verified it meanwhile.
+            if (own.foreign && own.index > verification.standing().verified()) {
+                verification.unmatched(own.index);
+            }
+        }
+    }
+
+    private void publishChecked() {
+        verification.checkedThrough(unchecked.isEmpty() ? Long.MAX_VALUE : unchecked.element().index - 1);
+    }
+
+    private boolean isForeign() {
+        return decidingBuild != 0 && decidingBuild != build;
+    }
+
+    /** Called before a command touches the state, so that no query or digest sees its effect without the doubt. */
+    public synchronized void applying(long index) {
+        if (ownEntry) {
+            if (verification.isUnverified()) {
+                verification.accept();
+            }
+        } else if (decidingBuild != 0) {
+            if (unchecked.isEmpty()) {
+                verification.checkedThrough(index - 1);
+            }
+            if (isForeign()) {
+                verification.foreign(index);
+            }
+        }
+    }
+
+    /** A command was applied. */
+    public synchronized void applied(long index, String command, long result) {
+        lastResult = index;
+        if (ownEntry && isActive()) {
+            if (unsent.size() == MAX_WAITING) {
+                unsent.remove();
+            }
+            unsent.add(new Result(index, result, command, false));
+        } else if (decidingBuild != 0) {
+            if (unchecked.size() == MAX_WAITING) {
+                giveUpThrough(unchecked.element().index);
+            }
+            unchecked.add(new Result(index, result, command, isForeign()));
+        }
+    }
+
+    /** The replay of a command matched this member's record of it, which that build wrote. */
+    public synchronized void matchedRecord(long index, long recordingBuild) {
+        if (isForeign()
+                && recordingBuild == decidingBuild
+                && verification.standing().verified() == index - 1) {
+            verification.verifiedThrough(index);
+        }
+    }
+
+    /** The state was replaced by a snapshot. */
+    public synchronized void restored() {
+        unsent.clear();
+        unchecked.clear();
+        lastResult = 0;
+    }
+
+    @Override
+    public boolean accept() {
+        return verification.accept();
+    }
+}

@@ -1,0 +1,245 @@
+package io.raftify.replication.divergence;
+
+import io.raftify.node.LeaderNotes;
+import io.raftify.node.ReadUnavailableException;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How far this member's state is known to be the one from which callers were answered. That ends at a command which another build
+ * decided, or whose result here is not the leader's, and moves on when a digest matches that of a member which knows more.
+ * Thread-safe.
+ */
+public final class Verification {
+
+    /** The size of what {@link #write} writes, if anything. */
+    public static final int STORED_BYTES = 4 * Long.BYTES;
+
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long COMPARISON_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /**
+     * What a member knows about its state after an entry.
+     *
+     * @param verified the state is the deciding one up to this entry
+     * @param checked results up to this entry no longer wait for the leader's
+     */
+    record Standing(long verified, long checked) {
+
+        static final Standing FULL = new Standing(Long.MAX_VALUE, Long.MAX_VALUE);
+
+        Standing at(long index) {
+            return new Standing(Math.min(verified, index), Math.min(checked, index));
+        }
+    }
+
+    private volatile LeaderNotes.Log log = compare -> CompletableFuture.completedFuture(null);
+    private CompletableFuture<?> request = CompletableFuture.completedFuture(null);
+    private long comparedAt = System.nanoTime() - COMPARISON_PAUSE_NANOS;
+
+    /** Meaningful while one of the following three indexes is higher. */
+    private long verified;
+
+    /** The last command that another build decided. */
+    private long lastForeign;
+
+    /** The last command after which a query might contradict the leader. */
+    private long lastUnmatched;
+
+    /** The last command whose result here is not the leader's. */
+    private long lastMismatch;
+
+    private long checked = Long.MAX_VALUE;
+    private String firstMismatch = "";
+    private volatile boolean unverified;
+    private volatile boolean suspect;
+
+    /**
+     * Whether the state may contradict an answer. Another value from the same build does not count: that is usually a clock reading
+     * in a result.
+     */
+    public boolean isSuspect() {
+        return suspect;
+    }
+
+    /** Whether there is any doubt, including another value from the same build. */
+    boolean isUnverified() {
+        return unverified;
+    }
+
+    synchronized Standing standing() {
+        return new Standing(unverified ? verified : Long.MAX_VALUE, checked);
+    }
+
+    /** Which result differs from the leader's, as a clause; null if none is known to. */
+    synchronized @Nullable String mismatch() {
+        if (lastMismatch <= verified) {
+            return null;
+        }
+        return firstMismatch.isEmpty() ? "a command had another outcome on the leader" : firstMismatch;
+    }
+
+    /** A command that another build decides is about to run. */
+    synchronized void foreign(long index) {
+        doubt(index);
+        lastForeign = index;
+        changed();
+    }
+
+    /** The leader's result for a foreign command will never be known. */
+    synchronized void unmatched(long index) {
+        doubt(index);
+        lastUnmatched = Math.max(lastUnmatched, index);
+        changed();
+    }
+
+    synchronized void mismatch(long index, String command, boolean affectsQueries) {
+        if (lastMismatch <= verified || !unverified) {
+            firstMismatch = "the command '" + command + "' at entry " + index + " had another outcome on the leader";
+        }
+        doubt(index);
+        lastMismatch = Math.max(lastMismatch, index);
+        if (affectsQueries) {
+            lastUnmatched = Math.max(lastUnmatched, index);
+        }
+        changed();
+    }
+
+    private void doubt(long index) {
+        verified = unverified ? Math.min(verified, index - 1) : index - 1;
+    }
+
+    synchronized void checkedThrough(long index) {
+        checked = index;
+        if (suspect) {
+            notifyAll();
+        }
+    }
+
+    /** This member had the same state as a peer, at an entry that the peer's standing refers to. */
+    synchronized void matched(Standing peer) {
+        // The peer may be about to learn that it has the same wrong result.
+        verifiedThrough(lastMismatch > verified ? Math.min(peer.verified, peer.checked) : peer.verified);
+    }
+
+    synchronized void verifiedThrough(long index) {
+        if (unverified && index > verified) {
+            verified = index;
+            changed();
+        }
+    }
+
+    /** The state counts as the deciding one from now on. Returns whether there was any doubt. */
+    synchronized boolean accept() {
+        boolean before = unverified;
+        verified = lastForeign = lastUnmatched = lastMismatch = 0;
+        changed();
+        return before;
+    }
+
+    private void changed() {
+        suspect = Math.max(lastForeign, lastUnmatched) > verified;
+        unverified = suspect || lastMismatch > verified;
+        notifyAll();
+    }
+
+    void attach(LeaderNotes.Log log) {
+        this.log = log;
+    }
+
+    /** Asks for the leader's latest results, or for digests from all members, unless a request is under way. */
+    CompletableFuture<?> request(boolean compare) {
+        CompletableFuture<Boolean> started = new CompletableFuture<>();
+        synchronized (this) {
+            if (!request.isDone()) {
+                return request;
+            }
+            request = started;
+        }
+        // Outside the monitor, which the apply thread needs.
+        var unused = log.append(compare).whenComplete((applied, failure) -> started.complete(true));
+        return started;
+    }
+
+    /**
+     * Waits until the commands that a query has just seen are known to have had the leader's results.
+     *
+     * @param broken why the state must not be read at all, or null
+     * @throws ReadUnavailableException if that is not known in time
+     */
+    public void awaitConfirmation(Duration timeout, Supplier<@Nullable String> broken) {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        long seen;
+        synchronized (this) {
+            seen = Math.max(lastForeign, lastUnmatched);
+        }
+        try {
+            while (!isConfirmed(seen)) {
+                String reason = broken.get();
+                if (reason != null) {
+                    throw new ReadUnavailableException("The replicated state must not be read: " + reason);
+                }
+                if (System.nanoTime() - deadline >= 0) {
+                    throw new ReadUnavailableException("The query was not answered: this member's results are not"
+                            + " yet known to match the leader's, which runs other code or settings. Retry, or ask"
+                            + " the leader.");
+                }
+                requestConfirmation();
+                synchronized (this) {
+                    if (!isConfirmed(seen)) {
+                        TimeUnit.NANOSECONDS.timedWait(this, POLL_NANOS);
+                    }
+                }
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new ReadUnavailableException("The caller was interrupted before the state could be read.");
+        }
+    }
+
+    private synchronized boolean isConfirmed(long index) {
+        return !suspect || verified >= index || (checked >= index && lastUnmatched <= verified);
+    }
+
+    private void requestConfirmation() {
+        boolean compare;
+        synchronized (this) {
+            compare = lastUnmatched > verified;
+            if (compare) {
+                if (System.nanoTime() - comparedAt < COMPARISON_PAUSE_NANOS || !request.isDone()) {
+                    return;
+                }
+                comparedAt = System.nanoTime();
+            }
+        }
+        var unused = request(compare);
+    }
+
+    /** For a snapshot, which is no more certain than the state that it holds. Writes nothing if there is no doubt. */
+    public synchronized void write(DataOutputStream out) throws IOException {
+        if (unverified) {
+            out.writeLong(verified);
+            out.writeLong(lastForeign);
+            // The results that wait for the leader's are not stored.
+            out.writeLong(lastForeign > checked ? Math.max(lastUnmatched, lastForeign) : lastUnmatched);
+            out.writeLong(lastMismatch);
+        }
+    }
+
+    /** Takes what {@link #write} wrote, padded with zeros. */
+    public synchronized void restore(ByteBuffer stored) {
+        verified = stored.getLong();
+        lastForeign = stored.getLong();
+        lastUnmatched = stored.getLong();
+        lastMismatch = stored.getLong();
+        checked = Long.MAX_VALUE;
+        firstMismatch = "";
+        changed();
+    }
+}

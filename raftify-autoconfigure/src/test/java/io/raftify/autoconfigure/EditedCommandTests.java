@@ -1,0 +1,397 @@
+package io.raftify.autoconfigure;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
+
+import io.raftify.annotation.ReplicatedCommand;
+import io.raftify.annotation.ReplicatedQuery;
+import io.raftify.annotation.ReplicatedState;
+import io.raftify.node.NoLeaderException;
+import io.raftify.node.RaftNode;
+import io.raftify.node.ReadUnavailableException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.SpringBootConfiguration;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.context.annotation.Bean;
+import org.springframework.util.FileSystemUtils;
+
+/** Real members, while a command is edited without a new version. What a caller was told must stay true. */
+@NullMarked
+@Tag("slow")
+class EditedCommandTests {
+
+    private static final Duration DEADLINE = Duration.ofSeconds(60);
+
+    @TempDir
+    Path directory;
+
+    /** How the second version treats a payment above 50. */
+    @SuppressWarnings("ImmutableEnumChecker") // The list is unmodifiable.
+    enum Edit {
+        THROWS(Edited.class, "rule=throws"),
+        IGNORES_SILENTLY(Edited.class, "rule=ignores"),
+        TAKES_A_FEE(Edited.class, "rule=fee"),
+        THROWS_AND_HAS_ANOTHER_TYPE(Retyped.class),
+        SETTING_THROWS(Original.class, "rule=throws"),
+        SETTING_TAKES_A_FEE(Original.class, "rule=fee");
+
+        final Class<?> application;
+        final List<String> properties;
+
+        Edit(Class<?> application, String... properties) {
+            this.application = application;
+            this.properties = List.of(properties);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void twoEditedMembersDoNotOverruleTheLeaderThatAnswered(Edit edit) throws Exception {
+        try (Members members = start()) {
+            String leader = members.leader();
+            List<String> followers = followers(members, leader);
+            assertThat(ledger(members, leader).pay(10)).isEqualTo(10);
+            deploy(members, followers.get(0), edit);
+            members.stop(followers.get(1));
+
+            assertThat(ledger(members, leader).pay(100)).isEqualTo(110);
+            startAs(members, followers.get(1), edit);
+
+            for (String follower : followers) {
+                await().atMost(DEADLINE).until(() -> warning(members, follower, "diverged") != null);
+                assertThat(warning(members, follower, "diverged")).contains(leader, "'raftify trust'");
+                assertThatExceptionOfType(ReadUnavailableException.class).isThrownBy(ledger(members, follower)::total);
+            }
+            assertThat(warning(members, leader, "diverged")).isNull();
+            assertThat(ledger(members, leader).pay(1)).isEqualTo(111);
+
+            deploy(members, leader, edit);
+            node(members, leader).trust(DEADLINE).get();
+            assertTotalEverywhere(members, 111);
+        }
+    }
+
+    @Test
+    void queryOnAnEditedMemberNeverMissesAnAcknowledgedPayment() {
+        try (Members members = start()) {
+            String leader = members.leader();
+            String edited = members.follower();
+            ledger(members, leader).pay(10);
+            deploy(members, edited, Edit.THROWS);
+            ledger(members, leader).pay(10);
+            assertThat(ledger(members, edited).total()).isEqualTo(20);
+
+            ledger(members, leader).pay(100);
+
+            assertThatExceptionOfType(ReadUnavailableException.class).isThrownBy(ledger(members, edited)::total);
+        }
+    }
+
+    @Test
+    void editedMajorityWaitsForTheOnlyMemberWithTheDecidingState() throws IOException {
+        try (Members members = start("raftify.proposal.timeout=6s")) {
+            String decider = loseTheDecider(members, 100);
+            String leader = members.leader();
+
+            assertThatExceptionOfType(NoLeaderException.class)
+                    .isThrownBy(() -> ledger(members, leader).pay(1))
+                    .withMessageContaining("not verified yet");
+            await().atMost(DEADLINE)
+                    .untilAsserted(() -> assertThat(warning(members, leader, "leaderUnverified"))
+                            .contains("Start or unpark " + decider));
+
+            startAs(members, decider, Edit.THROWS);
+
+            await().atMost(DEADLINE)
+                    .until(() -> node(members, decider).divergedPeers().size() == 2);
+            await().atMost(DEADLINE).until(() -> members.status(decider).leading());
+            assertThat(ledger(members, decider).total()).isEqualTo(110);
+        }
+    }
+
+    @Test
+    void editedMajorityContinuesWhenTheDecidingStateMatches() throws IOException {
+        try (Members members = start()) {
+            String decider = loseTheDecider(members, 20);
+
+            startAs(members, decider, Edit.THROWS);
+
+            assertThat(ledger(members, members.leader()).pay(1)).isEqualTo(31);
+            assertTotalEverywhere(members, 31);
+        }
+    }
+
+    @Test
+    void operatorCanAcceptAnUnverifiedState() throws Exception {
+        try (Members members = start()) {
+            loseTheDecider(members, 20);
+            String leader = members.leader();
+            await().atMost(DEADLINE).until(() -> warning(members, leader, "leaderUnverified") != null);
+
+            // The request also reports that one member does not answer.
+            node(members, leader)
+                    .trust(DEADLINE)
+                    .handle((done, unreachable) -> true)
+                    .get();
+
+            assertThat(ledger(members, leader).pay(1)).isEqualTo(31);
+            assertTotalEverywhere(members, 31);
+        }
+    }
+
+    @Test
+    void membersThatAllReplayWithoutARecordContinueIfTheyAgree() throws IOException {
+        try (Members members = start("raftify.snapshot.shutdown-timeout=0")) {
+            ledger(members, members.leader()).pay(10);
+            List<String> ids = members.ids();
+            members.close();
+            for (String id : ids) {
+                FileSystemUtils.deleteRecursively(directory.resolve(id).resolve("replay"));
+                members.runs(id, Edited.class);
+            }
+
+            members.start();
+
+            assertThat(ledger(members, "n1").pay(1)).isEqualTo(11);
+            assertTotalEverywhere(members, 11);
+        }
+    }
+
+    @Test
+    void editThatChangesNoResultIsRolledOutAndBackWithoutAFailedCall() throws Exception {
+        try (Members members = start()) {
+            long total = 0;
+            for (Class<?> version : List.of(Edited.class, Original.class)) {
+                String first = members.leader();
+                List<String> order = List.of(
+                        followers(members, first).get(0),
+                        followers(members, first).get(1),
+                        first);
+                for (String id : order) {
+                    List<String> others = followers(members, id);
+                    AtomicBoolean replaced = new AtomicBoolean();
+                    AtomicReference<Long> expected = new AtomicReference<>(total);
+                    CompletableFuture<Void> calls = CompletableFuture.runAsync(() -> {
+                        do {
+                            long next = expected.updateAndGet(before -> before + 1);
+                            assertThat(ledger(members, others.get(0)).pay(1)).isEqualTo(next);
+                            assertThat(ledger(members, others.get(1)).total()).isEqualTo(next);
+                        } while (!replaced.get());
+                    });
+                    members.stop(id);
+                    members.runs(id, version).start(id);
+                    catchUp(members, id);
+                    if (id.equals(order.get(1))) {
+                        await().alias("the new majority takes over")
+                                .atMost(DEADLINE)
+                                .until(() -> !members.leader().equals(first));
+                    }
+                    replaced.set(true);
+                    calls.get();
+                    total = expected.get();
+                }
+                assertTotalEverywhere(members, total);
+            }
+        }
+    }
+
+    /** Leaves two members with the second version, which have replayed a payment without any record of it. Returns the third. */
+    private String loseTheDecider(Members members, long payment) throws IOException {
+        String decider = members.leader();
+        List<String> followers = followers(members, decider);
+        ledger(members, decider).pay(10);
+        members.stop(followers.get(0));
+        members.stop(followers.get(1));
+        members.with(followers.get(1), List.of("raftify.snapshot.shutdown-timeout=0"));
+        members.start(followers.get(1));
+        if (!members.leader().equals(decider)) {
+            node(members, followers.get(1)).handOverLeadership(DEADLINE);
+        }
+        await().atMost(DEADLINE).until(() -> members.status(decider).leading());
+        assertThat(ledger(members, decider).pay(payment)).isEqualTo(10 + payment);
+        members.stop(followers.get(1));
+        members.stop(decider);
+        FileSystemUtils.deleteRecursively(directory.resolve(followers.get(1)).resolve("replay"));
+        for (String id : followers) {
+            members.runs(id, Edit.THROWS.application).with(id, Edit.THROWS.properties);
+        }
+        members.startOnly(followers.toArray(String[]::new));
+        return decider;
+    }
+
+    private Members start(String... properties) {
+        return new Members(3, directory, Original.class, properties).start();
+    }
+
+    private static List<String> followers(Members members, String leader) {
+        return members.ids().stream().filter(id -> !id.equals(leader)).toList();
+    }
+
+    private static void deploy(Members members, String id, Edit edit) {
+        members.stop(id);
+        startAs(members, id, edit);
+        catchUp(members, id);
+    }
+
+    private static void startAs(Members members, String id, Edit edit) {
+        members.runs(id, edit.application).with(id, edit.properties);
+        members.start(id);
+    }
+
+    private static void catchUp(Members members, String id) {
+        await().atMost(DEADLINE).until(() -> members.status(id).caughtUp());
+    }
+
+    private static void assertTotalEverywhere(Members members, long total) {
+        for (String id : members.ids()) {
+            assertThat(ledger(members, id).total()).as(id).isEqualTo(total);
+            assertThat(warning(members, id, "diverged")).isNull();
+        }
+    }
+
+    private static @Nullable String warning(Members members, String id, String name) {
+        return node(members, id).warnings().get(name);
+    }
+
+    private static RaftNode node(Members members, String id) {
+        return members.bean(id, RaftNode.class);
+    }
+
+    private static Ledger ledger(Members members, String id) {
+        return members.bean(id, Ledger.class);
+    }
+
+    interface Ledger {
+        long pay(long amount);
+
+        long total();
+    }
+
+    /** What is booked of a payment. It stands for a setting or a library, which the fingerprint of the code does not cover. */
+    static long booked(String rule, long amount) {
+        if (amount <= 50) {
+            return amount;
+        }
+        return switch (rule) {
+            case "throws" -> throw new IllegalArgumentException("Too much");
+            case "ignores" -> 0;
+            case "fee" -> amount - 1;
+            default -> amount;
+        };
+    }
+
+    @SpringBootConfiguration
+    @EnableAutoConfiguration
+    static class Original {
+        @Bean
+        OriginalLedger ledger(@Value("${rule:none}") String rule) {
+            return new OriginalLedger(rule);
+        }
+    }
+
+    record Account(long total) {}
+
+    static class OriginalLedger implements Ledger {
+        private final String rule;
+
+        @ReplicatedState
+        private final Map<String, Account> accounts = new HashMap<>();
+
+        OriginalLedger(String rule) {
+            this.rule = rule;
+        }
+
+        @Override
+        @ReplicatedCommand("ledger.pay")
+        public long pay(long amount) {
+            accounts.put("shop", new Account(total() + booked(rule, amount)));
+            return total();
+        }
+
+        @Override
+        @ReplicatedQuery
+        public long total() {
+            return accounts.getOrDefault("shop", new Account(0)).total();
+        }
+    }
+
+    @SpringBootConfiguration
+    @EnableAutoConfiguration
+    static class Edited {
+        @Bean
+        EditedLedger ledger(@Value("${rule:none}") String rule) {
+            return new EditedLedger(rule);
+        }
+    }
+
+    static class EditedLedger implements Ledger {
+        private final String rule;
+
+        @ReplicatedState
+        private final Map<String, Account> accounts = new HashMap<>();
+
+        EditedLedger(String rule) {
+            this.rule = rule;
+        }
+
+        @Override
+        @ReplicatedCommand("ledger.pay")
+        public long pay(long amount) {
+            long before = total();
+            accounts.put("shop", new Account(before + booked(rule, amount)));
+            return rule.equals("ignores") ? before + amount : total();
+        }
+
+        @Override
+        @ReplicatedQuery
+        public long total() {
+            return accounts.getOrDefault("shop", new Account(0)).total();
+        }
+    }
+
+    @SpringBootConfiguration
+    @EnableAutoConfiguration
+    static class Retyped {
+        @Bean
+        RetypedLedger ledger() {
+            return new RetypedLedger();
+        }
+    }
+
+    record NamedAccount(long total, @Nullable String owner) {}
+
+    static class RetypedLedger implements Ledger {
+        @ReplicatedState
+        private final Map<String, NamedAccount> accounts = new HashMap<>();
+
+        @Override
+        @ReplicatedCommand("ledger.pay")
+        public long pay(long amount) {
+            accounts.put("shop", new NamedAccount(total() + booked("throws", amount), null));
+            return total();
+        }
+
+        @Override
+        @ReplicatedQuery
+        public long total() {
+            return accounts.getOrDefault("shop", new NamedAccount(0, null)).total();
+        }
+    }
+}
