@@ -71,12 +71,19 @@
     <argLine>${short-run.options}</argLine>
     <!-- clusters by the dozen, rigs, fuzzing, long retries: in the suites, with the profile "full", or by name -->
     <excluded.tests>slow,extended</excluded.tests>
+    <!-- rounds of the randomized tests: see TestRounds -->
+    <raftify.test.rounds>few</raftify.test.rounds>
+    <chaos.simulated.rounds>5</chaos.simulated.rounds>
+    <!-- for modules whose tests start Spring Boot: each further JVM overlaps more waits, but loads the framework again -->
+    <boot.forks>2</boot.forks>
     <!-- the strict lint compiles sources a second time, so it runs with the profiles "ci" and "full" -->
     <lint.phase>none</lint.phase>
     <!-- so does the format check, which takes half a minute in a clean clone -->
     <format.phase>none</format.phase>
     <!-- errors only: the lint execution checks for warnings -->
-    <error-prone.arg>-Xplugin:ErrorProne -XepDisableAllWarnings -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</error-prone.arg>
+    <error-prone.checks>-Xplugin:ErrorProne -XepDisableAllWarnings -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</error-prone.checks>
+    <!-- an argument without further effect, which the profiles "ci" and "full" replace with those checks -->
+    <error-prone.arg>-Xlint:-options</error-prone.arg>
     <!-- what one module may depend on though all others must not -->
     <allowed.here>none</allowed.here>
     <!-- so that -Dtest names a test of any module, without further flags -->
@@ -284,6 +291,11 @@
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <failIfNoTests>false</failIfNoTests>
             <excludedGroups>${excluded.tests}</excludedGroups>
+            <systemPropertyVariables>
+              <raftify.test.rounds>${raftify.test.rounds}</raftify.test.rounds>
+              <!-- the dependency rules need only the names of other modules' classes -->
+              <archunit.resolveMissingDependenciesFromClassPath>false</archunit.resolveMissingDependenciesFromClassPath>
+            </systemPropertyVariables>
           </configuration>
         </plugin>
         <plugin>
@@ -472,6 +484,10 @@
       <id>ci</id>
       <properties>
         <excluded.tests>slow</excluded.tests>
+        <raftify.test.rounds>all</raftify.test.rounds>
+        <chaos.simulated.rounds>50</chaos.simulated.rounds>
+        <boot.forks>3</boot.forks>
+        <error-prone.arg>${error-prone.checks}</error-prone.arg>
         <lint.phase>verify</lint.phase>
         <format.phase>process-sources</format.phase>
       </properties>
@@ -480,13 +496,17 @@
       <id>full</id>
       <properties>
         <excluded.tests/>
+        <raftify.test.rounds>all</raftify.test.rounds>
+        <chaos.simulated.rounds>50</chaos.simulated.rounds>
+        <boot.forks>3</boot.forks>
+        <error-prone.arg>${error-prone.checks}</error-prone.arg>
         <lint.phase>verify</lint.phase>
         <format.phase>process-sources</format.phase>
         <argLine/>
       </properties>
     </profile>
     <profile>
-      <!-- A test that is named with -Dtest runs whatever its tags. -->
+      <!-- A test that is named with -Dtest runs whatever its tags, with all its rounds. -->
       <id>named-test</id>
       <activation>
         <property>
@@ -495,6 +515,8 @@
       </activation>
       <properties>
         <excluded.tests/>
+        <raftify.test.rounds>all</raftify.test.rounds>
+        <chaos.simulated.rounds>50</chaos.simulated.rounds>
       </properties>
     </profile>
     <profile>

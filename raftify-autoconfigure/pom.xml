@@ -192,7 +192,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- tests of members wait most of the time: for elections, deadlines, disks -->
-          <forkCount>3</forkCount>
+          <forkCount>${boot.forks}</forkCount>
           <systemPropertyVariables>
             <!-- several applications start at once in one JVM, and Boot would set Logback up from each of them -->
             <org.springframework.boot.logging.LoggingSystem>none</org.springframework.boot.logging.LoggingSystem>

@@ -81,7 +81,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <forkCount>3</forkCount>
+          <forkCount>${boot.forks}</forkCount>
         </configuration>
       </plugin>
     </plugins>

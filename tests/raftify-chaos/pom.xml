@@ -26,7 +26,6 @@
     <chaos.clocks.rounds>1</chaos.clocks.rounds>
     <chaos.errors.rounds>1</chaos.errors.rounds>
     <chaos.pauses.rounds>2</chaos.pauses.rounds>
-    <chaos.simulated.rounds>50</chaos.simulated.rounds>
     <chaos.minutes>0</chaos.minutes>
     <chaos.seed>1</chaos.seed>
     <chaos.members>3</chaos.members>

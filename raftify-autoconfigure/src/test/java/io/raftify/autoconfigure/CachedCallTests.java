@@ -6,6 +6,7 @@ import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.member.FreePorts;
 import io.raftify.node.RaftNode;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
@@ -13,6 +14,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cache.annotation.CacheEvict;
 import org.springframework.cache.annotation.Cacheable;
 
+@Tag("extended")
 @NullMarked
 class CachedCallTests {
 

@@ -19,6 +19,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,7 @@ import org.springframework.context.annotation.Import;
 import org.springframework.mock.env.MockEnvironment;
 
 /** What a user reads when the application does not start; every text comes from an application that really failed. */
+@Tag("extended")
 class FailureAnalyzersTests {
 
     @TempDir

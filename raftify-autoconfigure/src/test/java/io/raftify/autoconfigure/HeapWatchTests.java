@@ -28,6 +28,7 @@ class HeapWatchTests {
 
     private static final long MB = 1 << 20;
 
+    @Tag("extended")
     @Test
     void warnsInLogAndHealthOnlyWhileALargeStateFillsHalfTheHeap(@TempDir Path directory, CapturedOutput output)
             throws Exception {

@@ -31,6 +31,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /** What is in flight and how large a command may be, through a bean of three real members. */
+@Tag("extended")
 class LimitsOfMembersTests {
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);

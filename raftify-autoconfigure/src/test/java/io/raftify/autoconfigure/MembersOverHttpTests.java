@@ -30,6 +30,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 
 /** An operator adds and removes members through the actuator of any member. */
+@Tag("extended")
 class MembersOverHttpTests {
 
     private static final String UNRESTRICTED = "management.endpoint.raft.access=unrestricted";

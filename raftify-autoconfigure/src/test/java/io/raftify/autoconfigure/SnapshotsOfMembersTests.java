@@ -37,6 +37,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 
 /** Snapshots on the disks of real members. */
+@Tag("extended")
 class SnapshotsOfMembersTests {
 
     @TempDir

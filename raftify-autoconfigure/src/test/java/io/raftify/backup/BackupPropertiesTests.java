@@ -7,6 +7,7 @@ import io.raftify.member.FreePorts;
 import io.raftify.node.InvalidSettingException;
 import io.raftify.node.RaftNode;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,6 +16,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
+@Tag("extended")
 class BackupPropertiesTests {
 
     @TempDir

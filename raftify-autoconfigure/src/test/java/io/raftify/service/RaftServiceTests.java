@@ -33,6 +33,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringBootConfiguration;
@@ -188,6 +189,7 @@ class RaftServiceTests {
         assertThat(log.toString()).doesNotContain("secret");
     }
 
+    @Tag("extended")
     @Test
     void theClusterIsChangedOnlyWhereTheActuatorMayChangeIt() {
         ChangeRequest snapshot =
@@ -220,6 +222,7 @@ class RaftServiceTests {
         }
     }
 
+    @Tag("extended")
     @Test
     void anApplicationThatDoesNotAskForTheServiceHasNoServer() {
         assertThat(application.getBeanNamesForType(GrpcServerLifecycle.class)).isNotEmpty();

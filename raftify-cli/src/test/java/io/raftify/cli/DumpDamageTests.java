@@ -35,6 +35,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Damages files and compares the dump with a model: every printed row is right, and every missing row lies in a gap. */
+@Tag("extended")
 @NullMarked
 class DumpDamageTests {
 
@@ -284,7 +285,6 @@ class DumpDamageTests {
     }
 
     @Test
-    @Tag("extended")
     void losingAPageOfTheTreeOrTheHeaderBlockCostsNoRow() throws IOException {
         Random random = new Random(SEED);
         for (Path source : List.of(root.resolve("merged"), root.resolve("unmerged"))) {

@@ -245,6 +245,7 @@ class DumpTests {
     }
 
     @Tag("extended")
+    @Tag("extended")
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
     void olderFormatLevelsGiveTheSameLines(int level, @TempDir Path work) throws IOException {

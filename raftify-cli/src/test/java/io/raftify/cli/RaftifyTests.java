@@ -83,6 +83,7 @@ class RaftifyTests {
         return new Ran(line.execute(all), out.toString(), err.toString());
     }
 
+    @Tag("extended")
     @Test
     void aMemberIsAddedLeadsAndIsRemoved() throws Exception {
         CompletableFuture<ConfigurableApplicationContext> starting = CompletableFuture.supplyAsync(
@@ -174,6 +175,7 @@ class RaftifyTests {
         });
     }
 
+    @Tag("extended")
     @Test
     void aDataDirectoryIsReadBesideItsMemberAndWithoutIt() throws Exception {
         String data = directory.resolve("n1").toString();
@@ -198,6 +200,7 @@ class RaftifyTests {
         assertThat(run("verify", directory.toString()).exitCode()).isEqualTo(Failure.NO_ANSWER);
     }
 
+    @Tag("extended")
     @Test
     void anOperationThatChangesNothingSaysSo() {
         n1.getBean(Names.class).add("ann");

@@ -16,11 +16,13 @@ import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Iterator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
 import org.springframework.test.web.servlet.client.RestTestClient;
 
 /** What the box office promises when a member is cut off, tested with the kit that applications have for it. */
+@Tag("extended")
 @RaftClusterTest(
         webEnvironment = WebEnvironment.RANDOM_PORT,
         properties = {"raftify.proposal.timeout=30s", "raftify.read.timeout=30s"})

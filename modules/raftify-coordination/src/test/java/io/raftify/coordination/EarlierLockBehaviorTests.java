@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Locks with {@code raftify.compatibility=preview-3}. {@link LeaseLossTests} has the default. */
+@Tag("extended")
 @RaftClusterTest(
         nodes = 1,
         classes = {TestApplication.class, SlowCommand.class},

@@ -2,16 +2,16 @@ package io.raftify.coordination;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
-import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 class WallsTests {
 
     @Test
     void onlyTheWiringAndTheEndpointUseMoreThanAnnotationsAndTheNodeApi() {
-        ArchConfiguration.get().setResolveMissingDependenciesFromClassPath(false);
         noClasses()
                 .that()
                 .doNotBelongToAnyOf(

@@ -148,6 +148,7 @@ class EngineGuardsTest {
         }
     }
 
+    @Tag("extended")
     @Test
     void g2_a_command_whose_write_failed_on_the_follower_is_not_acknowledged() throws Exception {
         AtomicInteger entriesReceived = new AtomicInteger();

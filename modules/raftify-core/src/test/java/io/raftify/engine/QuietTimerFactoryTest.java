@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class QuietTimerFactoryTest {
@@ -19,6 +20,7 @@ class QuietTimerFactoryTest {
         timer.stop();
     }
 
+    @Tag("extended")
     @Test
     void a_timer_whose_task_was_cancelled_gives_up_its_thread_and_fires_again_later() throws Exception {
         Thread first = fire();

@@ -1,6 +1,7 @@
 package io.raftify.fuzz;
 
 import com.sun.management.ThreadMXBean;
+import io.raftify.testing.TestRounds;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Arrays;
@@ -19,7 +20,7 @@ import java.util.function.UnaryOperator;
 public final class Fuzz {
 
     /** For the build, in which all targets together have some seconds. */
-    private static final int USUAL_INPUTS = 8_000;
+    private static final int USUAL_INPUTS = TestRounds.of(2_000, 8_000);
 
     /** Loading classes at the first use of a message, and exceptions with their stacks, cost memory too. */
     private static final long USUAL_ALLOCATION = 256 << 10;

@@ -66,6 +66,7 @@ class ClusterTest {
         }
     }
 
+    @Tag("extended")
     @Test
     void three_members_elect_one_leader_and_apply_the_same_lines_in_the_same_order() {
         try (TestCluster cluster = patient(3).startAll()) {
@@ -243,6 +244,7 @@ class ClusterTest {
         }
     }
 
+    @Tag("extended")
     @Test
     void a_leader_cut_off_answers_neither_writes_nor_reads_and_agrees_after_healing() {
         try (TestCluster cluster = TestCluster.of(3, directory).startAll()) {

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a leader that steps down knows and tells, and what listeners and failures may not hold up. */
+@Tag("extended")
 @Timeout(120)
 class FormerLeaderTest {
 

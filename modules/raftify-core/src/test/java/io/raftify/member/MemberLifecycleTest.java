@@ -83,6 +83,7 @@ class MemberLifecycleTest {
         }
     }
 
+    @Tag("extended")
     @Test
     void its_status_counts_every_command_that_was_answered() {
         try (RaftNode node = RaftNode.create(settings().build(), new Ledger())) {
@@ -110,6 +111,7 @@ class MemberLifecycleTest {
         }
     }
 
+    @Tag("extended")
     @Test
     void a_closed_member_leaves_no_thread_no_port_and_no_lock() throws Exception {
         // Once before, so that what the libraries make once per JVM is there already.
@@ -170,6 +172,7 @@ class MemberLifecycleTest {
         }
     }
 
+    @Tag("extended")
     @Test
     void before_start_and_after_close_a_member_refuses_and_its_status_can_be_asked() {
         RaftNode node = RaftNode.create(settings().build(), new Ledger());
@@ -194,6 +197,7 @@ class MemberLifecycleTest {
                 .isInstanceOf(ReadUnavailableException.class);
     }
 
+    @Tag("extended")
     @Test
     void a_port_that_is_taken_is_named_and_the_directory_is_free_again() throws Exception {
         try (ServerSocket taken = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
@@ -213,6 +217,7 @@ class MemberLifecycleTest {
         startWriteClose();
     }
 
+    @Tag("extended")
     @Test
     void a_second_member_on_the_same_directory_is_refused() {
         try (RaftNode first = RaftNode.create(settings().build(), new Ledger())) {
@@ -230,6 +235,7 @@ class MemberLifecycleTest {
         }
     }
 
+    @Tag("extended")
     @Test
     void a_damaged_snapshot_is_found_at_start_and_nothing_is_served() throws Exception {
         try (RaftNode node = RaftNode.create(settings().build(), new Ledger())) {

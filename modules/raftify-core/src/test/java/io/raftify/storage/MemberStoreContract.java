@@ -18,6 +18,7 @@ import com.alipay.sofa.jraft.entity.codec.v2.LogEntryV2CodecFactory;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.option.RaftMetaStorageOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
+import io.raftify.testing.TestRounds;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -374,7 +375,7 @@ public abstract class MemberStoreContract {
     void any_sequence_of_operations_leaves_what_a_simple_model_leaves() {
         long seed = Long.getLong("raftify.test.seed", 1);
         System.out.println("any_sequence_of_operations: seed " + seed);
-        assertThatCode(() -> new RandomOperations(this, new Random(seed)).run(600))
+        assertThatCode(() -> new RandomOperations(this, new Random(seed)).run(TestRounds.of(100, 600)))
                 .as("seed %d", seed)
                 .doesNotThrowAnyException();
     }

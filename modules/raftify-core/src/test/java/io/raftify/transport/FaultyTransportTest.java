@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Without faults it is a transport like any other; with faults it does what it is told. */
+@Tag("extended")
 class FaultyTransportTest extends MemberTransportContract {
 
     /** For calls that get no answer; longer than the machine stalls, or they might end before they were sent. */

@@ -24,6 +24,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The steps of {@link BulkChange} and {@link BulkImport}, driven by commands instead of timers. */
@@ -164,6 +165,7 @@ class BulkJobTests {
         });
     }
 
+    @Tag("extended")
     @Test
     void stepsWithLargeValuesStayWithinTheBound() {
         run((texts, node) -> {

@@ -25,6 +25,7 @@ import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.assertj.core.groups.Tuple;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.reactivestreams.Publisher;
 import org.reactivestreams.Subscriber;
@@ -73,6 +74,7 @@ class CommandDeclarationsTests {
         timeout("24h").run(context -> assertThat(context).hasNotFailed());
     }
 
+    @Tag("extended")
     @Test
     void aCommandsOwnTimeoutHoldsInPlaceOfTheApplications() {
         context(Timeout.class).withPropertyValues("t=200ms").run(context -> {

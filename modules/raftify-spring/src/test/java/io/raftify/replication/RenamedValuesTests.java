@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -50,6 +51,7 @@ class RenamedValuesTests {
                         "LostLight"));
     }
 
+    @Tag("extended")
     @ParameterizedTest
     @MethodSource("renames")
     void renameIsRejectedUntilDeclaredAndThenWorksInBothDirections(

@@ -39,6 +39,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -329,6 +330,7 @@ class ReplicatedCallsTests extends CallSuite {
         return failure;
     }
 
+    @Tag("extended")
     @Test
     @MemberOnly
     void aMemberThatNeverAnswersDoesNotHoldItsCallerForEver() {

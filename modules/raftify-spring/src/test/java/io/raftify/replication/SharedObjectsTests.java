@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The state is one graph: an object that several places refer to is one object again after a restart. */
@@ -87,6 +88,7 @@ class SharedObjectsTests {
     }
 
     /** Large ones are captured by several threads. */
+    @Tag("extended")
     @Test
     void aLargeContainerKeepsItsOrderAndWhatItSharesWithAnother() {
         int size = 100_001;

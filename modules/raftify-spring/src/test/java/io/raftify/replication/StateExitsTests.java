@@ -39,6 +39,7 @@ import org.assertj.core.api.ThrowingConsumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -333,6 +334,7 @@ class StateExitsTests {
                 }));
     }
 
+    @Tag("extended")
     @ParameterizedTest
     @MethodSource("exits")
     void changingWhatACallHandsOutLeavesTheStateUnchanged(Function<Clinic, Owner> exit) {

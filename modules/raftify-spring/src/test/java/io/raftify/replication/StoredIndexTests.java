@@ -12,6 +12,7 @@ import io.raftify.annotation.Formerly;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
+import io.raftify.testing.TestRounds;
 import io.raftify.testnode.SingleMemberNode;
 import java.math.BigDecimal;
 import java.util.Comparator;
@@ -104,7 +105,7 @@ class StoredIndexTests {
         context(Shop.class).run(context -> {
             Shop bean = context.getBean(Shop.class);
             NavigableMap<Id, Order> committed = new TreeMap<>(IDS);
-            for (int round = 0; round < 60; round++) {
+            for (int round = 0; round < TestRounds.of(15, 60); round++) {
                 NavigableMap<Id, Order> model = new TreeMap<>(committed);
                 boolean rollBack = random.nextInt(3) == 0;
                 bean.script(shop -> {

@@ -18,10 +18,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two versions whose values have different serialized sizes stop a command at the same write. */
+@Tag("extended")
 @NullMarked
 class WriteBoundAcrossVersionsTests {
 

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Each diff in docs/changing-state.md, up to its section on stored maps, leads from {@link Theatre} to {@link Venue} and {@link Seating},
  * and keeps the data.
  */
+@Tag("extended")
 class SchemaChangeExamplesTests {
 
     private static final Path SOURCES = Path.of("src/test/java/io/raftify/schema");

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each kind of mistake beside a bean that does the same without it. */
@@ -134,6 +135,7 @@ class DeterminismTests {
         }
     }
 
+    @Tag("extended")
     @Test
     void aRandomNumberIsNotUnlessItsSeedIsGiven() {
         assertThatNotesDiffer(Dice.class);
@@ -248,6 +250,7 @@ class DeterminismTests {
         }
     }
 
+    @Tag("extended")
     @Test
     void theOrderOfElementsWithoutAHashCodeOfTheirOwnIsNot() {
         assertThatNotesDiffer(LuckyTicket.class);
@@ -295,6 +298,7 @@ class DeterminismTests {
         });
     }
 
+    @Tag("extended")
     @Test
     void aFieldThatIsLeftOutIsFoundAllTheSameByWhatItDoesToTheState() {
         assertThatExceptionOfType(AssertionError.class)
@@ -407,6 +411,7 @@ class DeterminismTests {
         }
     }
 
+    @Tag("extended")
     @Test
     void aHashMapMayComeBackFromASnapshotInAnotherOrder() {
         assertThatBean(HashState.class).isDeterministicUnder(bean -> {

@@ -14,6 +14,7 @@ import java.util.Map;
 import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
@@ -25,6 +26,7 @@ import org.springframework.test.context.ActiveProfiles;
 import org.springframework.test.util.AopTestUtils;
 
 /** When a cluster begins and ends, and what one method leaves to the next. */
+@Tag("extended")
 class RaftClusterLifecycleTests {
 
     /** Not a component: there only where it is imported. */

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What can happen to a cluster: each method finds it whole. */
@@ -145,6 +146,7 @@ class RaftClusterVerbsTests {
         }
     }
 
+    @Tag("extended")
     @Test
     void aKilledNodeComesBackWithWhatItHadAndLearnsTheRest() {
         RaftClusterNode victim = cluster.leader();
@@ -168,6 +170,7 @@ class RaftClusterVerbsTests {
         assertThat(victim.bean(Stock.class).lastKnown(thing)).isEqualTo(2);
     }
 
+    @Tag("extended")
     @Test
     void whatWasAcknowledgedIsThereAfterAllNodesWereKilledAtOnce() {
         for (int i = 1; i <= 20; i++) {

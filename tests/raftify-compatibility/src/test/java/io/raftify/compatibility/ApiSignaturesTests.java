@@ -16,9 +16,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An internal type in a supported signature could no longer be moved or changed. */
+@Tag("extended")
 class ApiSignaturesTests {
 
     /** Generated from the gRPC service, which is supported and which {@link ContractTests} checks. */

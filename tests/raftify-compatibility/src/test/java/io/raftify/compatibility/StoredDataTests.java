@@ -42,6 +42,7 @@ class StoredDataTests {
         backupRestoresStateAndKeys(release, store, work.resolve("restored"));
     }
 
+    @Tag("extended")
     @ParameterizedTest
     @MethodSource("recordings")
     void dataDirectoriesKeepStateMembershipAndKeys(Release release, String store, @TempDir Path work)

@@ -62,6 +62,7 @@ class StoredTablesDataTests {
         }
     }
 
+    @Tag("extended")
     @ParameterizedTest
     @MethodSource("defaults")
     void tablesOfAReleaseOpenWhole(Recording recording, @TempDir Path work) throws Exception {

@@ -8,9 +8,11 @@ import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.replication.StoredMap;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The examples in large-state.md. */
+@Tag("extended")
 class LargeStateTests {
 
     static class Bank {

@@ -140,6 +140,7 @@ class DiskRoomTest {
         assertNobodyFailed();
     }
 
+    @Tag("extended")
     @Test
     void commands_are_refused_if_too_few_others_have_room_for_them() throws Exception {
         TestCluster.Member leader = cluster.leader();

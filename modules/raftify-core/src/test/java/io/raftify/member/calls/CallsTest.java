@@ -27,6 +27,7 @@ import io.raftify.node.ProposalTooLargeException;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.StorageType;
 import io.raftify.storage.memory.InMemoryMemberStore;
+import io.raftify.testing.TestRounds;
 import io.raftify.transport.CallFailure;
 import io.raftify.transport.MemberTransport;
 import java.nio.charset.StandardCharsets;
@@ -246,7 +247,7 @@ class CallsTest {
         looking.start();
         Set<String> refused = new HashSet<>();
         try {
-            for (int i = 0; i < 3_000; i++) {
+            for (int i = 0; i < TestRounds.of(300, 3_000); i++) {
                 CompletableFuture<byte[]> call = propose(LONG);
                 lookedAfter.set((Pending.Waiter) call);
                 String id = "";

@@ -167,6 +167,7 @@ class ReadsTest {
         assertThat(former.read()).contains(acknowledged, after);
     }
 
+    @Tag("extended")
     @Test
     void a_follower_in_a_minority_answers_no_read() {
         TestCluster.Member follower = cluster.follower();
@@ -220,6 +221,7 @@ class ReadsTest {
                 .isInstanceOf(ReadUnavailableException.class);
     }
 
+    @Tag("extended")
     @Test
     void a_lease_read_on_a_follower_costs_a_question_to_the_leader_and_no_round() throws Exception {
         TestCluster.Member leader = leaderWithLease();
@@ -256,6 +258,7 @@ class ReadsTest {
         assertThat(leader.ledger.lines()).contains(line);
     }
 
+    @Tag("extended")
     @Test
     void a_leader_that_told_another_to_take_over_asks_the_quorum_from_then_on() {
         TestCluster.Member leader = await().alias("a lost request to take over leaves the term as it is")
@@ -302,6 +305,7 @@ class ReadsTest {
         return member.transport().calls(EngineFacts.APPEND) - before;
     }
 
+    @Tag("extended")
     @Test
     void a_member_that_hears_its_leader_votes_for_nobody_unless_the_leader_wants_it() throws Exception {
         TestCluster.Member leader = cluster.leader();
@@ -342,6 +346,7 @@ class ReadsTest {
         return answered.get(30, TimeUnit.SECONDS);
     }
 
+    @Tag("extended")
     @Test
     void a_bounded_read_is_answered_while_this_member_is_level_and_says_how_far_behind_it_is_when_it_is_not()
             throws Exception {
@@ -384,6 +389,7 @@ class ReadsTest {
         assertThat(follower.transport().calls(MemberCall.READ) - before).isLessThanOrEqualTo(3);
     }
 
+    @Tag("extended")
     @Test
     void the_age_of_the_state_counts_from_the_question_and_not_from_the_answer() {
         TestCluster.Member leader = cluster.leader();
@@ -430,6 +436,7 @@ class ReadsTest {
                 .succeedsWithin(TestCluster.DEADLINE);
     }
 
+    @Tag("extended")
     @Test
     void a_linearizable_read_waits_until_this_member_has_applied_all_that_was_committed() throws Exception {
         TestCluster.Member follower = cluster.follower();

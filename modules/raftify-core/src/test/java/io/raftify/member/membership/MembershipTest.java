@@ -77,6 +77,7 @@ class MembershipTest {
         }
     }
 
+    @Tag("extended")
     @Test
     void one_member_grows_to_three_and_can_then_lose_any_of_them() throws Exception {
         try (TestCluster cluster = TestCluster.of(1, directory).startAll()) {
@@ -297,6 +298,7 @@ class MembershipTest {
         }
     }
 
+    @Tag("extended")
     @Test
     void the_last_member_stays() {
         try (TestCluster cluster = TestCluster.of(1, directory).startAll()) {
@@ -381,6 +383,7 @@ class MembershipTest {
         }
     }
 
+    @Tag("extended")
     @Test
     void one_request_adds_and_removes_members_and_names_the_leader() throws Exception {
         try (TestCluster cluster = TestCluster.of(3, directory).startAll()) {
@@ -424,6 +427,7 @@ class MembershipTest {
         }
     }
 
+    @Tag("extended")
     @Test
     void a_removed_member_says_so_and_serves_nothing_until_it_is_added_again() throws Exception {
         try (TestCluster cluster = TestCluster.of(
@@ -474,6 +478,7 @@ class MembershipTest {
         }
     }
 
+    @Tag("extended")
     @Test
     void nobody_is_added_while_a_voter_does_not_know_who_belongs() throws Exception {
         try (TestCluster cluster = TestCluster.of(3, directory).startAll()) {

@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -220,6 +221,7 @@ class DiskIdentityTest {
     }
 
     /** One that is promoted is neither learner nor voter for a moment, and that may be the last that its leader said. */
+    @Tag("extended")
     @Test
     void a_member_is_removed_once_the_leader_has_said_so_for_a_while() {
         storedIndex.set(9);
@@ -236,6 +238,7 @@ class DiskIdentityTest {
         assertThat(introductions.isRemoved()).isFalse();
     }
 
+    @Tag("extended")
     @Test
     void a_member_that_was_removed_may_come_back_with_another_disk() {
         try (MemberStore first = FileMemberStore.open(directory.resolve("n2"), "test", "n2", 0);

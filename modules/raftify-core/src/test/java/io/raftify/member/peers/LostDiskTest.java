@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members whose data directory is gone, and that come back under their old names. */
+@Tag("extended")
 @Timeout(180)
 class LostDiskTest {
 

@@ -16,6 +16,7 @@ import io.raftify.node.NodeStartException.Reason;
 import io.raftify.storage.DamagedException;
 import io.raftify.storage.LogBounds;
 import io.raftify.storage.TermAndVote;
+import io.raftify.testing.TestRounds;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DamagedLogTest {
 
     private static final int FULL_AT = 2_000;
-    private static final int FLIPS = Integer.getInteger("raftify.test.file-flips", 300);
+    private static final int FLIPS = Integer.getInteger("raftify.test.file-flips", TestRounds.of(50, 300));
 
     @TempDir
     Path directory;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,6 +18,7 @@ class LogOnDiskTest {
     @TempDir
     Path directory;
 
+    @Tag("extended")
     @Test
     void what_a_member_writes_and_deletes_meanwhile_is_no_damage() throws Exception {
         AtomicBoolean over = new AtomicBoolean();

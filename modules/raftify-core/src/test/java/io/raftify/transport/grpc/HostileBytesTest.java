@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Whatever comes to the port, nothing of it is delivered, and members go on talking. */
+@Tag("extended")
 class HostileBytesTest extends MembersTest {
 
     private static final int LARGEST = 2 << 20;

@@ -124,6 +124,7 @@ class LimitsTest extends MembersTest {
         assertThat(ended(blocked).text()).isEqualTo("answer me");
     }
 
+    @Tag("extended")
     @Test
     void aCallThatCouldNotBeWrittenInTimeWasNotSent() throws Exception {
         GrpcMemberTransport n1 = member("n1", ECHO);

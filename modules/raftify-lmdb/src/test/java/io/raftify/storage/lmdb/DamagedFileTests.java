@@ -101,6 +101,7 @@ class DamagedFileTests {
         }
     }
 
+    @Tag("extended")
     @Test
     void randomDamageNeverChangesTheLog() throws IOException {
         Random random = random();

@@ -17,10 +17,12 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tables that are loaded while a snapshot is restored, as by a conversion, and that no snapshot includes yet. */
+@Tag("extended")
 @NullMarked
 class RestoreLoadsTests {
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftify.node.StateTable;
 import io.raftify.node.StateTablesView;
 import io.raftify.storage.table.SnapshotTables;
+import io.raftify.testing.TestRounds;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -56,7 +57,7 @@ class TableModelTests {
             member.durable = true;
             member.checkpoint();
             committed = copy(model);
-            for (int step = Integer.getInteger("tables.steps", 150); step > 0; step--) {
+            for (int step = Integer.getInteger("tables.steps", TestRounds.of(50, 150)); step > 0; step--) {
                 change(member);
                 view(member);
                 persist(member, peer);

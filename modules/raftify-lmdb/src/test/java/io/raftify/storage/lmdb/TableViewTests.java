@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -98,6 +99,7 @@ class TableViewTests {
     }
 
     /** Passing every earlier deletion in each scan would take 5 billion steps. */
+    @Tag("extended")
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void innerRangeIsDrainedWithoutPassingItsDeletionsAgain(boolean descending) throws IOException {

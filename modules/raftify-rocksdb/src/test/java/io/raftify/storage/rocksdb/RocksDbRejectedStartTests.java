@@ -3,8 +3,10 @@ package io.raftify.storage.rocksdb;
 import io.raftify.storage.RejectedStartContract;
 import java.io.IOException;
 import java.nio.file.Files;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 class RocksDbRejectedStartTests extends RejectedStartContract {
 
     @Override

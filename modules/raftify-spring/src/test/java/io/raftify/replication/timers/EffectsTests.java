@@ -44,6 +44,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -362,6 +363,7 @@ class EffectsTests {
         }
     }
 
+    @Tag("extended")
     @Test
     void fullTasksThatScheduleEachOtherGoOn() {
         context(Relay.class).run(context -> {
@@ -465,6 +467,7 @@ class EffectsTests {
         }
     }
 
+    @Tag("extended")
     @Test
     void methodThatOutlastsItsInterruptSucceedsOnTheRetry() {
         AtomicInteger interrupts = new AtomicInteger();
@@ -498,6 +501,7 @@ class EffectsTests {
                 "timeout=500ms");
     }
 
+    @Tag("extended")
     @Test
     void effectBecomesADeadLetterThatAnOperatorRetriesOrCancels(CapturedOutput output) {
         receiver = EffectsTests::failAlways;
@@ -546,6 +550,7 @@ class EffectsTests {
                 "attempts=2");
     }
 
+    @Tag("extended")
     @Test
     void outageLogsLittleAndRetryingAllDeadLettersEnds(CapturedOutput output) {
         receiver = EffectsTests::failAlways;
@@ -617,6 +622,7 @@ class EffectsTests {
         });
     }
 
+    @Tag("extended")
     @Test
     void olderFormatLevelNamesTheUpgradeAndKeepsRetrying() {
         receiver = EffectsTests::failAlways;

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -131,6 +132,7 @@ class ScheduleDeploymentTests {
         });
     }
 
+    @Tag("extended")
     @Test
     void seriesWaitsForTheUpgradeAndCountsFromIt() {
         version("* * * * * *").run(context -> {

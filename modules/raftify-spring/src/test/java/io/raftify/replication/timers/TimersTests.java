@@ -39,6 +39,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.mockito.ArgumentMatchers;
@@ -146,6 +147,7 @@ class TimersTests {
         });
     }
 
+    @Tag("extended")
     @Test
     void fullTableRejectsOnlyAdditionalRows() {
         runner.run(context -> {
@@ -164,6 +166,7 @@ class TimersTests {
         });
     }
 
+    @Tag("extended")
     @Test
     void atLevelThreeOnlyTheChangesOfOneCommandAreLimited() {
         runner.run(context -> {
@@ -240,6 +243,7 @@ class TimersTests {
                 .containsExactly(1_000L, 2_000L, 256_000L, 300_000L, 300_000L);
     }
 
+    @Tag("extended")
     @Test
     void versionWithoutTheHandlerParksUnlessItIsUnusedOrRetired() {
         List<byte[]> snapshots = new ArrayList<>();

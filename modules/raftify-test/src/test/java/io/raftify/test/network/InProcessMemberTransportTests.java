@@ -25,9 +25,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A transport like any other as long as nothing is done to its network; else it does what it is told. */
+@Tag("extended")
 class InProcessMemberTransportTests extends MemberTransportContract {
 
     /** For calls that get no answer. */

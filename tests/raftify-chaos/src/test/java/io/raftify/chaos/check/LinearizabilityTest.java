@@ -10,6 +10,7 @@ import io.raftify.chaos.history.History;
 import io.raftify.chaos.history.ObjectKind;
 import io.raftify.chaos.history.ObjectKind.Step;
 import io.raftify.chaos.history.Verb;
+import io.raftify.testing.TestRounds;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -340,7 +341,7 @@ class LinearizabilityTest {
         System.out.println("seed " + seed);
         SplittableRandom random = new SplittableRandom(seed);
         int changed = 0;
-        for (int i = 0; i < 20; i++) {
+        for (int i = 0; i < TestRounds.of(5, 20); i++) {
             History good = concurrent(kind, 60, 5, random);
             assertThat(Linearizability.check(good, LIMIT))
                     .as("seed %s, history %s", seed, i)

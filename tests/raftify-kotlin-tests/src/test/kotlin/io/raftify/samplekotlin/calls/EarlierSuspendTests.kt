@@ -8,6 +8,7 @@ import io.raftify.test.RaftClusterTest
 import kotlinx.coroutines.delay
 import kotlinx.coroutines.runBlocking
 import org.assertj.core.api.Assertions.assertThat
+import org.junit.jupiter.api.Tag
 import org.junit.jupiter.api.Test
 import org.junit.jupiter.api.assertThrows
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration
@@ -15,6 +16,7 @@ import org.springframework.boot.test.context.TestComponent
 import org.springframework.context.annotation.Import
 
 /** Queries with `raftify.compatibility=preview-3`. [SuspendTests] has the default. */
+@Tag("extended")
 @RaftClusterTest(
     nodes = 1,
     classes = [EarlierSuspendTests.Application::class],

@@ -41,6 +41,7 @@ import kotlinx.coroutines.withTimeout
 import kotlinx.coroutines.yield
 import org.assertj.core.api.Assertions.assertThat
 import org.awaitility.Awaitility.await
+import org.junit.jupiter.api.Tag
 import org.junit.jupiter.api.Test
 import org.junit.jupiter.api.assertThrows
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration
@@ -294,6 +295,7 @@ class SuspendTests {
         assertThat(read.await() ?: 0).isBetween(0, 20)
     }
 
+    @Tag("extended")
     @Test
     fun `a query never sees a command between two reads`() = runBlocking<Unit> {
         val teller = teller
@@ -331,6 +333,7 @@ class SuspendTests {
         assertThat(cluster.nodes().map { it.bean(Teller::class.java).steps() }).containsOnly(before + cases.size)
     }
 
+    @Tag("extended")
     @Test
     fun `timers and effects may be suspend functions`() = runBlocking<Unit> {
         accounts.schedule("accounts.bonus", "hal")
@@ -371,6 +374,7 @@ class SuspendTests {
         assertThrows<IllegalArgumentException> { remote.command("accounts.close", """["kim"]""", "") }
     }
 
+    @Tag("extended")
     @Test
     fun `the test kit replays suspend functions`() {
         assertThatBean(Accounts::class.java).isDeterministicUnder { accounts ->

@@ -10,10 +10,12 @@ import kotlin.time.Duration
 import kotlin.time.Duration.Companion.minutes
 import org.assertj.core.api.Assertions.assertThat
 import org.assertj.core.api.Assertions.catchThrowable
+import org.junit.jupiter.api.Tag
 import org.junit.jupiter.api.Test
 import org.springframework.core.ResolvableType
 
 /** Changes of a Kotlin type that the Java type does not show, or shows differently. */
+@Tag("extended")
 class ChangedTypeTests {
     @JvmInline
     value class Id(val value: Int)

@@ -7,9 +7,11 @@ import io.raftify.replication.outcome.ExceptionFields
 import java.util.concurrent.CompletableFuture
 import org.assertj.core.api.Assertions.assertThat
 import org.assertj.core.api.Assertions.catchThrowable
+import org.junit.jupiter.api.Tag
 import org.junit.jupiter.api.Test
 
 /** A retry reads an outcome that an earlier version of the application has stored. */
+@Tag("extended")
 class OlderOutcomeTests {
     data class Ticket(val number: Int)
 

@@ -13,12 +13,14 @@ import kotlin.time.Duration.Companion.hours
 import org.assertj.core.api.Assertions.assertThat
 import org.assertj.core.api.Assertions.catchThrowable
 import org.awaitility.Awaitility.await
+import org.junit.jupiter.api.Tag
 import org.junit.jupiter.api.Test
 import org.springframework.context.ApplicationListener
 import org.springframework.context.ConfigurableApplicationContext
 import tools.jackson.module.kotlin.jacksonMapperBuilder
 
 /** Types whose compiled form depends on the declaration that they are in. */
+@Tag("extended")
 class SignatureTests {
     open class Shop {
         @ReplicatedState

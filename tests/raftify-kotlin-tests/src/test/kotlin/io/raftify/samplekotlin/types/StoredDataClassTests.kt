@@ -6,9 +6,11 @@ import io.raftify.annotation.ReplicatedState
 import io.raftify.replication.StoredMap
 import org.assertj.core.api.Assertions.assertThat
 import org.assertj.core.api.Assertions.catchThrowable
+import org.junit.jupiter.api.Tag
 import org.junit.jupiter.api.Test
 
 /** Data classes and value classes as the keys, values and index keys of a stored map. */
+@Tag("extended")
 class StoredDataClassTests {
 
     @JvmInline

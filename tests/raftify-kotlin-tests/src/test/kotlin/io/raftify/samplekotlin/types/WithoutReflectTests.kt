@@ -5,9 +5,11 @@ import java.io.File
 import java.net.URLClassLoader
 import java.util.function.Supplier
 import org.assertj.core.api.Assertions.assertThat
+import org.junit.jupiter.api.Tag
 import org.junit.jupiter.api.Test
 import org.springframework.core.ResolvableType
 
+@Tag("extended")
 class WithoutReflectTests {
     data class Before(val cents: Long)
 
