@@ -54,14 +54,16 @@
     <jraft.version>1.4.1</jraft.version>
     <bolt.version>1.6.12</bolt.version>
     <lmdbjava.version>0.9.3</lmdbjava.version>
+    <!-- brings the same ASM as asm.version -->
+    <jnr-ffi.version>2.3.7</jnr-ffi.version>
     <disruptor.version>4.0.0</disruptor.version>
-    <jctools.version>4.0.5</jctools.version>
+    <jctools.version>4.0.7</jctools.version>
     <microraft.version>0.9</microraft.version>
     <shedlock.version>7.9.0</shedlock.version>
     <bucket4j.version>8.19.0</bucket4j.version>
     <awssdk.version>2.59.7</awssdk.version>
     <asm.version>9.11.1</asm.version>
-    <metrics-core.version>4.2.33</metrics-core.version>
+    <metrics-core.version>4.2.40</metrics-core.version>
     <archunit.version>1.5.0</archunit.version>
     <error-prone.version>2.42.0</error-prone.version>
     <nullaway.version>0.14.3</nullaway.version>
@@ -188,6 +190,11 @@
         <groupId>org.lmdbjava</groupId>
         <artifactId>lmdbjava</artifactId>
         <version>${lmdbjava.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.jnr</groupId>
+        <artifactId>jnr-ffi</artifactId>
+        <version>${jnr-ffi.version}</version>
       </dependency>
       <dependency>
         <groupId>com.lmax</groupId>

@@ -21,6 +21,11 @@
       <artifactId>lmdbjava</artifactId>
     </dependency>
     <dependency>
+      <!-- Direct, so that applications get this version and not the older one of lmdbjava. -->
+      <groupId>com.github.jnr</groupId>
+      <artifactId>jnr-ffi</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
