@@ -543,7 +543,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- Adds sources, Javadoc and the CLI archive, and deploys to a directory. See docs/releasing.md. -->
+      <!-- Adds sources, Javadoc, SBOMs and the CLI archive, and deploys to a directory. See docs/releasing.md. -->
       <id>release</id>
       <properties>
         <release.directory>${maven.multiModuleProjectDirectory}/target/repository</release.directory>
@@ -588,6 +588,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-resources-plugin</artifactId>
+            <version>3.4.0</version>
             <executions>
               <execution>
                 <!-- also gives the starter, which has no classes, the Javadoc jar that repositories require -->
@@ -607,6 +608,65 @@
                       </includes>
                     </resource>
                   </resources>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>2.9.3</version>
+            <executions>
+              <execution>
+                <id>sbom</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+                <configuration>
+                  <outputFormat>json</outputFormat>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <!-- An SBOM lists only dependencies. This adds what raftify-jraft contains to each one that names that module. -->
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>engine-in-sbom</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target name="sbom">
+                    <fileset id="sbom" dir="${project.build.directory}" includes="bom.json" erroronmissingdir="false">
+                      <contains text="pkg:maven/io.raftify/raftify-jraft@"/>
+                    </fileset>
+                    <macrodef name="contained">
+                      <attribute name="artifact"/>
+                      <attribute name="version"/>
+                      <attribute name="purl" default="pkg:maven/com.alipay.sofa/@{artifact}@@@{version}?type=jar"/>
+                      <attribute name="description"/>
+                      <sequential>
+                        <replaceregexp encoding="UTF-8" flags="m" match='^ {2}"components" : \[' replace='\0 {
+                            "type" : "library", "bom-ref" : "@{purl}", "purl" : "@{purl}",
+                            "group" : "com.alipay.sofa", "name" : "@{artifact}", "version" : "@{version}",
+                            "description" : "@{description}", "scope" : "required",
+                            "licenses" : [ { "license" : { "id" : "Apache-2.0" } } ] },'>
+                          <fileset refid="sbom"/>
+                        </replaceregexp>
+                        <replaceregexp encoding="UTF-8" replace='\0 "@{purl}",'
+                                       match='"ref" : "pkg:maven/io.raftify/raftify-jraft@[^"]+",\s+"dependsOn" : \['>
+                          <fileset refid="sbom"/>
+                        </replaceregexp>
+                      </sequential>
+                    </macrodef>
+                    <contained artifact="bolt" version="${bolt.version}" description="Only its class StringUtils, in raftify-jraft"/>
+                    <contained artifact="jraft-core" version="${jraft.version}" description="Repackaged in raftify-jraft; see NOTICE"/>
+                  </target>
                 </configuration>
               </execution>
             </executions>

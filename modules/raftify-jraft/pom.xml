@@ -84,6 +84,7 @@
               protobuf 4 has nothing to warn about); the Bolt transport (a Bolt port must never open); the service file
               that names it; the signal handlers, since a library does not take over a process's signals; a slow
               checksum; and what makes its queues. The last two have others in their place (src/main/java).
+              Its pom.properties stays, because scanners identify the engine by it.
             -->
             <id>engine-classes</id>
             <phase>process-resources</phase>
@@ -96,7 +97,7 @@
                   <groupId>com.alipay.sofa</groupId>
                   <artifactId>jraft-core</artifactId>
                   <version>${jraft.version}</version>
-                  <excludes>*.proto,gen.sh,META-INF/MANIFEST.MF,META-INF/maven/**,META-INF/services/com.alipay.sofa.jraft.rpc.RaftRpcFactory,META-INF/services/com.alipay.sofa.jraft.util.JRaftSignalHandler,com/alipay/sofa/jraft/rpc/RpcRequests*.class,com/alipay/sofa/jraft/rpc/CliRequests*.class,com/alipay/sofa/jraft/entity/EnumOutter*.class,com/alipay/sofa/jraft/entity/RaftOutter*.class,com/alipay/sofa/jraft/entity/LocalStorageOutter*.class,com/alipay/sofa/jraft/entity/LocalFileMetaOutter*.class,com/alipay/sofa/jraft/entity/codec/v2/LogOutter*.class,com/alipay/sofa/jraft/rpc/impl/Bolt*.class,com/alipay/sofa/jraft/rpc/impl/core/ClientServiceConnectionEventProcessor*.class,com/alipay/sofa/jraft/rpc/ProtobufSerializer*.class,com/alipay/sofa/jraft/util/CRC64.class,com/alipay/sofa/jraft/util/DisruptorBuilder*.class</excludes>
+                  <excludes>*.proto,gen.sh,META-INF/MANIFEST.MF,META-INF/maven/**/pom.xml,META-INF/services/com.alipay.sofa.jraft.rpc.RaftRpcFactory,META-INF/services/com.alipay.sofa.jraft.util.JRaftSignalHandler,com/alipay/sofa/jraft/rpc/RpcRequests*.class,com/alipay/sofa/jraft/rpc/CliRequests*.class,com/alipay/sofa/jraft/entity/EnumOutter*.class,com/alipay/sofa/jraft/entity/RaftOutter*.class,com/alipay/sofa/jraft/entity/LocalStorageOutter*.class,com/alipay/sofa/jraft/entity/LocalFileMetaOutter*.class,com/alipay/sofa/jraft/entity/codec/v2/LogOutter*.class,com/alipay/sofa/jraft/rpc/impl/Bolt*.class,com/alipay/sofa/jraft/rpc/impl/core/ClientServiceConnectionEventProcessor*.class,com/alipay/sofa/jraft/rpc/ProtobufSerializer*.class,com/alipay/sofa/jraft/util/CRC64.class,com/alipay/sofa/jraft/util/DisruptorBuilder*.class</excludes>
                 </artifactItem>
                 <artifactItem>
                   <!-- NodeOptions takes one string function from Bolt. This class alone, nothing else of it. -->

@@ -22,6 +22,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.util.PatternMatchUtils;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Uses the release artifacts as an application outside the checkout does, on each supported Spring Boot version. */
 @Tag("slow")
@@ -32,6 +34,7 @@ class PublicationTests {
                     "autoconfigure",
                     "cli",
                     "client",
+                    "client-spring-boot-starter",
                     "coordination",
                     "core",
                     "jraft",
@@ -97,9 +100,51 @@ class PublicationTests {
     @Test
     void noticeNamesEveryChangedEngineClass() throws IOException {
         assertThat(Files.readString(Path.of("../../NOTICE")))
-                .contains(Archives.read(Path.of("../../modules/raftify-jraft/src/main/java"), name -> true).keySet().stream()
-                        .map(name -> name.replace(".java", "").replace('/', '.'))
-                        .toList());
+                .contains(
+                        Archives.read(Path.of("../../modules/raftify-jraft/src/main/java"), name -> true)
+                                .keySet()
+                                .stream()
+                                .map(name -> name.replace(".java", "").replace('/', '.'))
+                                .toList());
+    }
+
+    @Test
+    void sbomsNameTheEngineWhereAModuleBringsIt() throws IOException {
+        List<String> engine = List.of(
+                "pkg:maven/com.alipay.sofa/jraft-core@1.4.1?type=jar",
+                "pkg:maven/com.alipay.sofa/bolt@1.6.12?type=jar");
+        for (String module : MODULES) {
+            JsonNode sbom = sbom(module);
+            List<String> expected = module.startsWith("raftify-client") ? List.of() : engine;
+
+            assertThat(sbom.path("components").findValuesAsString("purl"))
+                    .as(module)
+                    .isNotEmpty()
+                    .filteredOn(purl -> purl.contains("com.alipay"))
+                    .isEqualTo(expected);
+            assertThat(sbom.path("dependencies")
+                            .valueStream()
+                            .filter(node -> node.path("ref").asString().contains("/raftify-jraft@"))
+                            .flatMap(node -> node.path("dependsOn").valueStream())
+                            .map(JsonNode::asString))
+                    .as(module)
+                    .containsAll(expected);
+        }
+    }
+
+    @Test
+    void engineJarIdentifiesTheEngine() throws IOException {
+        assertThat(Archives.read(workspace.artifact("raftify-jraft", ".jar"), name -> true))
+                .containsKey("META-INF/maven/com.alipay.sofa/jraft-core/pom.properties");
+    }
+
+    @Test
+    void starterBringsOneVersionOfAsm() throws IOException {
+        assertThat(sbom("raftify-spring-boot-starter").findValuesAsString("purl").stream()
+                        .filter(purl -> purl.startsWith("pkg:maven/org.ow2.asm/"))
+                        .map(purl -> purl.substring(purl.indexOf('@')))
+                        .distinct())
+                .hasSize(1);
     }
 
     @Test
@@ -201,6 +246,10 @@ class PublicationTests {
             assertThat(unavailable.statusCode()).isEqualTo(503);
             assertThat(unavailable.headers().firstValue("Content-Type")).contains("application/problem+json");
         }
+    }
+
+    private static JsonNode sbom(String module) throws IOException {
+        return JsonMapper.shared().readTree(Files.readString(workspace.artifact(module, "-cyclonedx.json")));
     }
 
     private static List<String> find(String regex, Path file) throws IOException {
