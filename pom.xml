@@ -54,8 +54,6 @@
     <jraft.version>1.4.1</jraft.version>
     <bolt.version>1.6.12</bolt.version>
     <lmdbjava.version>0.9.3</lmdbjava.version>
-    <!-- brings the same ASM as asm.version -->
-    <jnr-ffi.version>2.3.7</jnr-ffi.version>
     <disruptor.version>4.0.0</disruptor.version>
     <jctools.version>4.0.7</jctools.version>
     <microraft.version>0.9</microraft.version>
@@ -192,11 +190,6 @@
         <version>${lmdbjava.version}</version>
       </dependency>
       <dependency>
-        <groupId>com.github.jnr</groupId>
-        <artifactId>jnr-ffi</artifactId>
-        <version>${jnr-ffi.version}</version>
-      </dependency>
-      <dependency>
         <groupId>com.lmax</groupId>
         <artifactId>disruptor</artifactId>
         <version>${disruptor.version}</version>
@@ -224,6 +217,11 @@
       <dependency>
         <groupId>org.ow2.asm</groupId>
         <artifactId>asm-analysis</artifactId>
+        <version>${asm.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.ow2.asm</groupId>
+        <artifactId>asm-util</artifactId>
         <version>${asm.version}</version>
       </dependency>
       <dependency>

@@ -5,9 +5,6 @@ updates:
     schedule:
       interval: weekly
     groups:
-      # jnr-ffi must bring the ASM that raftify-spring uses.
-      asm:
-        patterns: ["org.ow2.asm:*", "com.github.jnr:*"]
       plugins:
         patterns: ["org.apache.maven.plugins:*"]
     ignore:
