@@ -76,6 +76,8 @@
     <chaos.simulated.rounds>5</chaos.simulated.rounds>
     <!-- for modules whose tests start Spring Boot: each further JVM overlaps more waits, but loads the framework again -->
     <boot.forks>2</boot.forks>
+    <!-- for a module whose tests are too costly even to compile in plain verify -->
+    <extended.modules.skip>true</extended.modules.skip>
     <!-- the strict lint compiles sources a second time, so it runs with the profiles "ci" and "full" -->
     <lint.phase>none</lint.phase>
     <!-- so does the format check, which takes half a minute in a clean clone -->
@@ -489,6 +491,7 @@
       <id>ci</id>
       <properties>
         <excluded.tests>slow</excluded.tests>
+        <extended.modules.skip>false</extended.modules.skip>
         <raftify.test.rounds>all</raftify.test.rounds>
         <chaos.simulated.rounds>50</chaos.simulated.rounds>
         <boot.forks>3</boot.forks>
@@ -501,6 +504,7 @@
       <id>full</id>
       <properties>
         <excluded.tests/>
+        <extended.modules.skip>false</extended.modules.skip>
         <raftify.test.rounds>all</raftify.test.rounds>
         <chaos.simulated.rounds>50</chaos.simulated.rounds>
         <boot.forks>3</boot.forks>
@@ -520,6 +524,7 @@
       </activation>
       <properties>
         <excluded.tests/>
+        <extended.modules.skip>false</extended.modules.skip>
         <raftify.test.rounds>all</raftify.test.rounds>
         <chaos.simulated.rounds>50</chaos.simulated.rounds>
       </properties>

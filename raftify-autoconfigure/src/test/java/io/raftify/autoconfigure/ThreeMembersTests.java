@@ -71,6 +71,7 @@ class ThreeMembersTests {
         }
     }
 
+    @Tag("extended")
     @Test
     void stateSurvivesARestartOfEveryMember() {
         String[] manySnapshots = {"raftify.snapshot.entries=10"};

@@ -30,6 +30,7 @@ import org.springframework.util.FileSystemUtils;
 import picocli.CommandLine;
 
 /** An operator at the command line of a cluster of real applications. */
+@Tag("extended")
 class RaftifyTests {
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -83,7 +84,6 @@ class RaftifyTests {
         return new Ran(line.execute(all), out.toString(), err.toString());
     }
 
-    @Tag("extended")
     @Test
     void aMemberIsAddedLeadsAndIsRemoved() throws Exception {
         CompletableFuture<ConfigurableApplicationContext> starting = CompletableFuture.supplyAsync(
@@ -175,7 +175,6 @@ class RaftifyTests {
         });
     }
 
-    @Tag("extended")
     @Test
     void aDataDirectoryIsReadBesideItsMemberAndWithoutIt() throws Exception {
         String data = directory.resolve("n1").toString();
@@ -200,7 +199,6 @@ class RaftifyTests {
         assertThat(run("verify", directory.toString()).exitCode()).isEqualTo(Failure.NO_ANSWER);
     }
 
-    @Tag("extended")
     @Test
     void anOperationThatChangesNothingSaysSo() {
         n1.getBean(Names.class).add("ann");

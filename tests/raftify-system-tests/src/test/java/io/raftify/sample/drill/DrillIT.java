@@ -55,8 +55,8 @@ class DrillIT {
      * that comes back must not starve beside them.
      */
     private static Options options(String drill, String... more) {
-        List<String> args =
-                new ArrayList<>(List.of(drill, "--jvm-options", "-Xmx512m -XX:TieredStopAtLevel=1", "--clients", "2"));
+        List<String> args = new ArrayList<>(
+                List.of(drill, "--jvm-options", "-Xmx512m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC", "--clients", "2"));
         args.addAll(List.of(more));
         return Options.parse(drill, args.toArray(String[]::new));
     }
