@@ -65,6 +65,8 @@ class GracefulShutdownTests {
                 answer = failure;
             }
             response.getWriter().print(answer);
+            // The drain ends when the servlet returns, so a response that is still buffered can be lost.
+            response.getWriter().close();
         }
     }
 
