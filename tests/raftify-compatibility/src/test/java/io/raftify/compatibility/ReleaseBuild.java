@@ -71,7 +71,8 @@ final class ReleaseBuild {
     private static void extract(Release release, Path checkout, Path log) throws IOException, InterruptedException {
         Path sources = checkout.resolveSibling("sources.zip");
         if (!Jvm.succeeds(
-                new ProcessBuilder("git", "-C", "../..", "archive", "-o", sources.toString(), release.revision()), log)) {
+                new ProcessBuilder("git", "-C", "../..", "archive", "-o", sources.toString(), release.revision()),
+                log)) {
             throw new IllegalStateException("Cannot read release " + release.revision() + " from git history (see "
                     + log + "). Run 'git fetch --unshallow'.");
         }
@@ -86,7 +87,13 @@ final class ReleaseBuild {
         List<String> maven =
                 new ArrayList<>(OS.WINDOWS.isCurrentOs() ? List.of("cmd", "/c", "mvnw.cmd") : List.of("sh", "./mvnw"));
         maven.addAll(List.of(
-                "-B", "-DskipTests", "-Dspotless.check.skip", "-pl", ":" + String.join(",:", modules), "-am", "package"));
+                "-B",
+                "-DskipTests",
+                "-Dspotless.check.skip",
+                "-pl",
+                ":" + String.join(",:", modules),
+                "-am",
+                "package"));
         maven.addAll(goals);
         if (!Jvm.succeeds(new ProcessBuilder(maven).directory(checkout.toFile()), log)) {
             throw new IllegalStateException("The build of release " + release.revision() + " failed. See " + log);
@@ -127,7 +134,8 @@ final class ReleaseBuild {
 
     /** A module's sources, in a directory that its tests may write to, unlike a provided build. */
     Path workDirectory(String module) throws IOException {
-        return Files.createDirectories(cache.resolve("checkout").resolve(pathOf(module)).resolve("target"))
+        return Files.createDirectories(
+                        cache.resolve("checkout").resolve(pathOf(module)).resolve("target"))
                 .getParent();
     }
 

@@ -50,8 +50,7 @@ final class UpgradedClassPath {
         addMainClasses(module, classPath);
         for (Path entry : build.testDependencies(module)) {
             if (entry.startsWith(build.checkout())) {
-                String dependency =
-                        entry.getParent().getParent().getFileName().toString();
+                String dependency = entry.getParent().getParent().getFileName().toString();
                 if (entry.getFileName().toString().matches("test-classes|.*-tests\\.jar")) {
                     classPath.add(output(dependency, "test-classes"));
                 } else {
