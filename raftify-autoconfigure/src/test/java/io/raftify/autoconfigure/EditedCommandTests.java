@@ -212,6 +212,48 @@ class EditedCommandTests {
         }
     }
 
+    @Test
+    void majorityServesAloneAfterAFinishedDeploymentWithoutShutdownSnapshots() {
+        try (Members members = start("raftify.snapshot.shutdown-timeout=0")) {
+            String first = members.leader();
+            List<String> followers = followers(members, first);
+            deploy(members, followers.get(0), Edit.THROWS);
+            members.stop(followers.get(1));
+            ledger(members, first).pay(10);
+            long paid = members.status(first).appliedIndex();
+            startAs(members, followers.get(1), Edit.THROWS);
+            deploy(members, first, Edit.THROWS);
+            ledger(members, first).pay(1);
+            await().atMost(DEADLINE)
+                    .until(() ->
+                            followers.stream().allMatch(id -> members.status(id).snapshotIndex() >= paid));
+            members.close();
+
+            members.startOnly(followers.toArray(String[]::new));
+
+            assertThat(ledger(members, followers.get(0)).pay(1)).isEqualTo(12);
+        }
+    }
+
+    @Test
+    void divergedMemberThatIsElectedHandsOver() {
+        try (Members members = start()) {
+            String leader = members.leader();
+            List<String> followers = followers(members, leader);
+            String edited = followers.get(0);
+            deploy(members, edited, Edit.THROWS);
+            members.stop(followers.get(1));
+            // Only the edited follower has this entry, so only it can be elected.
+            ledger(members, leader).pay(100);
+            await().atMost(DEADLINE).until(() -> warning(members, edited, "diverged") != null);
+            members.stop(leader);
+
+            members.start(followers.get(1));
+
+            assertThat(ledger(members, followers.get(1)).pay(1)).isEqualTo(101);
+        }
+    }
+
     /** Leaves two members with the second version, which have replayed a payment without any record of it. Returns the third. */
     private String loseTheDecider(Members members, long payment) throws IOException {
         String decider = members.leader();

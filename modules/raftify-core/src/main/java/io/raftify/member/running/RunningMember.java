@@ -218,6 +218,9 @@ public final class RunningMember implements Replica, PeerRules {
         calls.lostMajority().look(leader.get() != null || peers.watch().reachesVotingMajority());
         if (apply.parking().parked() != null) {
             changes.transfer().leadNoMore("parked");
+        } else if (divergence() != null && isUnverified()) {
+            // It takes no command, so none would park it.
+            changes.transfer().leadNoMore("diverged");
         }
         peers.time().update();
         // The reports carry the digests that an unverified leader waits for.

@@ -191,7 +191,8 @@ public final class Answers implements LeaderNotes {
         verification.checkedThrough(unchecked.isEmpty() ? Long.MAX_VALUE : unchecked.element().index - 1);
     }
 
-    private boolean isForeign() {
+    /** Whether another build decides the current entry, or decided the last. */
+    boolean isForeign() {
         return decidingBuild != 0 && decidingBuild != build;
     }
 

@@ -165,8 +165,13 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
             }
             if (verification.isUnverified()) {
                 checkTakeover();
-            } else if (versions.anyOtherBuild() && divergence.reason() == null) {
-                takeover.switchIfOutnumbered(member.status(), exchange::verifiesItsState);
+            } else if (divergence.reason() == null) {
+                if (versions.anyOtherBuild()) {
+                    takeover.switchIfOutnumbered(member.status(), exchange::verifiesItsState);
+                }
+                if (!versions.anyOtherBuild() || !answers.isForeign()) {
+                    takeover.keepVerification();
+                }
             }
         } catch (RuntimeException failure) {
             log.warn("The comparison with the other members failed, and is repeated", failure);
@@ -259,9 +264,17 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
                         id,
                         DigestExchange.standing(reports.getOrDefault(id, own)).at(index));
             }
-            DigestVote vote = vote(taken, standings, status);
-            if (awaitsResults(vote, standings, mine.getIndex())) {
-                postponed = disputed = true;
+            DigestVote vote = vote(taken, standings, status, patienceIsOver);
+            Set<String> unchecked = awaitedResults(vote, standings, mine.getIndex());
+            if (!unchecked.isEmpty()) {
+                disputed = true;
+                status.peers().stream()
+                        .filter(peer -> !peer.connected() || peer.parked() != null)
+                        .forEach(peer -> unchecked.remove(peer.nodeId()));
+                if (unchecked.isEmpty()) {
+                    continue;
+                }
+                postponed = true;
                 var unused = verification.request(false);
                 break;
             }
@@ -285,14 +298,18 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
         divergence.undecided(disputed);
     }
 
-    /** Whether the member that would be overruled may have given answers that the majority has not compared yet. */
-    private static boolean awaitsResults(DigestVote vote, Map<String, Standing> standings, long index) {
+    /** The members of the majority that have not compared the answers which an overruled member may have given. */
+    private static Set<String> awaitedResults(DigestVote vote, Map<String, Standing> standings, long index) {
+        Set<String> unchecked = new HashSet<>();
         Standing certain = Standing.FULL.at(index);
-        return vote.answered().isEmpty()
-                && vote.odd().stream().anyMatch(id -> certain.equals(standings.get(id)))
-                && standings.entrySet().stream()
-                        .anyMatch(each -> !vote.odd().contains(each.getKey())
-                                && each.getValue().checked() < index);
+        if (vote.answered().isEmpty() && vote.odd().stream().anyMatch(id -> certain.equals(standings.get(id)))) {
+            standings.forEach((id, standing) -> {
+                if (!vote.odd().contains(id) && standing.checked() < index) {
+                    unchecked.add(id);
+                }
+            });
+        }
+        return unchecked;
     }
 
     /** These members had the same state as this one, as far as it can be compared. */
@@ -331,14 +348,21 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
     }
 
     /** All members vote on the fields they share. If they agree, those of this version vote on all of its fields. */
-    private DigestVote vote(Map<String, Checkpoint> taken, Map<String, Standing> standings, NodeStatus status) {
+    private DigestVote vote(
+            Map<String, Checkpoint> taken, Map<String, Standing> standings, NodeStatus status, boolean patienceIsOver) {
         int voters = status.peers().size() + 1;
         DigestVote ofAll = DigestVote.of(taken, voters);
         if (!ofAll.agreed()) {
             Map<String, Long> verified = new TreeMap<>();
             standings.forEach((id, standing) -> verified.put(id, standing.verified()));
             boolean mixed = taken.keySet().stream().anyMatch(id -> runsOtherVersion(status.nodeId(), id));
-            return ofAll.forAnswers(taken, verified, mixed);
+            DigestVote byAnswers = ofAll.forAnswers(taken, verified, mixed);
+            // A single follower may be the faulty one, which the digests that are still to come would show.
+            boolean certain = !ofAll.undecided()
+                    || patienceIsOver
+                    || told.containsValue(byAnswers)
+                    || byAnswers.answered().stream().anyMatch(id -> id.equals(status.leaderId()));
+            return certain ? byAnswers : ofAll;
         }
         Map<String, Checkpoint> alike = new TreeMap<>(taken);
         alike.keySet().removeIf(id -> runsOtherVersion(status.nodeId(), id));

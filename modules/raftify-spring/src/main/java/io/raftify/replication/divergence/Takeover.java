@@ -28,8 +28,10 @@ final class Takeover {
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** How long other values from the same build hold commands back, and when a longer wait becomes a warning. */
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final long WARNING_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    /** How long other values from the same build hold commands back. */
+    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private static final Duration SWITCH_TIMEOUT = Duration.ofSeconds(10);
 
@@ -47,6 +49,7 @@ final class Takeover {
     private long pause;
     private long requestAt;
     private long switchAt = System.nanoTime();
+    private long snapshotAt = System.nanoTime();
 
     Takeover(RaftNode member, Verification verification, PeerVersions versions) {
         this.member = member;
@@ -94,12 +97,12 @@ final class Takeover {
                 .filter(peer -> !peer.connected() || peer.parked() != null)
                 .map(PeerStatus::nodeId)
                 .toList();
-        boolean late = now - since > PATIENCE_NANOS;
-        if (unheard.isEmpty() || (!verification.isSuspect() && (late || !missing.isEmpty()))) {
+        boolean nobodyElseReports = unheard.size() == missing.size() || now - since > PATIENCE_NANOS;
+        if (unheard.isEmpty() || (!verification.isSuspect() && nobodyElseReports)) {
             proceed();
             return;
         }
-        if (late && !overdue) {
+        if (now - since > WARNING_NANOS && !overdue) {
             overdue = true;
             log.warn("{}", warning());
         }
@@ -113,8 +116,10 @@ final class Takeover {
     /** No voter is left that could contradict this state. */
     private void proceed() {
         String mismatch = verification.mismatch();
-        if (mismatch != null && verification.isSuspect()) {
-            log.warn("This leader continues although {}, because no voter has the state of that leader", mismatch);
+        if (mismatch != null) {
+            log.warn(
+                    "This leader continues although {}, because no running voter has reported the state of that leader",
+                    mismatch);
         }
         verification.accept();
     }
@@ -139,6 +144,17 @@ final class Takeover {
                 .flatMap(List::stream)
                 .min(Comparator.comparingLong(Takeover::lag))
                 .ifPresent(peer -> handOver(peer.nodeId()));
+    }
+
+    /** Writes a snapshot after a change of build. Otherwise a crash, however much later, would make this member doubt its state again. */
+    void keepVerification() {
+        if (verification.needsSnapshot() && System.nanoTime() - snapshotAt >= 0) {
+            snapshotAt = System.nanoTime() + LONGEST_PAUSE_NANOS;
+            var unused = member.snapshot().exceptionally(failure -> {
+                log.debug("No snapshot of the verified state yet", failure);
+                return 0L;
+            });
+        }
     }
 
     private static long lag(PeerStatus peer) {

@@ -6,6 +6,10 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -55,6 +59,15 @@ public final class Verification {
     /** The last command whose result here is not the leader's. */
     private long lastMismatch;
 
+    /** By command, the first entry that had another value under the same build, until a digest shows what that means. */
+    private final Map<String, Long> otherValues = new HashMap<>();
+
+    /** The commands whose values differ between members of one build although their states do not. */
+    private final Set<String> varying = new HashSet<>();
+
+    /** Whether a restart would replay another build's commands, and so doubt them again. */
+    private boolean foreignSinceSnapshot;
+
     private long checked = Long.MAX_VALUE;
     private String firstMismatch = "";
     private volatile boolean unverified;
@@ -89,6 +102,7 @@ public final class Verification {
     synchronized void foreign(long index) {
         doubt(index);
         lastForeign = index;
+        foreignSinceSnapshot = true;
         changed();
     }
 
@@ -100,6 +114,12 @@ public final class Verification {
     }
 
     synchronized void mismatch(long index, String command, boolean affectsQueries) {
+        if (!affectsQueries) {
+            if (varying.contains(command)) {
+                return;
+            }
+            otherValues.putIfAbsent(command, index);
+        }
         if (lastMismatch <= verified || !unverified) {
             firstMismatch = "the command '" + command + "' at entry " + index + " had another outcome on the leader";
         }
@@ -131,14 +151,26 @@ public final class Verification {
     synchronized void verifiedThrough(long index) {
         if (unverified && index > verified) {
             verified = index;
+            otherValues.forEach((command, first) -> {
+                if (first <= index) {
+                    varying.add(command);
+                }
+            });
+            otherValues.keySet().removeAll(varying);
             changed();
         }
+    }
+
+    /** Whether only a snapshot would keep the state verified across a crash. */
+    synchronized boolean needsSnapshot() {
+        return foreignSinceSnapshot && !unverified;
     }
 
     /** The state counts as the deciding one from now on. Returns whether there was any doubt. */
     synchronized boolean accept() {
         boolean before = unverified;
         verified = lastForeign = lastUnmatched = lastMismatch = 0;
+        otherValues.clear();
         changed();
         return before;
     }
@@ -223,6 +255,7 @@ public final class Verification {
 
     /** For a snapshot, which is no more certain than the state that it holds. Writes nothing if there is no doubt. */
     public synchronized void write(DataOutputStream out) throws IOException {
+        foreignSinceSnapshot = unverified && lastForeign != 0;
         if (unverified) {
             out.writeLong(verified);
             out.writeLong(lastForeign);
@@ -240,6 +273,8 @@ public final class Verification {
         lastMismatch = stored.getLong();
         checked = Long.MAX_VALUE;
         firstMismatch = "";
+        otherValues.clear();
+        foreignSinceSnapshot = lastForeign != 0;
         changed();
     }
 }

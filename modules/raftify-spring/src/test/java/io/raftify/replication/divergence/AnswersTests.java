@@ -86,6 +86,22 @@ class AnswersTests {
     }
 
     @Test
+    void valuesThatVariedWithoutAnotherStateAreIgnoredButExceptionsAreNot() {
+        Member follower = new Member(1);
+        command(follower, OK, OTHER_VALUE);
+        note(follower);
+        follower.verification.matched(Standing.FULL.at(1));
+
+        command(follower, OK, OTHER_VALUE);
+        note(follower);
+        assertThat(follower.verification.standing()).isEqualTo(Standing.FULL);
+
+        command(follower, OK, Answers.THREW);
+        note(follower);
+        assertThat(follower.verification.isSuspect()).isTrue();
+    }
+
+    @Test
     void peerThatHasNotComparedItsOwnResultDoesNotExcuseAMismatch() {
         Member follower = new Member(1);
         command(follower, OK, Answers.THREW);
