@@ -150,6 +150,10 @@ final class Takeover {
     void keepVerification() {
         if (verification.needsSnapshot() && System.nanoTime() - snapshotAt >= 0) {
             snapshotAt = System.nanoTime() + LONGEST_PAUSE_NANOS;
+            if (member.warnings().containsKey("replayUnchecked")) {
+                // That warning's way back needs the log.
+                return;
+            }
             var unused = member.snapshot().exceptionally(failure -> {
                 log.debug("No snapshot of the verified state yet", failure);
                 return 0L;

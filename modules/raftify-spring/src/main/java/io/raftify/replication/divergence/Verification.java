@@ -65,8 +65,8 @@ public final class Verification {
     /** The commands whose values differ between members of one build although their states do not. */
     private final Set<String> varying = new HashSet<>();
 
-    /** Whether a restart would replay another build's commands, and so doubt them again. */
-    private boolean foreignSinceSnapshot;
+    /** Whether a peer has verified commands of another build since the last snapshot. A restart would doubt them again. */
+    private boolean verifiedByPeer;
 
     private long checked = Long.MAX_VALUE;
     private String firstMismatch = "";
@@ -102,7 +102,6 @@ public final class Verification {
     synchronized void foreign(long index) {
         doubt(index);
         lastForeign = index;
-        foreignSinceSnapshot = true;
         changed();
     }
 
@@ -144,8 +143,10 @@ public final class Verification {
 
     /** This member had the same state as a peer, at an entry that the peer's standing refers to. */
     synchronized void matched(Standing peer) {
+        boolean foreign = unverified && lastForeign > verified;
         // The peer may be about to learn that it has the same wrong result.
         verifiedThrough(lastMismatch > verified ? Math.min(peer.verified, peer.checked) : peer.verified);
+        verifiedByPeer |= foreign && lastForeign <= verified;
     }
 
     synchronized void verifiedThrough(long index) {
@@ -163,7 +164,7 @@ public final class Verification {
 
     /** Whether only a snapshot would keep the state verified across a crash. */
     synchronized boolean needsSnapshot() {
-        return foreignSinceSnapshot && !unverified;
+        return verifiedByPeer && !unverified;
     }
 
     /** The state counts as the deciding one from now on. Returns whether there was any doubt. */
@@ -255,7 +256,7 @@ public final class Verification {
 
     /** For a snapshot, which is no more certain than the state that it holds. Writes nothing if there is no doubt. */
     public synchronized void write(DataOutputStream out) throws IOException {
-        foreignSinceSnapshot = unverified && lastForeign != 0;
+        verifiedByPeer &= unverified;
         if (unverified) {
             out.writeLong(verified);
             out.writeLong(lastForeign);
@@ -274,7 +275,7 @@ public final class Verification {
         checked = Long.MAX_VALUE;
         firstMismatch = "";
         otherValues.clear();
-        foreignSinceSnapshot = lastForeign != 0;
+        verifiedByPeer = false;
         changed();
     }
 }
