@@ -1,6 +1,6 @@
 # For `promtool test rules`. Each series is healthy for 30 minutes; after that exactly one alert must fire.
 rule_files:
-  - ../../../../docs/monitoring/alerts.yml
+  - ../../../../../docs/monitoring/alerts.yml
 tests:
   - name: RaftifyQuorumLost
     interval: 1m
