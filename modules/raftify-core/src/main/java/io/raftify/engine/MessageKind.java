@@ -108,7 +108,11 @@ enum MessageKind {
         if (request instanceof AppendEntriesRequest append) {
             boolean bringsCommands =
                     append.getEntriesList().stream().anyMatch(entry -> entry.getType() == EntryType.ENTRY_TYPE_DATA);
-            return new PeerMessage(PeerMessage.Kind.APPEND, append.getTerm(), bringsCommands);
+            return new PeerMessage(
+                    PeerMessage.Kind.APPEND,
+                    append.getTerm(),
+                    bringsCommands,
+                    append.getData().size());
         }
         if (request instanceof RequestVoteRequest vote) {
             return new PeerMessage(

@@ -43,6 +43,15 @@ public interface MemberStore extends AutoCloseable {
     }
 
     /**
+     * Bytes that become available if all entries are compacted. Any thread.
+     *
+     * @since 0.1.0
+     */
+    default long compactableBytes() {
+        return status().sizeBytes();
+    }
+
+    /**
      * Called once the member's start is accepted, before it answers anyone. Until then, or until its first write, a
      * store should leave existing files unchanged. An error is reported through {@link #failure()}.
      */

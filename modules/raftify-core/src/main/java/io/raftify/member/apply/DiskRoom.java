@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * <p>When it gets short because of the log, a snapshot is due, and with it the log becomes shorter.
  *
  * <p>Free pages of the table file stand in for up to half of what is kept free; the log and snapshots need the rest. While the
- * {@link DiskReserve} is open, the commands that it admits and their snapshots may use all but the last part.
+ * {@link DiskReserve} is open, the commands that it admits may use all but the last part, and snapshots half of that part.
  *
  * <p>It is measured, not reserved: what others write between two looks can still fill it.
  */
@@ -193,7 +193,11 @@ public final class DiskRoom implements SnapshotSchedule.Room {
         shortage = new Shortage(reason, forLog < needed / 2, since);
         // Even a short log is worth a snapshot if that ends the shortage: no command would make it longer.
         long worthCompacting = forLog < needed ? Math.min(reserve / 8, needed - forLog) : reserve / 8;
-        takenByLog = free >= leastForSnapshots() && store.status().sizeBytes() > worthCompacting;
+        if (diskReserve.isOpen()) {
+            // The next chosen command may be waiting for the little space that the log holds.
+            worthCompacting = Math.min(worthCompacting, Math.max(0, leftInReserve) / 4);
+        }
+        takenByLog = free >= leastForSnapshots() && store.compactableBytes() > worthCompacting;
     }
 
     /**
@@ -263,7 +267,7 @@ public final class DiskRoom implements SnapshotSchedule.Room {
 
     /** Less than what a follower leaves when it takes no more entries: a snapshot is how the log gets shorter. */
     private long leastForSnapshots() {
-        return diskReserve.isOpen() ? lastPart() : Math.max(kept / 4, lastPart());
+        return diskReserve.isOpen() ? lastPart() / 2 : Math.max(kept / 4, lastPart());
     }
 
     private long leastForChosenCommands() {
@@ -330,10 +334,19 @@ public final class DiskRoom implements SnapshotSchedule.Room {
         boolean refused = switch (request.kind()) {
             case TAKE_OVER -> true;
             case INSTALL_SNAPSHOT -> severe;
-            case APPEND -> severe && request.bringsCommands();
+            case APPEND -> request.bringsCommands() && (severe || (now.severe && !leavesLastPart(request.bytes())));
             case PRE_VOTE, VOTE, SNAPSHOT_PART -> false;
         };
         return refused ? now.reason : null;
+    }
+
+    /** Whether a follower can still write a snapshot after it has stored these bytes and the others since the last look. */
+    private boolean leavesLastPart(long bytes) {
+        if (taken.addAndGet(bytes) <= leftInReserve + (leastForChosenCommands() - lastPart()) / 2) {
+            return true;
+        }
+        taken.addAndGet(-bytes);
+        return false;
     }
 
     /** Why a request may not be sent to a peer; null if it may. The next part of a snapshot would have to be written. */

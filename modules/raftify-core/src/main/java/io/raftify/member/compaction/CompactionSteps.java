@@ -32,6 +32,8 @@ final class CompactionSteps {
     /** What one step of the copy may write. */
     private static final long STEP_BYTES = 2 << 20;
 
+    private static final long EMPTY_FILE_BYTES = 128 << 10;
+
     /** A store may block writes while it copies its log, so a longer one is truncated again first. */
     private static final long SHORT_LOG_BYTES = 16 << 20;
 
@@ -133,9 +135,13 @@ final class CompactionSteps {
         if (tables.space().fileBytes() == 0) {
             return;
         }
-        long floor = keptFree + files.snapshotBytes() + STEP_BYTES;
         // While the merge runs, the size may include dropped tables.
-        requireFree(floor + (compactor.isIdle() ? tables.storedBytes() : 0));
+        boolean sizeKnown = compactor.isIdle();
+        long live = sizeKnown ? tables.storedBytes() : 0;
+        // A few rows take less than a step, and their copy is what returns the space of a cleared map.
+        long margin = sizeKnown ? Math.min(STEP_BYTES, 2 * live + EMPTY_FILE_BYTES) : STEP_BYTES;
+        long floor = keptFree + files.snapshotBytes() + margin;
+        requireFree(floor + live);
         compactor.compact(() -> {
             requireRunning();
             requireFree(floor);

@@ -5,8 +5,13 @@ package io.raftify.member.consensus;
  *
  * @param term of its sender; 0 if it has none
  * @param bringsCommands whether there are commands in it to be stored
+ * @param bytes the size of its entries
  */
-public record PeerMessage(Kind kind, long term, boolean bringsCommands) {
+public record PeerMessage(Kind kind, long term, boolean bringsCommands, long bytes) {
+
+    public PeerMessage(Kind kind, long term, boolean bringsCommands) {
+        this(kind, term, bringsCommands, 0);
+    }
 
     public enum Kind {
         /** Asks whether a vote would be given; promises nothing. */

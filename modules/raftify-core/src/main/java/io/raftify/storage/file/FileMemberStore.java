@@ -113,6 +113,11 @@ public final class FileMemberStore extends DiskStore {
     }
 
     @Override
+    public long compactableBytes() {
+        return files.compactableBytes();
+    }
+
+    @Override
     public StorageStatus status() {
         return status("file", files.sizeBytes());
     }

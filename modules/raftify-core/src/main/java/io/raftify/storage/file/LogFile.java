@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class LogFile implements Closeable {
 
     /** At once and with zeros, so that most writes change no size: syncing that takes a file system twice as long. */
-    private static final int GROWTH = 256 << 10;
+    static final int GROWTH = 256 << 10;
 
     private static final byte[] ZEROS = new byte[GROWTH];
 
@@ -38,7 +38,7 @@ final class LogFile implements Closeable {
     /** For syncing, and for reading if read-only. */
     private final AsynchronousFileChannel disk;
 
-    private long size;
+    private volatile long size;
 
     /** Where the next frame begins. */
     private volatile long end;
@@ -80,6 +80,11 @@ final class LogFile implements Closeable {
 
     void checkInPlace() throws IOException {
         file.checkInPlace();
+    }
+
+    /** The length on disk, including the zeros after {@link #end}. */
+    long size() {
+        return size;
     }
 
     long end() {

@@ -489,6 +489,11 @@ final class LogFiles implements Closeable {
         return configurations;
     }
 
+    /** An empty log still has one file. */
+    long compactableBytes() {
+        return Math.max(0, files.stream().mapToLong(LogFile::size).sum() - LogFile.GROWTH);
+    }
+
     long sizeBytes() {
         return files.stream().mapToLong(LogFile::end).sum();
     }
