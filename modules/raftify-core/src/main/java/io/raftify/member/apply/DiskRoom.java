@@ -342,7 +342,7 @@ public final class DiskRoom implements SnapshotSchedule.Room {
 
     /** Whether a follower can still write a snapshot after it has stored these bytes and the others since the last look. */
     private boolean leavesLastPart(long bytes) {
-        if (taken.addAndGet(bytes) <= leftInReserve + (leastForChosenCommands() - lastPart()) / 2) {
+        if (taken.addAndGet(bytes) <= leftInReserve + (leastForChosenCommands() - leastForSnapshots()) / 2) {
             return true;
         }
         taken.addAndGet(-bytes);
