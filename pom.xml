@@ -50,6 +50,8 @@
     <!-- An imported BOM gives no properties: these repeat what Boot manages, and the enforcer proves they agree. -->
     <protobuf.version>4.36.2</protobuf.version>
     <grpc.version>1.84.1</grpc.version>
+    <!-- Generated code rejects an older runtime, so this is the oldest version that a supported Spring Boot manages. -->
+    <protoc.version>4.34.2</protoc.version>
     <protoc-gen-grpc.version>1.83.0</protoc-gen-grpc.version>
     <jraft.version>1.4.1</jraft.version>
     <bolt.version>1.6.12</bolt.version>
@@ -265,7 +267,7 @@
           <artifactId>protobuf-maven-plugin</artifactId>
           <version>5.1.11</version>
           <configuration>
-            <protoc>${protobuf.version}</protoc>
+            <protoc>${protoc.version}</protoc>
           </configuration>
         </plugin>
         <plugin>

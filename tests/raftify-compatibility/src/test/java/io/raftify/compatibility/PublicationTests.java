@@ -178,7 +178,7 @@ class PublicationTests {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"4.0.10", "4.1.3", "4.2.0"})
+    @ValueSource(strings = {"4.0.10", "4.1.0", "4.1.3", "4.2.0"})
     void mavenApplicationRunsThreeMembers(String boot) throws Exception {
         assertClusterWorks(
                 "maven-" + boot,
