@@ -188,13 +188,17 @@ class EditedCommandTests {
                     List<String> others = followers(members, id);
                     AtomicBoolean replaced = new AtomicBoolean();
                     AtomicReference<Long> expected = new AtomicReference<>(total);
-                    CompletableFuture<Void> calls = CompletableFuture.runAsync(() -> {
-                        do {
-                            long next = expected.updateAndGet(before -> before + 1);
-                            assertThat(ledger(members, others.get(0)).pay(1)).isEqualTo(next);
-                            assertThat(ledger(members, others.get(1)).total()).isEqualTo(next);
-                        } while (!replaced.get());
-                    });
+                    CompletableFuture<Void> calls = CompletableFuture.runAsync(
+                            () -> {
+                                do {
+                                    long next = expected.updateAndGet(before -> before + 1);
+                                    assertThat(ledger(members, others.get(0)).pay(1))
+                                            .isEqualTo(next);
+                                    assertThat(ledger(members, others.get(1)).total())
+                                            .isEqualTo(next);
+                                } while (!replaced.get());
+                            },
+                            task -> new Thread(task).start());
                     members.stop(id);
                     members.runs(id, version).start(id);
                     catchUp(members, id);

@@ -61,7 +61,7 @@ class ShutdownDuringACommandTests {
     @Test
     void theSnapshotWaitsForTheCommandAndTheNextVersionServes(CapturedOutput output) {
         ReplicatedStateMachine machine = beginSlowCommand();
-        CompletableFuture<Void> stopped = CompletableFuture.runAsync(members::close);
+        CompletableFuture<Void> stopped = CompletableFuture.runAsync(members::close, task -> new Thread(task).start());
         awaitRunningFor(machine, Duration.ofSeconds(4));
         released.complete(true);
         stopped.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
@@ -85,7 +85,7 @@ class ShutdownDuringACommandTests {
     }
 
     private void assertWarning(CapturedOutput output, String cause) {
-        CompletableFuture<Void> stopped = CompletableFuture.runAsync(members::close);
+        CompletableFuture<Void> stopped = CompletableFuture.runAsync(members::close, task -> new Thread(task).start());
         await().atMost(PATIENCE)
                 .untilAsserted(() -> assertThat(output).contains("No snapshot was written at shutdown: " + cause));
         released.complete(true);

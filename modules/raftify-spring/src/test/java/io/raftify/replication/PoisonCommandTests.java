@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -44,6 +45,9 @@ import org.springframework.context.annotation.Primary;
 /** Commands that end badly, or not at all. */
 @ExtendWith(OutputCaptureExtension.class)
 class PoisonCommandTests {
+
+    /** These calls block, and on two cores the common pool has one worker. */
+    private static final Executor OWN_THREAD = task -> new Thread(task).start();
 
     enum Poison {
         CHECKED,
@@ -147,10 +151,10 @@ class PoisonCommandTests {
         context(Cabinet.class, Impatient.class).run(context -> {
             Cabinet cabinet = context.getBean(Cabinet.class);
             cabinet.put("a", 1);
-            CompletableFuture<@Nullable Void> query = CompletableFuture.runAsync(cabinet::look);
+            CompletableFuture<@Nullable Void> query = CompletableFuture.runAsync(cabinet::look, OWN_THREAD);
             Cabinet itself = (Cabinet) Proxies.target(cabinet);
             await().atMost(Duration.ofSeconds(10)).until(() -> itself.looks);
-            CompletableFuture<@Nullable Void> call = CompletableFuture.runAsync(() -> cabinet.put("b", 2));
+            CompletableFuture<@Nullable Void> call = CompletableFuture.runAsync(() -> cabinet.put("b", 2), OWN_THREAD);
             ReplicatedStateMachine machine = context.getBean(ReplicatedStateMachine.class);
 
             await().atMost(Duration.ofSeconds(10))
@@ -182,7 +186,7 @@ class PoisonCommandTests {
         context(Cabinet.class, Impatient.class).run(context -> {
             Cabinet cabinet = context.getBean(Cabinet.class);
             cabinet.put("a", 1);
-            CompletableFuture<@Nullable Void> call = CompletableFuture.runAsync(cabinet::hang);
+            CompletableFuture<@Nullable Void> call = CompletableFuture.runAsync(cabinet::hang, OWN_THREAD);
             ReplicatedStateMachine machine = context.getBean(ReplicatedStateMachine.class);
 
             await().atMost(Duration.ofSeconds(10))

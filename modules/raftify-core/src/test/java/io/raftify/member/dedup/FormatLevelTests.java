@@ -90,7 +90,7 @@ class FormatLevelTests {
                     .until(cluster.member("n3").node::formatStatus, new FormatStatus(2, 2, false, List.of())::equals);
 
             cluster.stop("n3");
-            cluster.beforeStart(member -> {}).start("n3");
+            cluster.beforeStart(member -> member.node.limitFormatLevel(3)).start("n3");
             await().atMost(DEADLINE).ignoreExceptions().untilAsserted(() -> {
                 n2.node.upgradeFormat(DEADLINE).join();
                 assertThat(cluster.running()).allMatch(member -> member.node.formatLevel() == 3);
