@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 /** Drills, short, with the packaged sample as real processes. */
 class DrillIT {
 
+    @Tag("extended")
     @Test
     void nothingAcknowledgedIsLostOrSoldTwiceWhenTheLeaderIsKilled() {
         assertThat(FailoverDrill.run(options("failover", "--seconds", "1"), new Report(System.out)))
