@@ -164,7 +164,13 @@ public final class RaftEndpoint {
          *
          * @since 0.1.0
          */
-        COMPACT
+        COMPACT,
+        /**
+         * Accepts the commands again that were disabled because they made members diverge.
+         *
+         * @since 0.1.0
+         */
+        ENABLE
     }
 
     /** The status, with {@code "changed": false}. */
@@ -291,6 +297,7 @@ public final class RaftEndpoint {
             case TRANSFER -> nodeId == null ? "this member is not the leader." : nodeId + " is already the leader.";
             case REPAIR -> "this member's data is intact.";
             case TRUST -> "no member has diverged.";
+            case ENABLE -> "no command is disabled.";
             case UPGRADE -> "no member offers a format level above " + node.formatLevel() + ".";
             default -> "the cluster was already as requested.";
         };
@@ -325,6 +332,7 @@ public final class RaftEndpoint {
                 case RECOVER -> recover(given("nodeId", nodeId));
                 case REPAIR -> repair(nodeId, timeout);
                 case TRUST -> trust(given("nodeId", nodeId), timeout);
+                case ENABLE -> CompletableFuture.completedFuture(node.enableCommands());
                 case UPGRADE -> node.upgradeFormat(timeout);
                 case COMPACT -> compaction.begin(nodeId, timeout);
             };

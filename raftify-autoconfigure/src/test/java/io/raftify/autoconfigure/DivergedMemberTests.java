@@ -120,7 +120,7 @@ class DivergedMemberTests {
     /** Each member does something else, so no majority says who is right. */
     @Test
     void tenKindsOfWhatIsNotDeterministicAreFoundAndIfNobodyAgreesNobodyServesUntilOneIsChosen() throws IOException {
-        try (Members members = new Members(3, directory, KindsApp.class).start()) {
+        try (Members members = new Members(3, directory, KindsApp.class, "raftify.repair.from-leader=false").start()) {
             // Only one: members stop as soon as they have compared its effect.
             int steps = members.bean(members.leader(), Kinds.class).step(null);
 

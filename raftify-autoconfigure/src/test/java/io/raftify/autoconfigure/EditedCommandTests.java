@@ -62,19 +62,12 @@ class EditedCommandTests {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "SETTING_.*")
     void twoEditedMembersDoNotOverruleTheLeaderThatAnswered(Edit edit) throws Exception {
         try (Members members = start()) {
-            String leader = members.leader();
-            List<String> followers = followers(members, leader);
-            assertThat(ledger(members, leader).pay(10)).isEqualTo(10);
-            deploy(members, followers.get(0), edit);
-            members.stop(followers.get(1));
+            String leader = payWhileBothFollowersAreEdited(members, edit);
 
-            assertThat(ledger(members, leader).pay(100)).isEqualTo(110);
-            startAs(members, followers.get(1), edit);
-
-            for (String follower : followers) {
+            for (String follower : followers(members, leader)) {
                 await().atMost(DEADLINE).until(() -> warning(members, follower, "diverged") != null);
                 assertThat(warning(members, follower, "diverged")).contains(leader, "'raftify trust'");
                 assertThatExceptionOfType(ReadUnavailableException.class).isThrownBy(ledger(members, follower)::total);
@@ -86,6 +79,42 @@ class EditedCommandTests {
             node(members, leader).trust(DEADLINE).get();
             assertTotalEverywhere(members, 111);
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = "SETTING_.*")
+    void twoMembersWithAnotherSettingAreRepairedFromTheLeaderThatAnswered(Edit edit) {
+        try (Members members = start()) {
+            String leader = payWhileBothFollowersAreEdited(members, edit);
+
+            for (String id : members.ids()) {
+                await().atMost(DEADLINE)
+                        .ignoreException(ReadUnavailableException.class)
+                        .until(() -> ledger(members, id).total() == 110);
+            }
+            assertThat(warning(members, leader, "commandsDisabled")).contains("ledger.pay");
+
+            deploy(members, leader, edit);
+            node(members, leader).enableCommands();
+            await().atMost(DEADLINE)
+                    .until(() ->
+                            members.ids().stream().allMatch(id -> warning(members, id, "commandsDisabled") == null));
+            assertThat(ledger(members, leader).pay(1)).isEqualTo(111);
+            assertTotalEverywhere(members, 111);
+        }
+    }
+
+    /** Returns the leader, which has acknowledged a total of 110. */
+    private static String payWhileBothFollowersAreEdited(Members members, Edit edit) {
+        String leader = members.leader();
+        List<String> followers = followers(members, leader);
+        assertThat(ledger(members, leader).pay(10)).isEqualTo(10);
+        deploy(members, followers.get(0), edit);
+        members.stop(followers.get(1));
+
+        assertThat(ledger(members, leader).pay(100)).isEqualTo(110);
+        startAs(members, followers.get(1), edit);
+        return leader;
     }
 
     @Test

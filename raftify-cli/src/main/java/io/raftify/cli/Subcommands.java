@@ -20,6 +20,7 @@ final class Subcommands {
             Compact.class,
             Describe.class,
             Dump.class,
+            Enable.class,
             LockCommands.class,
             Keys.class,
             Log.class,

@@ -68,7 +68,10 @@ class DataLayoutTests {
             directory(
                     named(DataLayout.TABLES), DataLayout.TABLE_FILE.pattern() + optional(DataLayout.LMDB_LOCK_SUFFIX)),
             directory(named(DataLayout.REPLAY), DataLayout.REPLAY_FILE.pattern(), named(DataLayout.REPLAY_STATE)),
-            directory(named(DataLayout.DIVERGED), named(DataLayout.DIVERGENCE_NOTE)));
+            directory(
+                    named(DataLayout.DIVERGED),
+                    named(DataLayout.DIVERGENCE_NOTE),
+                    named(DataLayout.DISABLED_COMMANDS) + optional(DataLayout.NEW_SUFFIX)));
 
     private static final String EVIDENCE = anyOf(DATA, named(DataLayout.REPAIR_CAUSE));
 
@@ -182,19 +185,14 @@ class DataLayoutTests {
                 await().atMost(TIMEOUT).until(() -> created.paths().contains("replay/state.v1"));
                 node(first).compact(TIMEOUT).join();
                 shop.sign();
-                await().atMost(TIMEOUT)
-                        .until(() -> Stream.of(first, second)
-                                        .flatMap(member -> node(member).status().peers().stream())
-                                        .filter(peer -> peer.parked() != null)
-                                        .map(peer -> peer.nodeId())
-                                        .distinct()
-                                        .count()
-                                == 2);
-                first.succeeds("trust", "--keep", "n1", "--timeout", "90");
+                await().atMost(TIMEOUT).until(() -> created.paths().contains("repair/1/cause.txt"));
+                for (WebMember member : List.of(first, second)) {
+                    await().atMost(TIMEOUT).until(() -> node(member).status().caughtUp());
+                }
             }
 
             assertThat(created.paths())
-                    .contains("repair/1/cause.txt", "repair/1/diverged/not-serving.txt")
+                    .contains("repair/1/cause.txt", "repair/1/diverged/not-serving.txt", "diverged/disabled-commands")
                     .anyMatch(path -> path.matches("tables/\\w+\\.lmdb"))
                     .anyMatch(path -> path.matches("snapshots/snapshot_\\d+/tables"));
             assertThat(unknown(created.paths())).isEmpty();

@@ -167,6 +167,7 @@ class SecurityTests {
                     "snapshot",
                     "upgrade",
                     "compact",
+                    "enable",
                     "repair",
                     "recover --keep=n1",
                     "trust --keep=n1",

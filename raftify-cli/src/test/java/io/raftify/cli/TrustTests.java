@@ -59,6 +59,7 @@ class TrustTests {
     private final Map<String, Integer> ports = new TreeMap<>();
     private final List<String> properties = new ArrayList<>();
     private final Path root;
+    private boolean fromLeader;
 
     TrustTests(@TempDir Path root) {
         this.root = root;
@@ -115,6 +116,8 @@ class TrustTests {
     @Test
     @Tag("extended")
     void theChosenStateCountsAfterAChangeOutsideACommand() throws IOException {
+        // No command explains the difference, so the leader does not decide it.
+        fromLeader = true;
         startCluster(3);
         String chosen = member(false);
         shop(chosen).order("tea");
@@ -308,6 +311,26 @@ class TrustTests {
         awaitAllServe("[] [signed by " + chosen + "] of 1");
     }
 
+    @Test
+    @Tag("extended")
+    void aDisabledCommandIsShownAndCanBeEnabled() throws IOException {
+        fromLeader = true;
+        startCluster(2);
+        String leader = member(true);
+        String follower = member(false);
+        assertThat(web(follower).succeeds("enable").out()).contains("No command is disabled");
+
+        shop(follower).sign();
+
+        awaitAllServe("[] [signed by " + leader + "] of 1");
+        PATIENTLY.untilAsserted(
+                () -> assertThat(web(follower).succeeds("status").out()).contains("[shop.sign]", "raftify enable"));
+        assertThat(console(follower)).contains("[shop.sign]");
+        assertThat(shop(follower).order("tea")).isEqualTo(2);
+        assertThat(web(follower).succeeds("enable").out()).contains("All commands are enabled");
+        PATIENTLY.untilAsserted(() -> assertThat(node(leader).warnings()).doesNotContainKey("commandsDisabled"));
+    }
+
     private void startCluster(int size) {
         IntStream.rangeClosed(1, size).forEach(i -> ports.put("n" + i, FreePorts.one()));
         start(List.copyOf(ports.keySet()));
@@ -319,6 +342,7 @@ class TrustTests {
         Map<String, CompletableFuture<WebMember>> starting = new TreeMap<>();
         for (String id : ids) {
             List<String> arguments = new ArrayList<>(properties);
+            arguments.add("--raftify.repair.from-leader=" + fromLeader);
             arguments.add("--raftify.node-id=" + id);
             arguments.add("--management.endpoints.web.exposure.include=raft,raftconsole");
             ports.forEach((peer, port) -> arguments.add("--raftify.cluster.peers." + peer + "=127.0.0.1:" + port));

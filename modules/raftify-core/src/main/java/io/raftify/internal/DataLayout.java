@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  * snapshots/temp/            a snapshot that is being written or received
  * tables/                    GENERATION.lmdb
  * replay/                    NUMBER.v1, state.v1
- * diverged/                  not-serving.txt
+ * diverged/                  not-serving.txt, disabled-commands
  * repair/NUMBER/             cause.txt and the files from before a repair
  * repair/incoming/           snapshot_INDEX/, former/
  * native/, restore.partial/, restore.pending/, migration-incomplete/    temporary
@@ -25,7 +25,7 @@ public final class DataLayout {
     /** Ends the name of a snapshot file or table file that is incomplete or scratch space. */
     public static final String TEMPORARY_SUFFIX = ".tmp";
 
-    /** Ends the name under which {@link #IDENTITY} and {@link #LMDB_LOG} are created. */
+    /** Ends the name under which {@link #IDENTITY}, {@link #LMDB_LOG} and {@link #DISABLED_COMMANDS} are created. */
     public static final String NEW_SUFFIX = ".new";
 
     // The top level
@@ -116,6 +116,7 @@ public final class DataLayout {
     // In the other directories
 
     public static final String DIVERGENCE_NOTE = "not-serving.txt";
+    public static final String DISABLED_COMMANDS = "disabled-commands";
 
     /** The directory of one repair. */
     public static final Pattern REPAIR_NUMBER = Pattern.compile("[1-9][0-9]{0,5}");

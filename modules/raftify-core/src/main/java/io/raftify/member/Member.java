@@ -185,6 +185,11 @@ final class Member implements RaftNode {
     }
 
     @Override
+    public boolean enableCommands() {
+        return stateMachine.leaderNotes().enableCommands();
+    }
+
+    @Override
     public @Nullable RepairEvent pendingRepair() {
         SelfRepair supervisor = repair;
         return supervisor == null ? null : supervisor.pending();

@@ -27,6 +27,14 @@ public interface LeaderNotes {
         CompletableFuture<?> append(boolean compare);
     }
 
+    /** Replaces the state of diverged members. */
+    @FunctionalInterface
+    interface Repairs {
+
+        /** Like {@link RaftNode#trust}, but fails if this member has diverged itself, and vouches for nothing. */
+        CompletableFuture<?> repairPeers();
+    }
+
     /** Whether notes are written and read. */
     default boolean isActive() {
         return false;
@@ -35,12 +43,30 @@ public interface LeaderNotes {
     /** Called whenever the member starts. */
     default void attach(Log log) {}
 
+    /** Called once, if the member has a data directory. */
+    default void useRepairs(Repairs repairs) {}
+
     /** This member leads in that term, and has applied the entries of all earlier terms. */
     default void leads(long term) {}
 
     /** Why this member, if it leads in that term, may not append commands yet, as a clause; null if it may. */
     default @Nullable String refusal(long term) {
         return null;
+    }
+
+    /** Whether {@link #rejection} rejects anything. */
+    default boolean hasDisabledCommands() {
+        return false;
+    }
+
+    /** Why this command is disabled, without a final period; null if it is not. */
+    default @Nullable String rejection(byte[] command) {
+        return null;
+    }
+
+    /** See {@link RaftNode#enableCommands}. */
+    default boolean enableCommands() {
+        return false;
     }
 
     /** The note for the next entry that this leader appends; empty for none. */

@@ -332,6 +332,16 @@ public interface RaftNode extends AutoCloseable {
     }
 
     /**
+     * Accepts the commands again that were disabled because they made members diverge. The other members follow within seconds.
+     *
+     * @return whether any command was disabled
+     * @since 0.1.0
+     */
+    default boolean enableCommands() {
+        return false;
+    }
+
+    /**
      * Like {@link NodeStatus#failure()}, without the message of what a command threw, which can quote the command's arguments. Null
      * if this member has not failed. No I/O; callable in every state.
      *

@@ -381,7 +381,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         applicationState.storedMaps().restored(snapshot);
         timers.tablesRestored();
         restored = true;
-        answers.restored();
+        answers.restored(origin.lastCommand());
         if (history != null) {
             history.restored();
         }

@@ -2,9 +2,11 @@ package io.raftify.replication;
 
 import io.raftify.node.ClusterClock;
 import io.raftify.node.RaftNode;
+import io.raftify.replication.admission.LikelyCulprits;
 import io.raftify.replication.codec.CborCommandCodec;
 import io.raftify.replication.codec.Codecs;
 import io.raftify.replication.divergence.DivergenceWatch;
+import io.raftify.replication.divergence.LeaderRepair;
 import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.events.EventFeed;
 import io.raftify.replication.events.Notices;
@@ -87,6 +89,7 @@ public final class ReplicationConfiguration {
             ObjectProvider<RaftNode> node,
             ReplicatedBeans beans,
             ObjectProvider<ReplicationSettings> settings,
+            Environment environment,
             ApplicationEventPublisher events) {
         RaftNode member = node.getIfAvailable();
         if (member == null) {
@@ -96,11 +99,19 @@ public final class ReplicationConfiguration {
         if (diverged != null) {
             beans.parts().divergence.keepIn(diverged);
         }
+        LeaderRepair repair = new LeaderRepair(
+                member,
+                beans.parts().answers,
+                beans.parts().gate.verification(),
+                new LikelyCulprits(beans.parts().catalog),
+                diverged,
+                environment.getProperty("raftify.repair.from-leader", Boolean.class, true));
         DivergenceWatch watch = new DivergenceWatch(
                 member,
                 beans.parts().divergence,
                 beans.parts().gate.verification(),
                 beans.parts().answers,
+                repair,
                 beans.parts().admission::runsSameBuild,
                 (index, members, fields) -> events.publishEvent(new StateDivergence(index, members, fields)));
         watch.begin();

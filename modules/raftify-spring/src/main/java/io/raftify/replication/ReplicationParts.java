@@ -140,6 +140,7 @@ final class ReplicationParts {
                 codecs,
                 tasks,
                 appliedCommands,
+                answers.disabled(),
                 this::build);
         this.dataLoss = new DataLossCheck(appliedCommands, this::historySettings);
         this.outcomeReader = new OutcomeReader(codecs);

@@ -5,7 +5,8 @@ import java.util.List;
 
 /**
  * The command was held back before it came into the log, since not every member is known to run a build of the application
- * that can apply it. It is accepted as soon as the last one does.
+ * that can apply it. It is accepted as soon as the last one does. Also thrown while a command is disabled because it made members
+ * diverge.
  */
 public final class UnsupportedCommandException extends ProposalRejectedException {
 

@@ -44,6 +44,7 @@ final class LogAdmission implements Calls.Leader {
         boolean chosen = (tooFewHaveRoom != null || shortOfRoom != null)
                 && room.reserve().admits(entry, stateMachine);
         String unverified = NoteStamp.refusal(stateMachine.leaderNotes(), consensus.storedTerm(), entry);
+        String disabled = NoteStamp.rejection(stateMachine.leaderNotes(), entry);
         String usedUp = chosen && tooFewHaveRoom != null ? room.refusalOfReserve() : null;
         if (parked != null) {
             ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, parked));
@@ -59,6 +60,9 @@ final class LogAdmission implements Calls.Leader {
             ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, "member " + self + " does not lead"));
         } else if (unverified != null) {
             ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, unverified));
+        } else if (disabled != null) {
+            // Of the outcomes that every release knows, this one ends the call at once as one to retry later.
+            ended.accept(Outcome.of(Outcome.Kind.OVERLOADED, disabled));
         } else if (overlayFull != null && !chosen) {
             ended.accept(Outcome.of(Outcome.Kind.OVERLOADED, overlayFull));
         } else if (overlayFull != null && !checkpoints.hasSpaceInOverlay()) {

@@ -30,6 +30,17 @@ final class NoteStamp {
         }
     }
 
+    /** The proposer checks this too, but may not have heard of it yet. */
+    static @Nullable String rejection(LeaderNotes notes, byte[] entry) {
+        try {
+            return notes.hasDisabledCommands()
+                    ? notes.rejection(Entry.parseFrom(entry).getCommand().toByteArray())
+                    : null;
+        } catch (InvalidProtocolBufferException unreadable) {
+            return null;
+        }
+    }
+
     static byte[] add(LeaderNotes notes, byte[] entry) {
         byte[] note = notes.next(entry.length <= SHORT_ENTRY_BYTES ? BYTES_IN_SHORT_ENTRY : BYTES_BESIDE_COMMAND);
         if (note.length == 0) {

@@ -65,6 +65,8 @@ public final class SelfRepair {
     /** The snapshot that is to replace the state, until it is in place. */
     private volatile TrustCalls.@Nullable Received adopting;
 
+    private volatile boolean adoptingAutomatically;
+
     private volatile @Nullable RepairEvent pending;
 
     /** Why there is no run; null while there is one. */
@@ -106,6 +108,7 @@ public final class SelfRepair {
     /** Starts the member. Damage that can be repaired does not fail the start. */
     public void start() {
         runs.serveTrust(trustCalls);
+        stateMachine.leaderNotes().useRepairs(trust::repairPeers);
         try {
             runs.start();
         } catch (NodeStartException rejected) {
@@ -165,7 +168,8 @@ public final class SelfRepair {
     }
 
     /** Begins to replace the state by a received snapshot. */
-    synchronized void adopt(TrustCalls.Received snapshot) {
+    synchronized void adopt(TrustCalls.Received snapshot, boolean automatic) {
+        adoptingAutomatically = automatic;
         adopting = snapshot;
         worker.execute(() -> retryAt = System.nanoTime());
         startTicking();
@@ -313,8 +317,8 @@ public final class SelfRepair {
             }
             // If no member takes over, an election follows.
             boolean unused = member.handOverLeadership(LEADER_TIMEOUT);
-            stop("an operator chose the state of " + snapshot.peer() + ", because "
-                    + DamageText.withoutAdvice(divergence));
+            stop((adoptingAutomatically ? "the leader" : "an operator") + " chose the state of " + snapshot.peer()
+                    + ", because " + DamageText.withoutAdvice(divergence));
         }
         costlyTries++;
         Path own = SnapshotFile.newest(dataDir.resolve(DataLayout.SNAPSHOTS));
@@ -323,7 +327,7 @@ public final class SelfRepair {
                     "its own snapshot is the newer one. Restart it and repeat 'raftify trust'");
         }
         String cause = String.valueOf(stoppedFor);
-        started(false, cause, runs.replaceSnapshot(evidence, snapshot.name(), cause));
+        started(adoptingAutomatically, cause, runs.replaceSnapshot(evidence, snapshot.name(), cause));
     }
 
     private void started(boolean automatic, String cause, Path kept) {
@@ -375,7 +379,7 @@ public final class SelfRepair {
         retryAt = System.nanoTime() + ThreadLocalRandom.current().nextLong(pause / 2, pause);
         publish(new RepairEvent(
                 RepairEvent.Stage.BLOCKED,
-                !requested && adopting == null,
+                !requested && (adopting == null || adoptingAutomatically),
                 cause != null ? cause : "the files could not be verified",
                 reason));
         if (requested) {

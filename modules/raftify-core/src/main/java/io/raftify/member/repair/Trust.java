@@ -72,6 +72,9 @@ final class Trust {
 
     private volatile String step = "";
 
+    /** Whether the request in progress was made without an operator. */
+    private volatile boolean automatic;
+
     Trust(RaftNodeSettings settings, Path dataDir, StateMachine stateMachine, MemberRuns runs) {
         this.settings = settings;
         this.self = settings.nodeId();
@@ -82,7 +85,16 @@ final class Trust {
     }
 
     /** See {@link io.raftify.node.RaftNode#trust}. */
-    synchronized CompletableFuture<Boolean> request(Duration timeout) {
+    CompletableFuture<Boolean> request(Duration timeout) {
+        return request(timeout, false);
+    }
+
+    /** See {@link io.raftify.node.LeaderNotes.Repairs}. */
+    CompletableFuture<Boolean> repairPeers() {
+        return request(SNAPSHOT_TIMEOUT, true);
+    }
+
+    private synchronized CompletableFuture<Boolean> request(Duration timeout, boolean automatic) {
         MemberRuns.Run run = runs.current();
         if (run == null || worker.isShutdown()) {
             return CompletableFuture.failedFuture(new NodeStoppedException(
@@ -90,6 +102,7 @@ final class Trust {
         }
         if (request == null || request.isDone()) {
             step = "is asking the other members";
+            this.automatic = automatic;
             request = CompletableFuture.supplyAsync(() -> perform(run), worker);
         }
         return request.copy()
@@ -111,6 +124,9 @@ final class Trust {
             boolean resumed = run.member().divergence() != null;
             try {
                 requireUsable(run);
+                if (resumed && automatic) {
+                    throw new RepairBlockedException(self + " has diverged itself");
+                }
                 peers = survey(run, resumed);
                 if (resumed) {
                     requireNoAlternative(run.member(), peers);
@@ -121,7 +137,7 @@ final class Trust {
             } catch (RepairBlockedException blocked) {
                 throw new ProposalRejectedException("Nothing changed: " + blocked.getMessage() + ".");
             }
-            boolean unverified = stateMachine.leaderNotes().accept();
+            boolean unverified = !automatic && stateMachine.leaderNotes().accept();
             return repairAll(run, peers) || resumed || unverified;
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
@@ -295,7 +311,8 @@ final class Trust {
         int partBytes = Math.min(PART_BYTES, settings.maxFrameSize() / 2);
         try (OpenSnapshot snapshot = OpenSnapshot.newest(snapshots, parts.tables())) {
             long index = TrustCalls.indexOf(snapshot.directory());
-            if (call(run, peer, MemberCall.TRUST_BEGIN, TrustCalls.header(index, ""), STEP_TIMEOUT) == null) {
+            ByteString begin = TrustCalls.header(index, automatic ? TrustCalls.AUTOMATIC : "");
+            if (call(run, peer, MemberCall.TRUST_BEGIN, begin, STEP_TIMEOUT) == null) {
                 return false;
             }
             for (Map.Entry<String, InputStream> file : snapshot.files().entrySet()) {

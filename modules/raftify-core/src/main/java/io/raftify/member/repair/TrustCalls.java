@@ -32,6 +32,9 @@ final class TrustCalls implements MemberTransport.InboundHandler {
 
     private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(20);
 
+    /** Takes the place of the file in {@link MemberCall#TRUST_BEGIN} if no operator has asked for the transfer. */
+    static final String AUTOMATIC = "automatic";
+
     /** The answer to {@link MemberCall#TRUST_ASK}, which is sent by name. */
     enum Condition {
         SERVING,
@@ -60,8 +63,10 @@ final class TrustCalls implements MemberTransport.InboundHandler {
     private final Trust trust;
     private final ExecutorService worker;
 
-    /** Belongs to the worker. */
+    /** Belongs to the worker, like the next field. */
     private @Nullable Received receiving;
+
+    private boolean automatic;
 
     TrustCalls(RaftNodeSettings settings, MemberRuns runs, RepairEvidence evidence, SelfRepair repair, Trust trust) {
         this.settings = settings;
@@ -142,6 +147,7 @@ final class TrustCalls implements MemberTransport.InboundHandler {
             evidence.clearIncoming();
             Files.createDirectories(directory, OwnerOnly.directory(evidence.root()));
             receiving = snapshot;
+            automatic = file.equals(AUTOMATIC);
             return;
         }
         if (!snapshot.equals(receiving)) {
@@ -153,7 +159,7 @@ final class TrustCalls implements MemberTransport.InboundHandler {
             } else {
                 verify(directory, member);
                 receiving = null;
-                repair.adopt(snapshot);
+                repair.adopt(snapshot, automatic);
             }
         } catch (RepairBlockedException | IOException failed) {
             receiving = null;

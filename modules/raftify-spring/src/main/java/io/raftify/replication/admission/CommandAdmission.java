@@ -8,6 +8,7 @@ import io.raftify.node.RaftNodeListener;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.UnsupportedCommandException;
 import io.raftify.replication.codec.Codecs;
+import io.raftify.replication.divergence.DisabledCommands;
 import io.raftify.replication.encoding.JavaNames;
 import io.raftify.replication.model.BeanCatalog;
 import io.raftify.replication.model.ReplicatedBean;
@@ -56,6 +57,7 @@ public final class CommandAdmission implements RaftNodeListener {
     private final Codecs codecs;
     private final TaskHandlers tasks;
     private final AppliedCommands appliedCommands;
+    private final DisabledCommands disabled;
     private final Supplier<ApplicationBuild> build;
     private final RejectedEntryCheck rejectedEntries;
     private final PeerNames builds = new PeerNames(BUILD, this::report);
@@ -75,6 +77,7 @@ public final class CommandAdmission implements RaftNodeListener {
             Codecs codecs,
             TaskHandlers tasks,
             AppliedCommands appliedCommands,
+            DisabledCommands disabled,
             Supplier<ApplicationBuild> build) {
         this.node = node;
         this.catalog = catalog;
@@ -82,6 +85,7 @@ public final class CommandAdmission implements RaftNodeListener {
         this.codecs = codecs;
         this.tasks = tasks;
         this.appliedCommands = appliedCommands;
+        this.disabled = disabled;
         this.build = build;
         this.rejectedEntries = new RejectedEntryCheck(state, build);
     }
@@ -256,6 +260,10 @@ public final class CommandAdmission implements RaftNodeListener {
         RaftNode member = node.get();
         if (member == null) {
             return null;
+        }
+        String faulty = disabled.rejection(method.command());
+        if (faulty != null) {
+            return refused(method, faulty + ".", List.of(), List.of());
         }
         String different = state.isBegun() ? differentStart() : null;
         if (different != null && !isLibraryInUse(method)) {

@@ -53,15 +53,21 @@ public final class CommandReach {
      * What a command can reach.
      *
      * @param beans their names, sorted
+     * @param fields the replicated fields that its code uses, each as {@code bean.field}
      * @param usesMutableObjects whether it may change anything but stored maps and replicated fields of immutable types
      */
     public record Result(
-            List<String> beans, List<Assumption> assumptions, boolean mayUseOrder, boolean usesMutableObjects) {}
+            List<String> beans,
+            Set<String> fields,
+            List<Assumption> assumptions,
+            boolean mayUseOrder,
+            boolean usesMutableObjects) {}
 
     private final IdentityHashMap<Object, BeanFootprint> byTarget = new IdentityHashMap<>();
     private final CallGraph code;
     private final FrameworkClasses framework;
     private final Set<String> reached = new TreeSet<>();
+    private final Set<String> fields = new TreeSet<>();
     private final Set<Object> objects = Collections.newSetFromMap(new IdentityHashMap<>());
     private final Set<Access> accesses = new LinkedHashSet<>();
     private final List<Assumption> assumptions = new ArrayList<>();
@@ -101,6 +107,7 @@ public final class CommandReach {
         } while (reach.reached.size() > before);
         return new Result(
                 List.copyOf(reach.reached),
+                Set.copyOf(reach.fields),
                 List.copyOf(reach.assumptions),
                 reach.code.mayUseOrder(),
                 reach.usesMutableField || reach.changesUnmarkedState || reach.reachesStreamedState);
@@ -205,7 +212,9 @@ public final class CommandReach {
             return;
         }
         ResolvableType type = ResolvableType.forField(field, owner.getClass());
-        if (BeanFootprint.isMarked(field) && byTarget.containsKey(owner)) {
+        BeanFootprint bean = byTarget.get(owner);
+        if (BeanFootprint.isMarked(field) && bean != null) {
+            fields.add(bean.bean().name() + "." + field.getName());
             usesMutableField |=
                     !ImmutableTypes.contains(type) && !(BeanFootprint.valueOf(field, owner) instanceof StoredMap<?, ?>);
         } else if (access.write()) {

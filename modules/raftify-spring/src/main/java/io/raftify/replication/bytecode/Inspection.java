@@ -3,6 +3,7 @@ package io.raftify.replication.bytecode;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,12 +11,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param refusals what would surely run on one member alone
  * @param findings what could make members differ, each with its place and what to write instead
+ * @param doubtfulCommands the commands that run code with such a finding
  * @param tasks the constant names that are passed to {@code schedule} or {@code cancel}, each with one such place
  * @param unread why the bean or some of the classes that it uses were not inspected; null if all were
  */
 public record Inspection(
         List<Refusal> refusals,
         List<String> findings,
+        Set<Method> doubtfulCommands,
         Map<String, String> tasks,
         @Nullable String unread) {
 
@@ -42,7 +45,7 @@ public record Inspection(
         try {
             return of(new Program(new BeanClasses(beanClass, ownForm)));
         } catch (RuntimeException | LinkageError unreadable) {
-            return new Inspection(List.of(), List.of(), Map.of(), String.valueOf(unreadable.getMessage()));
+            return new Inspection(List.of(), List.of(), Set.of(), Map.of(), String.valueOf(unreadable.getMessage()));
         }
     }
 

@@ -2,6 +2,7 @@ package io.raftify.replication.bytecode;
 
 import io.raftify.replication.bytecode.Entry.Kind;
 import io.raftify.replication.bytecode.Inspection.Refusal;
+import java.lang.reflect.Method;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -16,6 +17,7 @@ final class Report {
     private final List<Entry> entries;
     private final Set<Refusal> refusals = new LinkedHashSet<>();
     private final Map<String, String> findings = new LinkedHashMap<>();
+    private final Set<Method> doubtfulCommands = new LinkedHashSet<>();
 
     Report(Program program) {
         this.program = program;
@@ -30,8 +32,14 @@ final class Report {
     /** @param when what the method must be a part of for it to matter */
     void find(Set<Kind> when, Cause cause, Site site, String detail) {
         Code code = site.code();
-        if (entries.stream().anyMatch(each -> when.contains(each.kind()) && each.reachesUnreviewed(code))) {
-            add(cause, site, detail);
+        for (Entry entry : entries) {
+            if (when.contains(entry.kind()) && entry.reachesUnreviewed(code)) {
+                add(cause, site, detail);
+                Method method = program.classes().method(entry.code());
+                if (entry.kind() == Kind.COMMAND && method != null) {
+                    doubtfulCommands.add(method);
+                }
+            }
         }
     }
 
@@ -57,6 +65,7 @@ final class Report {
         return new Inspection(
                 List.copyOf(refusals),
                 List.copyOf(findings.values()),
+                Set.copyOf(doubtfulCommands),
                 tasks,
                 program.classes().unread());
     }

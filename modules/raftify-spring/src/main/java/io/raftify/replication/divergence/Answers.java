@@ -2,9 +2,15 @@ package io.raftify.replication.divergence;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftify.node.LeaderNotes;
+import io.raftify.replication.wire.CommandEnvelope;
 import io.raftify.replication.wire.LeaderNote;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +42,10 @@ public final class Answers implements LeaderNotes {
     private record Result(long index, long hash, String command, boolean foreign) {}
 
     private final Verification verification;
+    private final DisabledCommands disabled = new DisabledCommands();
+
+    /** By command, its last entry that this member applied as the leader. */
+    private final Map<String, Long> led = new HashMap<>();
 
     /** On the leader, the results that are in no note yet. */
     private final Deque<Result> unsent = new ArrayDeque<>();
@@ -45,6 +55,7 @@ public final class Answers implements LeaderNotes {
 
     private volatile @Nullable Context context;
     private volatile Runnable takeDigest = () -> {};
+    private volatile Repairs repairs = () -> CompletableFuture.completedFuture(null);
     private volatile long build;
     private volatile long ledTerm = -1;
 
@@ -54,6 +65,7 @@ public final class Answers implements LeaderNotes {
     private boolean ownEntry;
     private long lastTerm;
     private long lastResult;
+    private long lastFollowed;
 
     public Answers(Verification verification) {
         this.verification = verification;
@@ -79,6 +91,38 @@ public final class Answers implements LeaderNotes {
     public void attach(Log log) {
         ledTerm = -1;
         verification.attach(log);
+    }
+
+    @Override
+    public void useRepairs(Repairs repairs) {
+        this.repairs = repairs;
+    }
+
+    CompletableFuture<?> repairPeers() {
+        return repairs.repairPeers();
+    }
+
+    public DisabledCommands disabled() {
+        return disabled;
+    }
+
+    @Override
+    public boolean hasDisabledCommands() {
+        return !disabled.isEmpty();
+    }
+
+    @Override
+    public @Nullable String rejection(byte[] command) {
+        try {
+            return disabled.rejection(CommandEnvelope.parseFrom(command).getCommand());
+        } catch (InvalidProtocolBufferException unreadable) {
+            return null;
+        }
+    }
+
+    @Override
+    public boolean enableCommands() {
+        return disabled.enableAll();
     }
 
     @Override
@@ -215,6 +259,11 @@ public final class Answers implements LeaderNotes {
     /** A command was applied. */
     public synchronized void applied(long index, String command, long result) {
         lastResult = index;
+        if (ownEntry) {
+            led.put(command, index);
+        } else {
+            lastFollowed = index;
+        }
         if (ownEntry && isActive()) {
             if (unsent.size() == MAX_WAITING) {
                 unsent.remove();
@@ -237,8 +286,21 @@ public final class Answers implements LeaderNotes {
         }
     }
 
-    /** The state was replaced by a snapshot. */
-    public synchronized void restored() {
+    /** The last command in the state whose caller was not answered from this state. */
+    synchronized long lastFollowed() {
+        return lastFollowed;
+    }
+
+    /** The commands that this member has applied as the leader after that entry. */
+    synchronized Set<String> ledAfter(long index) {
+        Set<String> commands = new HashSet<>(led.keySet());
+        commands.removeIf(command -> led.getOrDefault(command, 0L) <= index);
+        return commands;
+    }
+
+    /** The state was replaced by a snapshot, whose last command has that index. */
+    public synchronized void restored(long lastCommand) {
+        lastFollowed = lastCommand;
         unsent.clear();
         unchecked.clear();
         lastResult = 0;

@@ -76,6 +76,7 @@ final class DigestExchange {
         return digests.toBuilder()
                 .setVerifiedThrough(divergence.reason() == null ? standing.verified() : 0)
                 .setCheckedThrough(standing.checked())
+                .setOtherOutcome(verification.mismatchedCommand())
                 .build();
     }
 

@@ -154,9 +154,9 @@ public final class Divergence {
         // A restart would rebuild the state that is to be chosen, so that fix is deployed afterwards.
         String withAction = why
                 + (why.contains(NO_MAJORITY)
-                        ? ". Choose the member whose state counts, run 'raftify trust' on it, then fix the cause"
+                        ? ". Unless the leader repairs it, choose the member whose state counts, run 'raftify trust' on it, then fix the cause"
                         : why.contains(ANSWERED)
-                                ? ". Stop the calls that differ, then run 'raftify trust' on the leader"
+                                ? ". Unless the leader repairs it, stop the calls that differ, then run 'raftify trust' on the leader"
                                 : ". Fix the cause, then run 'raftify repair' on that member");
         reason = withAction;
         condemn.accept(withAction);

@@ -18,11 +18,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiPredicate;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,6 +62,7 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
     private final Answers answers;
     private final Takeover takeover;
     private final DigestExchange exchange;
+    private final LeaderRepair repair;
     private volatile LongSupplier lastCommand = () -> 0;
 
     /** The newest digest's index and the members that agree on it. Used by the comparing thread, like the next two. */
@@ -112,6 +115,7 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
             Divergence divergence,
             Verification verification,
             Answers answers,
+            LeaderRepair repair,
             BiPredicate<RaftNode, String> sameBuild,
             Listener listener) {
         this.member = member;
@@ -121,6 +125,7 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
         this.versions = new PeerVersions(member);
         this.verification = verification;
         this.answers = answers;
+        this.repair = repair;
         this.exchange = new DigestExchange(member, divergence, verification, answers);
         this.takeover = new Takeover(member, verification, versions);
     }
@@ -134,6 +139,7 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
             return;
         }
         this.lastCommand = lastCommand;
+        repair.start(version.fingerprint());
         answers.activate(version.fingerprint(), new Answers.Context() {
             @Override
             public boolean anyPeerRunsOtherCode() {
@@ -166,6 +172,7 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
             if (verification.isUnverified()) {
                 checkTakeover();
             } else if (divergence.reason() == null) {
+                repair.check();
                 if (versions.anyOtherBuild()) {
                     takeover.switchIfOutnumbered(member.status(), exchange::verifiesItsState);
                 }
@@ -216,6 +223,11 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
         compareSoon();
     }
 
+    @Override
+    public void membersChanged(Set<String> voters, Set<String> learners) {
+        compareSoon();
+    }
+
     private void compareSoon() {
         if (oneWaits.compareAndSet(false, true)) {
             later(TOGETHER, () -> {
@@ -232,6 +244,7 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
     /** @param patienceIsOver whether it is to be said that no majority is right */
     private void compare(boolean patienceIsOver) {
         NodeStatus status = member.status();
+        answers.disabled().refresh(status);
         Map<String, DigestReport> reports = reports(status);
         DigestReport own = exchange.own();
         told.keySet()
@@ -249,7 +262,7 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
         // What a member has answered from a state that was already wrong gives it no authority.
         Set<String> discredited = new HashSet<>();
         for (Checkpoint mine : own.getCheckpointsList()) {
-            if (!awaitsChoice && mine.getIndex() <= disputedThrough) {
+            if (!awaitsChoice && mine.getIndex() <= Math.max(disputedThrough, repair.settledThrough())) {
                 continue;
             }
             Map<String, Checkpoint> taken = new TreeMap<>();
@@ -278,9 +291,13 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
                 var unused = verification.request(false);
                 break;
             }
+            if (!vote.agreed() && prevails(mine.getIndex(), vote, taken.keySet(), reports, status)) {
+                continue;
+            }
             discredited.addAll(vote.odd());
             if (!vote.undecided() && !vote.odd().contains(status.nodeId())) {
                 standings.keySet().removeAll(vote.odd());
+                repair.agreed(mine.getIndex(), standings.keySet(), status);
                 agree(status.nodeId(), mine, standings);
             }
             if (vote.undecided() || taken.size() > (status.peers().size() + 1) / 2) {
@@ -296,6 +313,37 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
             }
         }
         divergence.undecided(disputed);
+    }
+
+    /** Whether this member's state counts although it has no majority, and the others are to be repaired from it. */
+    private boolean prevails(
+            long index, DigestVote vote, Set<String> members, Map<String, DigestReport> reports, NodeStatus status) {
+        String self = status.nodeId();
+        if (divergence.reason() != null || members.stream().anyMatch(id -> runsOtherVersion(self, id))) {
+            return false;
+        }
+        Set<String> peers = new TreeSet<>(members);
+        peers.remove(self);
+        if (repair.isDecided(index, peers)) {
+            return true;
+        }
+        Set<String> otherOutcome =
+                reports.values().stream().map(DigestReport::getOtherOutcome).collect(Collectors.toSet());
+        boolean lacksMajority = vote.odd().equals(members) || vote.answered().contains(self);
+        if (!lacksMajority || !repair.decide(index, vote, otherOutcome, status)) {
+            return false;
+        }
+        peers.retainAll(vote.odd());
+        log.error(
+                "The state of {} differs from that of {}, {}, after entry {} in {}. They stop serving until they are"
+                        + " repaired from it.",
+                peers,
+                self,
+                Divergence.ANSWERED,
+                index,
+                vote.fields());
+        listener.diverged(index, peers, vote.fields());
+        return true;
     }
 
     /** The members of the majority that have not compared the answers which an overruled member may have given. */
@@ -362,7 +410,10 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
                     || patienceIsOver
                     || told.containsValue(byAnswers)
                     || byAnswers.answered().stream().anyMatch(id -> id.equals(status.leaderId()));
-            return certain ? byAnswers : ofAll;
+            DigestVote vote = certain ? byAnswers : ofAll;
+            return vote.undecided() && !mixed && repair.awaitsNobodyBut(taken.keySet(), status)
+                    ? new DigestVote(new TreeSet<>(taken.keySet()), false, vote.fields())
+                    : vote;
         }
         Map<String, Checkpoint> alike = new TreeMap<>(taken);
         alike.keySet().removeIf(id -> runsOtherVersion(status.nodeId(), id));

@@ -70,6 +70,7 @@ public final class Verification {
 
     private long checked = Long.MAX_VALUE;
     private String firstMismatch = "";
+    private String firstMismatchCommand = "";
     private volatile boolean unverified;
     private volatile boolean suspect;
 
@@ -98,6 +99,11 @@ public final class Verification {
         return firstMismatch.isEmpty() ? "a command had another outcome on the leader" : firstMismatch;
     }
 
+    /** The command that {@link #mismatch()} names; empty if there is none. */
+    synchronized String mismatchedCommand() {
+        return lastMismatch <= verified ? "" : firstMismatchCommand;
+    }
+
     /** A command that another build decides is about to run. */
     synchronized void foreign(long index) {
         doubt(index);
@@ -121,6 +127,7 @@ public final class Verification {
         }
         if (lastMismatch <= verified || !unverified) {
             firstMismatch = "the command '" + command + "' at entry " + index + " had another outcome on the leader";
+            firstMismatchCommand = command;
         }
         doubt(index);
         lastMismatch = Math.max(lastMismatch, index);
@@ -200,6 +207,11 @@ public final class Verification {
         return started;
     }
 
+    /** Appends an entry without a command. Completes normally when it is applied, or was given up. */
+    CompletableFuture<?> appendBarrier() {
+        return log.append(false).handle((applied, failure) -> true);
+    }
+
     /**
      * Waits until the commands that a query has just seen are known to have had the leader's results.
      *
@@ -273,7 +285,7 @@ public final class Verification {
         lastUnmatched = stored.getLong();
         lastMismatch = stored.getLong();
         checked = Long.MAX_VALUE;
-        firstMismatch = "";
+        firstMismatch = firstMismatchCommand = "";
         otherValues.clear();
         verifiedByPeer = false;
         changed();

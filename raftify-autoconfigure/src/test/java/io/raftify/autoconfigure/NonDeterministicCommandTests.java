@@ -1,0 +1,294 @@
+package io.raftify.autoconfigure;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
+
+import io.raftify.actuate.RaftHealthIndicator;
+import io.raftify.annotation.CommandContext;
+import io.raftify.annotation.IdempotencyKey;
+import io.raftify.annotation.ReadConsistency;
+import io.raftify.annotation.ReplicatedCommand;
+import io.raftify.annotation.ReplicatedQuery;
+import io.raftify.annotation.ReplicatedState;
+import io.raftify.node.RaftException;
+import io.raftify.node.RaftNode;
+import io.raftify.node.ReadUnavailableException;
+import io.raftify.replication.StoredMap;
+import io.raftify.replication.UnsupportedCommandException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.awaitility.core.ConditionFactory;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.SpringBootConfiguration;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.health.contributor.Status;
+import org.springframework.context.annotation.Bean;
+
+/** Real members, whose command is not deterministic. The leader's answer stays true, and only that command is rejected. */
+@NullMarked
+@Tag("slow")
+class NonDeterministicCommandTests {
+
+    private static final ConditionFactory PATIENTLY = await().atMost(Duration.ofSeconds(60));
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void commandStaysDisabledThroughRestartsUntilEveryMemberHasTheFix() {
+        try (Members members = new Members(3, directory, Faulty.class).start()) {
+            till(members, members.follower()).pay("first");
+
+            String receipt = till(members, members.follower()).issue("first", null);
+
+            awaitAllServe(members, Map.of("first", receipt));
+            assertDisabled(members, "till.issue");
+            assertThat(directory.resolve(members.leader()).resolve("repair")).doesNotExist();
+            assertThat(directory.resolve(members.follower()).resolve("repair/1/cause.txt"))
+                    .content()
+                    .contains("the leader chose", "till.receipts");
+
+            members.close();
+            members.start();
+
+            awaitAllServe(members, Map.of("first", receipt));
+            assertDisabled(members, "till.issue");
+
+            for (String id : members.ids()) {
+                assertDisabled(members, "till.issue");
+                members.stop(id);
+                members.runs(id, Fixed.class).start(id);
+            }
+
+            awaitNoneDisabled(members);
+            String second = till(members, "n1").issue("second", null);
+            awaitAllServe(members, Map.of("first", receipt, "second", second));
+        }
+    }
+
+    @Test
+    void otherCommandsOnTheSameFieldKeepRunningThroughTwoMistakes() {
+        try (Members members = new Members(3, directory, Faulty.class).start()) {
+            Till leaders = till(members, members.leader());
+            AtomicBoolean done = new AtomicBoolean();
+            AtomicInteger paid = new AtomicInteger();
+            CompletableFuture<Void> payments = CompletableFuture.runAsync(
+                    () -> {
+                        while (!done.get()) {
+                            assertThat(leaders.pay("order-" + paid.get())).isEqualTo(paid.get() + 1);
+                            paid.incrementAndGet();
+                        }
+                    },
+                    task -> new Thread(task).start());
+            try {
+                PATIENTLY.until(() -> paid.get() > 10);
+                leaders.stamp("stamped");
+                String stamp = Objects.requireNonNull(leaders.receipts().get("stamped"));
+                awaitAllServe(members, Map.of("stamped", stamp));
+                assertDisabled(members, "till.stamp");
+
+                String receipt = leaders.issue("issued", null);
+
+                awaitAllServe(members, Map.of("stamped", stamp, "issued", receipt));
+                assertDisabled(members, "till.issue", "till.stamp");
+            } finally {
+                done.set(true);
+                payments.join();
+            }
+            for (String id : members.ids()) {
+                assertThat(till(members, id).pay("last on " + id)).isEqualTo(paid.incrementAndGet());
+            }
+        }
+    }
+
+    @Test
+    void leaderThatIsLeftWithOneFollowerRepairsBothAndAnOperatorEnablesTheCommand() {
+        try (Members members = new Members(3, directory, Faulty.class).start()) {
+            String leader = members.leader();
+            List<String> followers =
+                    members.ids().stream().filter(id -> !id.equals(leader)).toList();
+            till(members, leader).favor(followers.get(0));
+            PATIENTLY.until(() -> node(members, leader).divergedPeers().contains(followers.get(0)));
+            assertThat(node(members, leader).warnings()).doesNotContainKey("commandsDisabled");
+
+            till(members, leader).favor(leader);
+
+            awaitAllServe(members, Map.of(followers.get(0), "false", leader, "true"));
+            assertDisabled(members, "till.favor");
+
+            assertThat(node(members, followers.get(1)).enableCommands()).isTrue();
+
+            awaitNoneDisabled(members);
+            assertThat(node(members, leader).enableCommands()).isFalse();
+            till(members, followers.get(0)).favor("nobody");
+            members.close();
+            members.start();
+            awaitNoneDisabled(members);
+        }
+    }
+
+    @Test
+    void newLeaderDoesNotOverruleWhatItsPredecessorAnswered() {
+        try (Members members = new Members(3, directory, Faulty.class).start()) {
+            String first = members.leader();
+            String absent = members.follower();
+            // Without the third digest, nothing is decided before the leader changes.
+            members.stop(absent);
+            till(members, first).stamp("stamped");
+            assertThat(node(members, first).handOverLeadership(Duration.ofSeconds(30)))
+                    .isTrue();
+            String second = members.leader();
+            assertThat(second).isNotEqualTo(first);
+            till(members, second).stamp("again");
+
+            members.start(absent);
+
+            for (String id : members.ids()) {
+                PATIENTLY.untilAsserted(() -> assertThatExceptionOfType(ReadUnavailableException.class)
+                        .isThrownBy(till(members, id)::receipts)
+                        .withMessageContainingAll("every majority", "raftify trust"));
+            }
+        }
+    }
+
+    private static void awaitAllServe(Members members, Map<String, String> receipts) {
+        for (String id : members.ids()) {
+            PATIENTLY.ignoreExceptionsInstanceOf(RaftException.class).untilAsserted(() -> {
+                assertThat(till(members, id).receipts()).as(id).isEqualTo(receipts);
+                assertThat(members.bean(id, RaftHealthIndicator.class).health().getStatus())
+                        .isEqualTo(Status.UP);
+                assertThat(node(members, id).divergedPeers()).isEmpty();
+            });
+        }
+    }
+
+    private static void assertDisabled(Members members, String... commands) {
+        for (String id : members.ids()) {
+            PATIENTLY.untilAsserted(
+                    () -> assertThat(node(members, id).warnings().get("commandsDisabled"))
+                            .contains(List.of(commands).toString(), "till.receipts", "raftify enable"));
+            Till till = till(members, id);
+            Map<String, Runnable> calls = Map.of(
+                    "till.issue", () -> till.issue("rejected", null),
+                    "till.stamp", () -> till.stamp("rejected"),
+                    "till.favor", () -> till.favor("rejected"));
+            for (String command : commands) {
+                assertThatExceptionOfType(UnsupportedCommandException.class)
+                        .isThrownBy(Objects.requireNonNull(calls.get(command))::run)
+                        .withMessageContaining("'" + command + "' is disabled");
+            }
+        }
+    }
+
+    private static void awaitNoneDisabled(Members members) {
+        for (String id : members.ids()) {
+            PATIENTLY.untilAsserted(
+                    () -> assertThat(node(members, id).warnings()).doesNotContainKey("commandsDisabled"));
+        }
+    }
+
+    private static RaftNode node(Members members, String id) {
+        return members.bean(id, RaftNode.class);
+    }
+
+    private static Till till(Members members, String id) {
+        return members.bean(id, Till.class);
+    }
+
+    @SpringBootConfiguration
+    @EnableAutoConfiguration
+    static class Faulty {
+        @Bean
+        Till till(@Value("${raftify.node-id}") String nodeId) {
+            return new Till(nodeId);
+        }
+    }
+
+    @SpringBootConfiguration
+    @EnableAutoConfiguration
+    static class Fixed {
+        @Bean
+        FixedTill till(@Value("${raftify.node-id}") String nodeId) {
+            return new FixedTill(nodeId);
+        }
+    }
+
+    static class Till {
+
+        private static final String PAID = "paid ";
+
+        @ReplicatedState
+        private final StoredMap<String, String> receipts = StoredMap.create();
+
+        @ReplicatedState
+        private int payments;
+
+        private final String nodeId;
+
+        Till(String nodeId) {
+            this.nodeId = nodeId;
+        }
+
+        @ReplicatedCommand("till.pay")
+        public int pay(@IdempotencyKey String order) {
+            receipts.put(PAID + order, "");
+            return ++payments;
+        }
+
+        @ReplicatedCommand("till.issue")
+        public String issue(String order, @Nullable CommandContext context) {
+            String number = number(Objects.requireNonNull(context));
+            receipts.put(order, number);
+            return number;
+        }
+
+        String number(CommandContext context) {
+            return UUID.randomUUID().toString();
+        }
+
+        /** Its result does not show the mistake. */
+        @ReplicatedCommand("till.stamp")
+        public void stamp(String order) {
+            receipts.put(order, Long.toString(System.nanoTime()));
+        }
+
+        /** Differs on one member, and the determinism check cannot see that. */
+        @ReplicatedCommand("till.favor")
+        public void favor(String member) {
+            receipts.put(member, Boolean.toString(member.equals(nodeId)));
+        }
+
+        @ReplicatedQuery(ReadConsistency.LOCAL)
+        public Map<String, String> receipts() {
+            Map<String, String> issued = new TreeMap<>(receipts);
+            issued.keySet().removeIf(order -> order.startsWith(PAID));
+            return issued;
+        }
+    }
+
+    static class FixedTill extends Till {
+
+        FixedTill(String nodeId) {
+            super(nodeId);
+        }
+
+        @Override
+        String number(CommandContext context) {
+            return context.uuid().toString();
+        }
+    }
+}

@@ -1,0 +1,24 @@
+package io.raftify.cli;
+
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import picocli.CommandLine.Command;
+import tools.jackson.databind.JsonNode;
+
+/** The {@code enable} subcommand. */
+@Command(name = "enable", description = "Enables the commands that were disabled because they made members diverge.")
+@NullMarked
+final class Enable extends Subcommand {
+
+    @Override
+    void run(Raftify cli) {
+        JsonNode status = cli.member().post("enable", Map.of());
+        cli.print(
+                status,
+                () -> cli.out()
+                        .println(
+                                status.path("changed").asBoolean(true)
+                                        ? "All commands are enabled. The other members follow within seconds."
+                                        : "No command is disabled."));
+    }
+}
