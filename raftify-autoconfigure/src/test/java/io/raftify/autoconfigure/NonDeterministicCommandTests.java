@@ -11,16 +11,20 @@ import io.raftify.annotation.ReadConsistency;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
+import io.raftify.node.ClusterChange;
 import io.raftify.node.RaftException;
 import io.raftify.node.RaftNode;
 import io.raftify.node.ReadUnavailableException;
 import io.raftify.replication.StoredMap;
 import io.raftify.replication.UnsupportedCommandException;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -138,6 +142,39 @@ class NonDeterministicCommandTests {
             members.close();
             members.start();
             awaitNoneDisabled(members);
+        }
+    }
+
+    @Test
+    void repairedMemberThatLeadsFinishesTheRepairsAndDecidesTheNextMistake() throws IOException {
+        try (Members members = new Members(3, directory, Faulty.class).start()) {
+            String first = members.leader();
+            List<String> followers =
+                    members.ids().stream().filter(id -> !id.equals(first)).toList();
+            String second = followers.get(0);
+            Path obstacle = Files.createFile(directory.resolve(followers.get(1)).resolve("repair"));
+            String receipt = till(members, first).issue("issued", null);
+            PATIENTLY.until(() -> Files.exists(directory.resolve(second).resolve("repair/1"))
+                    && node(members, first).divergedPeers().equals(Set.of(followers.get(1))));
+            members.stop(first);
+            members.start(first);
+            PATIENTLY.ignoreExceptions().until(() -> {
+                node(members, second)
+                        .change(ClusterChange.lead(second), Duration.ofSeconds(5))
+                        .join();
+                return members.status(second).leading();
+            });
+
+            Files.delete(obstacle);
+
+            awaitAllServe(members, Map.of("issued", receipt));
+
+            till(members, members.leader()).stamp("stamped");
+
+            String stamp = Objects.requireNonNull(
+                    till(members, members.leader()).receipts().get("stamped"));
+            awaitAllServe(members, Map.of("issued", receipt, "stamped", stamp));
+            assertDisabled(members, "till.issue", "till.stamp");
         }
     }
 

@@ -197,7 +197,8 @@ public final class DisabledCommands {
         return fields == null
                 ? null
                 : "the command '" + command + "' is disabled, because the members had different values in " + fields
-                        + " after it ran. It is probably not deterministic." + ACTION;
+                        + " after it ran. It is probably not deterministic. An earlier call with the same idempotency key"
+                        + " may have been applied." + ACTION;
     }
 
     private @Nullable String warning() {

@@ -245,6 +245,7 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
     private void compare(boolean patienceIsOver) {
         NodeStatus status = member.status();
         answers.disabled().refresh(status);
+        repair.reconsider();
         Map<String, DigestReport> reports = reports(status);
         DigestReport own = exchange.own();
         told.keySet()
@@ -263,6 +264,8 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
         Set<String> discredited = new HashSet<>();
         for (Checkpoint mine : own.getCheckpointsList()) {
             if (!awaitsChoice && mine.getIndex() <= Math.max(disputedThrough, repair.settledThrough())) {
+                // A repair on an idle cluster produces no later digest.
+                repair.agreed(mine.getIndex(), sharing(mine, reports, status.nodeId()), status);
                 continue;
             }
             Map<String, Checkpoint> taken = new TreeMap<>();
@@ -313,6 +316,16 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
             }
         }
         divergence.undecided(disputed);
+    }
+
+    private static Set<String> sharing(Checkpoint mine, Map<String, DigestReport> reports, String self) {
+        Set<String> members = new HashSet<>(Set.of(self));
+        reports.forEach((peer, report) -> {
+            if (report.getCheckpointsList().contains(mine)) {
+                members.add(peer);
+            }
+        });
+        return members;
     }
 
     /** Whether this member's state counts although it has no majority, and the others are to be repaired from it. */

@@ -4,10 +4,13 @@ import io.raftify.node.NodeStatus;
 import io.raftify.node.PeerStatus;
 import io.raftify.node.RaftNode;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -45,11 +48,14 @@ public final class LeaderRepair {
     private final @Nullable Path directory;
     private final boolean enabled;
 
-    /** The peers whose state differs from this one, or did. */
-    private final Set<String> pending = new TreeSet<>();
+    /** The peers that this member has overruled. They will stop, even if their state agrees again later. */
+    private final Set<String> owed = new HashSet<>();
 
-    /** Those of them that have reported their divergence. */
-    private final Set<String> stopped = new HashSet<>();
+    /** Those of them whose state still differs. */
+    private final Set<String> differing = new HashSet<>();
+
+    /** By diverged peer, the last command here when that became known. */
+    private final Map<String, Long> stoppedAfter = new HashMap<>();
 
     /** The last entry after which a majority had this member's state. */
     private long confirmed;
@@ -57,9 +63,15 @@ public final class LeaderRepair {
     /** Digests up to this entry belong to a difference that was decided for this state. */
     private long settled;
 
+    /** The entry after which the last decided difference was found. */
+    private long decidedAt;
+
+    /** The value of {@link Answers#lastFollowed()} at that decision. */
+    private long followedAtDecision;
+
     private CompletableFuture<?> attempt = CompletableFuture.completedFuture(null);
     private int attempts;
-    private long retryAt;
+    private long retryAt = System.nanoTime();
 
     /**
      * @param directory where the disabled commands are stored; null without a data directory
@@ -88,12 +100,26 @@ public final class LeaderRepair {
         return settled;
     }
 
+    /**
+     * Ends this member's authority once another has answered commands. If no majority had this state by then, that member may have
+     * answered from its own, so the digests are judged again.
+     */
+    void reconsider() {
+        if (!owed.isEmpty() && answers.lastFollowed() != followedAtDecision) {
+            owed.clear();
+            differing.clear();
+            settled = confirmed >= decidedAt ? settled : 0;
+        }
+    }
+
     /** These members, including this one, had the same state after that entry. */
     void agreed(long index, Set<String> members, NodeStatus status) {
         if (members.size() > (status.peers().size() + 1) / 2) {
             confirmed = Math.max(confirmed, index);
         }
-        pending.removeAll(members);
+        if (index >= decidedAt) {
+            differing.removeAll(members);
+        }
     }
 
     /** Whether all members but these have diverged earlier, so that no majority can form any more. */
@@ -107,7 +133,7 @@ public final class LeaderRepair {
 
     /** Whether a difference from these peers was decided for this state before, and only their repair is left. */
     boolean isDecided(long index, Collection<String> peers) {
-        if (peers.isEmpty() || !pending.containsAll(peers)) {
+        if (peers.isEmpty() || !differing.containsAll(peers)) {
             return false;
         }
         settled = Math.max(settled, index);
@@ -134,9 +160,12 @@ public final class LeaderRepair {
         }
         answers.disabled().disable(commands, vote.fields());
         settled = Math.max(settled, index);
-        pending.addAll(vote.odd());
-        pending.addAll(member.divergedPeers());
-        pending.remove(status.nodeId());
+        decidedAt = index;
+        followedAtDecision = answers.lastFollowed();
+        differing.addAll(vote.odd());
+        differing.addAll(member.divergedPeers());
+        differing.remove(status.nodeId());
+        owed.addAll(differing);
         attempts = 0;
         retryAt = System.nanoTime();
         attempt = keepState();
@@ -155,24 +184,35 @@ public final class LeaderRepair {
                 });
     }
 
-    /** Starts a repair if a peer waits for one. */
+    /**
+     * Starts a repair if a peer waits for one. The member that decided does that while its decision holds. While commands are
+     * disabled, so does any leader whose state a majority has had since the peer stopped.
+     */
     void check() {
-        if (pending.isEmpty()) {
+        reconsider();
+        if (owed.isEmpty() && answers.disabled().isEmpty()) {
+            stoppedAfter.clear();
             return;
         }
         NodeStatus status = member.status();
         Set<String> diverged = member.divergedPeers();
-        boolean due = false;
+        List<String> waiting = new ArrayList<>();
         for (PeerStatus peer : status.peers()) {
             String id = peer.nodeId();
-            if (pending.contains(id) && diverged.contains(id)) {
-                stopped.add(id);
-                due |= peer.connected();
-            } else if (peer.connected() && stopped.remove(id)) {
-                pending.remove(id);
+            if (peer.connected() && diverged.contains(id)) {
+                stoppedAfter.putIfAbsent(id, answers.lastCommand());
+                waiting.add(id);
+            } else if (peer.connected() && stoppedAfter.remove(id) != null) {
+                owed.remove(id);
+                differing.remove(id);
             }
         }
-        pending.retainAll(status.peers().stream().map(PeerStatus::nodeId).toList());
+        boolean confirmedSince = status.leading()
+                && !answers.disabled().isEmpty()
+                && waiting.stream().allMatch(id -> confirmed >= stoppedAfter.getOrDefault(id, Long.MAX_VALUE));
+        boolean due = !waiting.isEmpty()
+                && (confirmedSince || owed.containsAll(waiting))
+                && answers.disabled().allRepairFromLeader(status.peers());
         if (due && attempt.isDone() && attempts < MAX_ATTEMPTS && System.nanoTime() - retryAt >= 0) {
             retryAt = System.nanoTime() + TimeUnit.SECONDS.toNanos(1L << attempts++);
             // The stopped members may still announce digests of any entry up to here.
