@@ -67,7 +67,7 @@ class EditedCommandTests {
         try (Members members = start()) {
             String leader = payWhileBothFollowersAreEdited(members, edit);
 
-            for (String follower : followers(members, leader)) {
+            for (String follower : members.others(leader)) {
                 await().atMost(DEADLINE).until(() -> warning(members, follower, "diverged") != null);
                 assertThat(warning(members, follower, "diverged")).contains(leader, "'raftify trust'");
                 assertThatExceptionOfType(ReadUnavailableException.class).isThrownBy(ledger(members, follower)::total);
@@ -107,7 +107,7 @@ class EditedCommandTests {
     /** Returns the leader, which has acknowledged a total of 110. */
     private static String payWhileBothFollowersAreEdited(Members members, Edit edit) {
         String leader = members.leader();
-        List<String> followers = followers(members, leader);
+        List<String> followers = members.others(leader);
         assertThat(ledger(members, leader).pay(10)).isEqualTo(10);
         deploy(members, followers.get(0), edit);
         members.stop(followers.get(1));
@@ -210,11 +210,9 @@ class EditedCommandTests {
             for (Class<?> version : List.of(Edited.class, Original.class)) {
                 String first = members.leader();
                 List<String> order = List.of(
-                        followers(members, first).get(0),
-                        followers(members, first).get(1),
-                        first);
+                        members.others(first).get(0), members.others(first).get(1), first);
                 for (String id : order) {
-                    List<String> others = followers(members, id);
+                    List<String> others = members.others(id);
                     AtomicBoolean replaced = new AtomicBoolean();
                     AtomicReference<Long> expected = new AtomicReference<>(total);
                     CompletableFuture<Void> calls = CompletableFuture.runAsync(
@@ -249,7 +247,7 @@ class EditedCommandTests {
     void majorityServesAloneAfterAFinishedDeploymentWithoutShutdownSnapshots() {
         try (Members members = start("raftify.snapshot.shutdown-timeout=0")) {
             String first = members.leader();
-            List<String> followers = followers(members, first);
+            List<String> followers = members.others(first);
             deploy(members, followers.get(0), Edit.THROWS);
             members.stop(followers.get(1));
             ledger(members, first).pay(10);
@@ -272,7 +270,7 @@ class EditedCommandTests {
     void divergedMemberThatIsElectedHandsOver() {
         try (Members members = start()) {
             String leader = members.leader();
-            List<String> followers = followers(members, leader);
+            List<String> followers = members.others(leader);
             String edited = followers.get(0);
             deploy(members, edited, Edit.THROWS);
             members.stop(followers.get(1));
@@ -290,7 +288,7 @@ class EditedCommandTests {
     /** Leaves two members with the second version, which have replayed a payment without any record of it. Returns the third. */
     private String loseTheDecider(Members members, long payment) throws IOException {
         String decider = members.leader();
-        List<String> followers = followers(members, decider);
+        List<String> followers = members.others(decider);
         ledger(members, decider).pay(10);
         members.stop(followers.get(0));
         members.stop(followers.get(1));
@@ -313,10 +311,6 @@ class EditedCommandTests {
 
     private Members start(String... properties) {
         return new Members(3, directory, Original.class, properties).start();
-    }
-
-    private static List<String> followers(Members members, String leader) {
-        return members.ids().stream().filter(id -> !id.equals(leader)).toList();
     }
 
     private static void deploy(Members members, String id, Edit edit) {

@@ -116,6 +116,11 @@ final class Members implements AutoCloseable {
         return bean(id, RaftNode.class).status();
     }
 
+    /** Those that run, except that one. */
+    List<String> others(String id) {
+        return ids().stream().filter(other -> !other.equals(id)).toList();
+    }
+
     /** Those that run. */
     List<String> ids() {
         return ports.keySet().stream().filter(contexts::containsKey).toList();

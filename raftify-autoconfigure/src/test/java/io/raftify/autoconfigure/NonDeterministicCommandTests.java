@@ -123,8 +123,7 @@ class NonDeterministicCommandTests {
     void leaderThatIsLeftWithOneFollowerRepairsBothAndAnOperatorEnablesTheCommand() {
         try (Members members = new Members(3, directory, Faulty.class).start()) {
             String leader = members.leader();
-            List<String> followers =
-                    members.ids().stream().filter(id -> !id.equals(leader)).toList();
+            List<String> followers = members.others(leader);
             till(members, leader).favor(followers.get(0));
             PATIENTLY.until(() -> node(members, leader).divergedPeers().contains(followers.get(0)));
             assertThat(node(members, leader).warnings()).doesNotContainKey("commandsDisabled");
@@ -149,8 +148,7 @@ class NonDeterministicCommandTests {
     void repairedMemberThatLeadsFinishesTheRepairsAndDecidesTheNextMistake() throws IOException {
         try (Members members = new Members(3, directory, Faulty.class).start()) {
             String first = members.leader();
-            List<String> followers =
-                    members.ids().stream().filter(id -> !id.equals(first)).toList();
+            List<String> followers = members.others(first);
             String second = followers.get(0);
             Path obstacle = Files.createFile(directory.resolve(followers.get(1)).resolve("repair"));
             String receipt = till(members, first).issue("issued", null);

@@ -65,8 +65,6 @@ public final class SelfRepair {
     /** The snapshot that is to replace the state, until it is in place. */
     private volatile TrustCalls.@Nullable Received adopting;
 
-    private volatile boolean adoptingAutomatically;
-
     private volatile @Nullable RepairEvent pending;
 
     /** Why there is no run; null while there is one. */
@@ -168,8 +166,7 @@ public final class SelfRepair {
     }
 
     /** Begins to replace the state by a received snapshot. */
-    synchronized void adopt(TrustCalls.Received snapshot, boolean automatic) {
-        adoptingAutomatically = automatic;
+    synchronized void adopt(TrustCalls.Received snapshot) {
         adopting = snapshot;
         worker.execute(() -> retryAt = System.nanoTime());
         startTicking();
@@ -317,7 +314,7 @@ public final class SelfRepair {
             }
             // If no member takes over, an election follows.
             boolean unused = member.handOverLeadership(LEADER_TIMEOUT);
-            stop((adoptingAutomatically ? "the leader" : "an operator") + " chose the state of " + snapshot.peer()
+            stop((snapshot.automatic() ? "the leader" : "an operator") + " chose the state of " + snapshot.peer()
                     + ", because " + DamageText.withoutAdvice(divergence));
         }
         costlyTries++;
@@ -327,7 +324,7 @@ public final class SelfRepair {
                     "its own snapshot is the newer one. Restart it and repeat 'raftify trust'");
         }
         String cause = String.valueOf(stoppedFor);
-        started(adoptingAutomatically, cause, runs.replaceSnapshot(evidence, snapshot.name(), cause));
+        started(snapshot.automatic(), cause, runs.replaceSnapshot(evidence, snapshot.name(), cause));
     }
 
     private void started(boolean automatic, String cause, Path kept) {
@@ -377,9 +374,10 @@ public final class SelfRepair {
         // The jitter separates two members that veto each other.
         long pause = TimeUnit.SECONDS.toNanos(1L << Math.min(costlyTries, MAX_BACKOFF_DOUBLINGS));
         retryAt = System.nanoTime() + ThreadLocalRandom.current().nextLong(pause / 2, pause);
+        TrustCalls.Received snapshot = adopting;
         publish(new RepairEvent(
                 RepairEvent.Stage.BLOCKED,
-                !requested && (adopting == null || adoptingAutomatically),
+                !requested && (snapshot == null || snapshot.automatic()),
                 cause != null ? cause : "the files could not be verified",
                 reason));
         if (requested) {

@@ -48,8 +48,12 @@ final class TrustCalls implements MemberTransport.InboundHandler {
         UNREACHABLE
     }
 
-    /** The snapshot of a peer, in {@link RepairEvidence#incoming()}. */
-    record Received(String peer, long index) {
+    /**
+     * The snapshot of a peer, in {@link RepairEvidence#incoming()}.
+     *
+     * @param automatic whether no operator has asked for the transfer
+     */
+    record Received(String peer, long index, boolean automatic) {
 
         String name() {
             return DataLayout.SNAPSHOT_PREFIX + index;
@@ -63,10 +67,8 @@ final class TrustCalls implements MemberTransport.InboundHandler {
     private final Trust trust;
     private final ExecutorService worker;
 
-    /** Belongs to the worker, like the next field. */
+    /** Belongs to the worker. */
     private @Nullable Received receiving;
-
-    private boolean automatic;
 
     TrustCalls(RaftNodeSettings settings, MemberRuns runs, RepairEvidence evidence, SelfRepair repair, Trust trust) {
         this.settings = settings;
@@ -134,32 +136,33 @@ final class TrustCalls implements MemberTransport.InboundHandler {
 
     private void transfer(String peer, int kind, DataInputStream in)
             throws RepairBlockedException, IOException, InterruptedException {
-        Received snapshot = new Received(peer, in.readLong());
+        long index = in.readLong();
         String file = in.readUTF();
         RunningMember member = runs.running();
         if (member == null || condition() != Condition.DIVERGED) {
             throw new RepairBlockedException("it is no longer waiting for a state");
         }
-        Path directory = evidence.incoming().resolve(snapshot.name());
         if (kind == MemberCall.TRUST_BEGIN) {
-            awaitCommit(member, snapshot.index());
+            Received begun = new Received(peer, index, file.equals(AUTOMATIC));
+            awaitCommit(member, index);
             evidence.checkMovable();
             evidence.clearIncoming();
-            Files.createDirectories(directory, OwnerOnly.directory(evidence.root()));
-            receiving = snapshot;
-            automatic = file.equals(AUTOMATIC);
+            Files.createDirectories(evidence.incoming().resolve(begun.name()), OwnerOnly.directory(evidence.root()));
+            receiving = begun;
             return;
         }
-        if (!snapshot.equals(receiving)) {
+        Received snapshot = receiving;
+        if (snapshot == null || !snapshot.peer().equals(peer) || snapshot.index() != index) {
             throw new RepairBlockedException("the transfer was interrupted");
         }
+        Path directory = evidence.incoming().resolve(snapshot.name());
         try {
             if (kind == MemberCall.TRUST_PART) {
                 append(directory, file, in);
             } else {
                 verify(directory, member);
                 receiving = null;
-                repair.adopt(snapshot, automatic);
+                repair.adopt(snapshot);
             }
         } catch (RepairBlockedException | IOException failed) {
             receiving = null;

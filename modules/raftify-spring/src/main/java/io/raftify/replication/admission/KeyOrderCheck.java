@@ -3,12 +3,9 @@ package io.raftify.replication.admission;
 import com.google.protobuf.ByteString;
 import io.raftify.node.UnsupportedEntryException;
 import io.raftify.replication.ReplicatedMethod;
-import io.raftify.replication.atomic.BeanFootprint;
 import io.raftify.replication.atomic.CommandReach;
-import io.raftify.replication.bytecode.CallGraph;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.state.KeyOrders;
-import io.raftify.replication.timers.TimerTable;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -17,7 +14,6 @@ import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Keeps a command from running with two key orders, as a poll of a queue would during a rollout that reorders its enum. The proposer
@@ -47,22 +43,14 @@ public final class KeyOrderCheck {
     private volatile long replayedThrough;
 
     KeyOrderCheck(Collection<ReplicatedBean> beans) {
-        List<ReplicatedBean> application = beans.stream()
-                .filter(bean -> !ReplicatedBean.isLibrary(bean.type()) && bean.type() != TimerTable.class)
-                .toList();
-        Scope sorted = new Scope(application.stream()
+        ApplicationReach application = new ApplicationReach(beans);
+        Scope sorted = new Scope(application.beans().stream()
                 .filter(bean -> !ordersOf(List.of(bean)).isEmpty())
                 .toList());
         all = ordersOf(sorted.beans());
-        CallGraph.ClassFiles files = new CallGraph.ClassFiles();
-        SingletonSupplier<List<BeanFootprint>> footprints = SingletonSupplier.of(() -> beans.stream()
-                .filter(bean -> bean.type() != TimerTable.class)
-                .map(BeanFootprint::of)
-                .toList());
-        for (ReplicatedBean bean : application) {
+        for (ReplicatedBean bean : application.beans()) {
             for (ReplicatedMethod command : bean.commands().values()) {
-                byCommand.put(
-                        command.command(), all.isEmpty() ? NONE : narrow(sorted, bean, command, footprints, files));
+                byCommand.put(command.command(), all.isEmpty() ? NONE : narrow(sorted, bean, command, application));
             }
         }
     }
@@ -71,14 +59,9 @@ public final class KeyOrderCheck {
         return KeyOrders.of(beans.stream().map(ReplicatedBean::state).toList());
     }
 
-    private Scope narrow(
-            Scope sorted,
-            ReplicatedBean bean,
-            ReplicatedMethod command,
-            SingletonSupplier<List<BeanFootprint>> footprints,
-            CallGraph.ClassFiles files) {
+    private Scope narrow(Scope sorted, ReplicatedBean bean, ReplicatedMethod command, ApplicationReach application) {
         try {
-            CommandReach.Result reach = CommandReach.of(bean.target(), command, footprints.obtain(), files);
+            CommandReach.Result reach = application.of(bean, command);
             reached.put(command.command(), reach.beans());
             return new Scope(sorted.beans().stream()
                     .filter(each -> reach.mayUseOrder() && reach.beans().contains(each.name()))

@@ -2,9 +2,7 @@ package io.raftify.replication.admission;
 
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.StreamedState;
-import io.raftify.replication.atomic.BeanFootprint;
 import io.raftify.replication.atomic.CommandReach;
-import io.raftify.replication.bytecode.CallGraph;
 import io.raftify.replication.bytecode.Inspection;
 import io.raftify.replication.divergence.LeaderRepair;
 import io.raftify.replication.model.BeanCatalog;
@@ -35,11 +33,11 @@ public final class LikelyCulprits implements LeaderRepair.Culprits {
     public Set<String> among(Set<String> ran, Set<String> otherOutcome, Set<String> fields) {
         Set<String> reaching = new TreeSet<>();
         Set<String> doubtful = new TreeSet<>();
-        CallGraph.ClassFiles files = new CallGraph.ClassFiles();
-        for (ReplicatedBean bean : catalog.beans()) {
+        ApplicationReach application = new ApplicationReach(catalog.beans());
+        for (ReplicatedBean bean : application.beans()) {
             List<ReplicatedMethod> commands = bean.commands().values().stream()
-                    .filter(command -> isOfApplication(bean) && ran.contains(command.command()))
-                    .filter(command -> mayReach(bean, command, fields, files))
+                    .filter(command -> ran.contains(command.command()))
+                    .filter(command -> mayReach(application, bean, command, fields))
                     .toList();
             Set<Method> findings = commands.isEmpty()
                     ? Set.of()
@@ -58,19 +56,11 @@ public final class LikelyCulprits implements LeaderRepair.Culprits {
         return likely;
     }
 
-    private static boolean isOfApplication(ReplicatedBean bean) {
-        return !ReplicatedBean.isLibrary(bean.type()) && bean.type() != TimerTable.class;
-    }
-
     private boolean mayReach(
-            ReplicatedBean owner, ReplicatedMethod command, Set<String> fields, CallGraph.ClassFiles files) {
+            ApplicationReach application, ReplicatedBean owner, ReplicatedMethod command, Set<String> fields) {
         CommandReach.Result reach;
         try {
-            List<BeanFootprint> footprints = catalog.beans().stream()
-                    .filter(bean -> bean.type() != TimerTable.class)
-                    .map(BeanFootprint::of)
-                    .toList();
-            reach = CommandReach.of(owner.target(), command, footprints, files);
+            reach = application.of(owner, command);
         } catch (RuntimeException | LinkageError unknown) {
             log.debug("The {} counts as reaching every field", command, unknown);
             return true;

@@ -291,10 +291,6 @@ public final class Answers implements LeaderNotes {
         return lastFollowed;
     }
 
-    synchronized long lastCommand() {
-        return Math.max(lastResult, lastFollowed);
-    }
-
     /** The commands that this member has applied as the leader after that entry. */
     synchronized Set<String> ledAfter(long index) {
         Set<String> commands = new HashSet<>(led.keySet());

@@ -172,7 +172,7 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
             if (verification.isUnverified()) {
                 checkTakeover();
             } else if (divergence.reason() == null) {
-                repair.check();
+                repair.check(lastCommand.getAsLong());
                 if (versions.anyOtherBuild()) {
                     takeover.switchIfOutnumbered(member.status(), exchange::verifiesItsState);
                 }

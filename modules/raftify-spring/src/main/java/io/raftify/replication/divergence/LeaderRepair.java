@@ -187,8 +187,10 @@ public final class LeaderRepair {
     /**
      * Starts a repair if a peer waits for one. The member that decided does that while its decision holds. While commands are
      * disabled, so does any leader whose state a majority has had since the peer stopped.
+     *
+     * @param lastCommand the index of the last command in this member's state
      */
-    void check() {
+    void check(long lastCommand) {
         reconsider();
         if (owed.isEmpty() && answers.disabled().isEmpty()) {
             stoppedAfter.clear();
@@ -200,7 +202,7 @@ public final class LeaderRepair {
         for (PeerStatus peer : status.peers()) {
             String id = peer.nodeId();
             if (peer.connected() && diverged.contains(id)) {
-                stoppedAfter.putIfAbsent(id, answers.lastCommand());
+                stoppedAfter.putIfAbsent(id, lastCommand);
                 waiting.add(id);
             } else if (peer.connected() && stoppedAfter.remove(id) != null) {
                 owed.remove(id);

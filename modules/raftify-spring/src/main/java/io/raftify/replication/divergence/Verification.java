@@ -69,8 +69,11 @@ public final class Verification {
     private boolean verifiedByPeer;
 
     private long checked = Long.MAX_VALUE;
+
+    /** The command of the first unresolved mismatch, and its entry; empty if only a snapshot tells of it. */
     private String firstMismatch = "";
-    private String firstMismatchCommand = "";
+
+    private long firstMismatchIndex;
     private volatile boolean unverified;
     private volatile boolean suspect;
 
@@ -96,12 +99,15 @@ public final class Verification {
         if (lastMismatch <= verified) {
             return null;
         }
-        return firstMismatch.isEmpty() ? "a command had another outcome on the leader" : firstMismatch;
+        return firstMismatch.isEmpty()
+                ? "a command had another outcome on the leader"
+                : "the command '" + firstMismatch + "' at entry " + firstMismatchIndex
+                        + " had another outcome on the leader";
     }
 
     /** The command that {@link #mismatch()} names; empty if there is none. */
     synchronized String mismatchedCommand() {
-        return lastMismatch <= verified ? "" : firstMismatchCommand;
+        return lastMismatch <= verified ? "" : firstMismatch;
     }
 
     /** A command that another build decides is about to run. */
@@ -126,8 +132,8 @@ public final class Verification {
             otherValues.putIfAbsent(command, index);
         }
         if (lastMismatch <= verified || !unverified) {
-            firstMismatch = "the command '" + command + "' at entry " + index + " had another outcome on the leader";
-            firstMismatchCommand = command;
+            firstMismatch = command;
+            firstMismatchIndex = index;
         }
         doubt(index);
         lastMismatch = Math.max(lastMismatch, index);
@@ -285,7 +291,7 @@ public final class Verification {
         lastUnmatched = stored.getLong();
         lastMismatch = stored.getLong();
         checked = Long.MAX_VALUE;
-        firstMismatch = firstMismatchCommand = "";
+        firstMismatch = "";
         otherValues.clear();
         verifiedByPeer = false;
         changed();

@@ -232,13 +232,13 @@ class AnswersTests {
                 .withMessageContaining("it differs");
     }
 
-    private static final class Member implements Answers.Context {
+    private static final class Member {
 
         final Verification verification = new Verification();
         final Answers answers = new Answers(verification);
 
         Member(long build) {
-            answers.activate(build, this);
+            answers.activate(build, new QuietPeers());
         }
 
         Member leading(long term) {
@@ -260,18 +260,5 @@ class AnswersTests {
                 return false;
             }
         }
-
-        @Override
-        public boolean anyPeerRunsOtherCode() {
-            return false;
-        }
-
-        @Override
-        public String unverified() {
-            return "unverified";
-        }
-
-        @Override
-        public void leadsUnverified() {}
     }
 }

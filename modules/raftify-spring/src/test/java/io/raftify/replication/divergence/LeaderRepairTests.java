@@ -38,11 +38,12 @@ class LeaderRepairTests {
     private final Answers answers = new Answers(verification);
     private final AtomicInteger repairs = new AtomicInteger();
     private final LeaderRepair repair;
+    private long lastCommand;
 
     LeaderRepairTests(@TempDir Path directory) {
         repair = new LeaderRepair(node, answers, verification, (ran, otherOutcome, fields) -> ran, directory, true);
         repair.start(BUILD);
-        answers.activate(BUILD, new Verified());
+        answers.activate(BUILD, new QuietPeers());
         answers.useRepairs(() -> CompletableFuture.completedFuture(repairs.incrementAndGet()));
         announce("n2", BUILD);
         announce("n3", BUILD);
@@ -145,6 +146,7 @@ class LeaderRepairTests {
     private void apply(long term, long index, String command) {
         answers.received(term, new byte[0], false);
         answers.applied(index, command, 1);
+        lastCommand = index;
     }
 
     private void awaitRepair() {
@@ -158,7 +160,7 @@ class LeaderRepairTests {
     }
 
     private int repairsAfterCheck() {
-        repair.check();
+        repair.check(lastCommand);
         return repairs.get();
     }
 
@@ -188,22 +190,6 @@ class LeaderRepairTests {
     private static PeerStatus peer(String id, boolean diverged) {
         String parked = diverged ? "the state of member " + id + " differs" : null;
         return new PeerStatus(id, true, id + ":1", true, Role.FOLLOWER, 1L, 0L, 0L, 0L, 0L, parked, null, null);
-    }
-
-    private static final class Verified implements Answers.Context {
-
-        @Override
-        public boolean anyPeerRunsOtherCode() {
-            return false;
-        }
-
-        @Override
-        public String unverified() {
-            return "unverified";
-        }
-
-        @Override
-        public void leadsUnverified() {}
     }
 
     private static final class Empty implements StateMachine {
