@@ -1,8 +1,8 @@
 package io.raftify.test;
 
+import io.raftify.replication.types.ClassModel;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -195,14 +195,9 @@ final class Likeness {
     }
 
     private boolean sameFields(Object one, Object other) {
-        for (Class<?> level = one.getClass(); level != null && level != Object.class; level = level.getSuperclass()) {
-            for (Field field : level.getDeclaredFields()) {
-                if (!Modifier.isStatic(field.getModifiers())) {
-                    ReflectionUtils.makeAccessible(field);
-                    if (!same(ReflectionUtils.getField(field, one), ReflectionUtils.getField(field, other))) {
-                        return false;
-                    }
-                }
+        for (Field field : ClassModel.of(one.getClass()).stateFields()) {
+            if (!same(ReflectionUtils.getField(field, one), ReflectionUtils.getField(field, other))) {
+                return false;
             }
         }
         return true;

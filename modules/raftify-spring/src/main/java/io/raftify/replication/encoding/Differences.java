@@ -1,5 +1,6 @@
 package io.raftify.replication.encoding;
 
+import io.raftify.replication.types.ClassModel;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.math.BigDecimal;
@@ -30,7 +31,6 @@ import java.util.SortedSet;
 import java.util.concurrent.PriorityBlockingQueue;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.springframework.core.ResolvableType;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -53,9 +53,8 @@ public final class Differences {
     private static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
         @Override
         protected List<Field> computeValue(Class<?> type) {
-            return WrittenField.all(ResolvableType.forClass(type)).stream()
-                    .map(WrittenField::field)
-                    .filter(field -> !Modifier.isTransient(field.getModifiers()) && field.trySetAccessible())
+            return ClassModel.of(type).treeFields().stream()
+                    .filter(Field::trySetAccessible)
                     .toList();
         }
     };

@@ -1,6 +1,7 @@
 package io.raftify.replication.encoding;
 
 import io.raftify.replication.kotlin.KotlinTypes;
+import io.raftify.replication.types.SerializedNames;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.WildcardType;
 import java.math.BigDecimal;

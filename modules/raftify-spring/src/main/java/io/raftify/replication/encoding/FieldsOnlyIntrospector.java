@@ -2,6 +2,8 @@ package io.raftify.replication.encoding;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import io.raftify.annotation.Formerly;
+import io.raftify.replication.types.ClassModel;
+import io.raftify.replication.types.SerializedNames;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -87,5 +89,10 @@ final class FieldsOnlyIntrospector extends NopAnnotationIntrospector {
                 && executable.getParameterCount() > 0
                 && Arrays.stream(executable.getParameters())
                         .allMatch(parameter -> parameter.isNamePresent() && fields.contains(parameter.getName()));
+    }
+
+    @Override
+    public boolean hasIgnoreMarker(MapperConfig<?> config, AnnotatedMember member) {
+        return member.getAnnotated() instanceof Field field && !ClassModel.isState(field);
     }
 }

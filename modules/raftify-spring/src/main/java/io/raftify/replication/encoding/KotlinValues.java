@@ -3,6 +3,9 @@ package io.raftify.replication.encoding;
 import static io.raftify.replication.encoding.MissingProperties.MISSING;
 
 import io.raftify.replication.kotlin.KotlinTypes;
+import io.raftify.replication.types.ClassModel;
+import io.raftify.replication.types.FinalFields;
+import io.raftify.replication.types.SerializedNames;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -10,9 +13,6 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.springframework.core.ResolvableType;
-import org.springframework.objenesis.Objenesis;
-import org.springframework.objenesis.SpringObjenesis;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.databind.BeanDescription;
@@ -37,8 +37,6 @@ import tools.jackson.databind.module.SimpleModule;
 final class KotlinValues extends ValueDeserializerModifier {
 
     private static final long serialVersionUID = 1L;
-
-    static final Objenesis WITHOUT_CONSTRUCTOR = new SpringObjenesis();
 
     private KotlinValues() {}
 
@@ -87,10 +85,8 @@ final class KotlinValues extends ValueDeserializerModifier {
             this.type = bean.handledType();
             this.plainData = KotlinTypes.isPlainData(type);
             this.wrapsScalar = wrapsScalar(type);
-            List<WrittenField> written = WrittenField.of(ResolvableType.forClass(type));
-            this.names = written.stream().map(WrittenField::name).toList();
-            this.fields = written.stream().map(WrittenField::field).toList();
-            fields.forEach(Field::trySetAccessible);
+            this.fields = ClassModel.of(type).treeFields();
+            this.names = fields.stream().map(SerializedNames::of).toList();
             this.missing = new MissingProperties(type, fields, false);
         }
 
@@ -127,7 +123,7 @@ final class KotlinValues extends ValueDeserializerModifier {
             } catch (UnfitValueException unfit) {
                 throw DatabindException.from(context, unfit.getMessage(), unfit);
             }
-            Object created = plainData ? WITHOUT_CONSTRUCTOR.newInstance(type) : construct(values, context);
+            Object created = plainData ? ClassModel.of(type).newInstance() : construct(values, context);
             for (int i = 0; i < values.length; i++) {
                 if (values[i] != MISSING) {
                     FinalFields.set(fields.get(i), created, values[i]);

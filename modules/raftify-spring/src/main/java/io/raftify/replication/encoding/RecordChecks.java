@@ -1,10 +1,8 @@
 package io.raftify.replication.encoding;
 
-import java.lang.reflect.Constructor;
+import io.raftify.replication.types.ClassModel;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
-import java.util.Arrays;
-import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -29,36 +27,6 @@ import tools.jackson.databind.module.SimpleModule;
 @NullMarked
 public final class RecordChecks {
 
-    @SuppressWarnings("ArrayRecordComponent")
-    private record Canonical(Constructor<?> constructor, Field[] fields) {
-
-        @Nullable Object[] components(Object record) {
-            @Nullable Object[] components = new Object[fields.length];
-            for (int i = 0; i < fields.length; i++) {
-                components[i] = ReflectionUtils.getField(fields[i], record);
-            }
-            return components;
-        }
-    }
-
-    private static final ClassValue<Canonical> CANONICAL = new ClassValue<>() {
-        @Override
-        protected Canonical computeValue(Class<?> type) {
-            Field[] fields = Arrays.stream(type.getRecordComponents())
-                    .map(component -> Objects.requireNonNull(ReflectionUtils.findField(type, component.getName())))
-                    .toArray(Field[]::new);
-            Field.setAccessible(fields, true);
-            try {
-                return new Canonical(
-                        ReflectionUtils.accessibleConstructor(
-                                type, Arrays.stream(fields).map(Field::getType).toArray(Class<?>[]::new)),
-                        fields);
-            } catch (NoSuchMethodException impossible) {
-                throw new IllegalStateException(impossible);
-            }
-        }
-    };
-
     private RecordChecks() {}
 
     /**
@@ -68,10 +36,10 @@ public final class RecordChecks {
      */
     public static void beforeWriting(@Nullable Object value) {
         if (value instanceof Record) {
-            Canonical canonical = CANONICAL.get(value.getClass());
-            @Nullable Object[] components = canonical.components(value);
+            ClassModel model = ClassModel.of(value.getClass());
+            @Nullable Object[] components = componentsOf(model, value);
             beforeWriting(components);
-            requireUnchanged(canonical, components);
+            requireUnchanged(model, components);
         } else if (value instanceof Object[] elements) {
             for (Object element : elements) {
                 beforeWriting(element);
@@ -92,12 +60,12 @@ public final class RecordChecks {
      * @throws UnfitValueException if it does not
      */
     public static void afterReading(Object record, @Nullable Object[] stored) {
-        Canonical canonical = CANONICAL.get(record.getClass());
-        Field changed = firstChanged(canonical, stored, record);
+        ClassModel model = ClassModel.of(record.getClass());
+        Field changed = firstChanged(model, stored, record);
         if (changed != null && ValueChecks.isReadingBack()) {
             ValueChecks.reject(Differences.changedByConstructor(changed));
         } else if (changed != null) {
-            requireUnchanged(canonical, canonical.components(record));
+            requireUnchanged(model, componentsOf(model, record));
         }
     }
 
@@ -106,32 +74,40 @@ public final class RecordChecks {
         return new SimpleModule("raftify-records").setDeserializerModifier(new CheckedRecords());
     }
 
-    private static void requireUnchanged(Canonical canonical, @Nullable Object[] components) {
+    private static @Nullable Object[] componentsOf(ClassModel model, Object record) {
+        @Nullable Object[] components = new Object[model.components().size()];
+        for (int i = 0; i < components.length; i++) {
+            components[i] = ReflectionUtils.getField(model.components().get(i), record);
+        }
+        return components;
+    }
+
+    private static void requireUnchanged(ClassModel model, @Nullable Object[] components) {
         Object again;
         try {
-            again = canonical.constructor.newInstance(components);
+            again = model.construct(components);
         } catch (InvocationTargetException rejected) {
             ValueChecks.rethrowIfOfThisMember(rejected.getTargetException());
-            ValueChecks.reject("the constructor of " + canonical.constructor.getName() + " rejects its own output with "
+            ValueChecks.reject("the constructor of " + model.type().getName() + " rejects its own output with "
                     + rejected.getTargetException().getClass().getName());
             return;
         } catch (ReflectiveOperationException impossible) {
             throw new IllegalStateException(impossible);
         }
-        Field changed = firstChanged(canonical, components, again);
+        Field changed = firstChanged(model, components, again);
         if (changed != null) {
             ValueChecks.reject(Differences.changedByConstructor(changed));
         }
     }
 
-    private static @Nullable Field firstChanged(Canonical canonical, @Nullable Object[] components, Object record) {
+    private static @Nullable Field firstChanged(ClassModel model, @Nullable Object[] components, Object record) {
         for (int i = 0; i < components.length; i++) {
-            if (holdsNumber(canonical.fields[i], record, components[i])) {
+            if (holdsNumber(model.components().get(i), record, components[i])) {
                 continue;
             }
-            Object kept = ReflectionUtils.getField(canonical.fields[i], record);
+            Object kept = ReflectionUtils.getField(model.components().get(i), record);
             if (kept != components[i] && Differences.between(components[i], kept) != null) {
-                return canonical.fields[i];
+                return model.components().get(i);
             }
         }
         return null;

@@ -1,5 +1,6 @@
 package io.raftify.replication.encoding;
 
+import io.raftify.replication.types.SerializedNames;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
 import java.util.Collection;

@@ -1,9 +1,8 @@
 package io.raftify.replication.encoding;
 
+import io.raftify.replication.types.ClassModel;
 import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -30,14 +29,10 @@ public final class ValueChecksum {
     private static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
         @Override
         protected List<Field> computeValue(Class<?> type) {
-            List<Field> fields = new ArrayList<>();
-            ReflectionUtils.doWithFields(
-                    type,
-                    fields::add,
-                    field -> (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0
-                            && field.trySetAccessible());
-            fields.sort(Comparator.comparing(Field::getName));
-            return List.copyOf(fields);
+            return ClassModel.of(type).treeFields().stream()
+                    .filter(Field::trySetAccessible)
+                    .sorted(Comparator.comparing(Field::getName))
+                    .toList();
         }
     };
 

@@ -1,6 +1,7 @@
 package io.raftify.replication.encoding;
 
 import io.raftify.replication.kotlin.KotlinTypes;
+import io.raftify.replication.types.ClassModel;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -9,7 +10,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.springframework.core.ResolvableType;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -30,13 +30,9 @@ public final class ValueClassInits {
                 add(inits, KotlinTypes.contentOf(type), type, false);
             } else if (KotlinTypes.isKotlin(type) && !type.isRecord()) {
                 // Preview 3 reads records without these blocks, and members must agree.
-                for (WrittenField each : WrittenField.of(ResolvableType.forClass(type))) {
-                    KotlinTypes.Property property = KotlinTypes.propertyOf(each.field());
-                    add(
-                            inits,
-                            each.field(),
-                            KotlinTypes.unboxedIn(each.field()),
-                            property != null && property.nullable());
+                for (Field each : ClassModel.of(type).treeFields()) {
+                    KotlinTypes.Property property = KotlinTypes.propertyOf(each);
+                    add(inits, each, KotlinTypes.unboxedIn(each), property != null && property.nullable());
                 }
             }
             return inits;

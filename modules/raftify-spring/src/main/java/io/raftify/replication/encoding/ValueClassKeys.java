@@ -1,6 +1,8 @@
 package io.raftify.replication.encoding;
 
 import io.raftify.replication.kotlin.KotlinTypes;
+import io.raftify.replication.types.ClassModel;
+import io.raftify.replication.types.FinalFields;
 import java.lang.reflect.Field;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -79,7 +81,7 @@ final class ValueClassKeys {
             return new KeyDeserializer() {
                 @Override
                 public Object deserializeKey(String text, DeserializationContext context) {
-                    Object key = KotlinValues.WITHOUT_CONSTRUCTOR.newInstance(raw);
+                    Object key = ClassModel.of(raw).newInstance();
                     FinalFields.set(
                             field,
                             key,

@@ -1,5 +1,7 @@
 package io.raftify.replication.encoding;
 
+import io.raftify.replication.types.ClassModel;
+import io.raftify.replication.types.SerializedNames;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
@@ -22,13 +24,11 @@ public record WrittenField(String name, ResolvableType type, Field field) {
     /** With those that are transient: whatever an object has belongs to a state. */
     public static List<WrittenField> all(ResolvableType owner) {
         List<WrittenField> fields = new ArrayList<>();
-        for (Class<?> level = owner.toClass(); level != null && level != Object.class; level = level.getSuperclass()) {
-            ResolvableType as = owner.as(level);
-            for (Field field : level.getDeclaredFields()) {
-                if (!Modifier.isStatic(field.getModifiers())) {
-                    fields.add(new WrittenField(SerializedNames.of(field), ResolvableType.forField(field, as), field));
-                }
-            }
+        for (Field field : ClassModel.of(owner.toClass()).stateFields()) {
+            fields.add(new WrittenField(
+                    SerializedNames.of(field),
+                    ResolvableType.forField(field, owner.as(field.getDeclaringClass())),
+                    field));
         }
         return fields;
     }

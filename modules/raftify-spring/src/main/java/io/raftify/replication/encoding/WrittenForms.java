@@ -2,6 +2,7 @@ package io.raftify.replication.encoding;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftify.replication.types.SerializedNames;
 import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,24 +1,22 @@
 package io.raftify.replication.graph;
 
-import io.raftify.replication.encoding.FinalFields;
 import io.raftify.replication.encoding.MissingProperties;
 import io.raftify.replication.encoding.RecordChecks;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.graph.Shape.Part;
 import io.raftify.replication.kotlin.KotlinTypes;
+import io.raftify.replication.types.ClassModel;
+import io.raftify.replication.types.FinalFields;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.objenesis.Objenesis;
-import org.springframework.objenesis.SpringObjenesis;
 
 /**
  * Creates the objects of one class. A record by its constructor; any other by the constructor without arguments, so that a field
@@ -27,7 +25,6 @@ import org.springframework.objenesis.SpringObjenesis;
 final class Blueprint {
 
     private static final Logger log = LoggerFactory.getLogger(Blueprint.class);
-    private static final Objenesis WITHOUT_CONSTRUCTOR = new SpringObjenesis();
 
     private final Class<?> type;
     private final List<Part> parts;
@@ -39,7 +36,7 @@ final class Blueprint {
     Blueprint(Class<?> type, List<Part> fields) {
         this.type = type;
         this.parts = type.isRecord() ? inOrder(type, fields) : fields;
-        this.constructor = constructor(type);
+        this.constructor = ClassModel.of(type).constructor();
         this.missing = KotlinTypes.isKotlin(type)
                 ? new MissingProperties(type, parts.stream().map(Part::ofObject).toList(), true)
                 : null;
@@ -53,21 +50,6 @@ final class Blueprint {
                     .forEach(parts::add);
         }
         return parts;
-    }
-
-    private static @Nullable Constructor<?> constructor(Class<?> type) {
-        Class<?>[] parameters = type.isRecord()
-                ? Arrays.stream(type.getRecordComponents())
-                        .map(RecordComponent::getType)
-                        .toArray(Class<?>[]::new)
-                : new Class<?>[0];
-        try {
-            Constructor<?> found = type.getDeclaredConstructor(parameters);
-            found.setAccessible(true);
-            return found;
-        } catch (NoSuchMethodException none) {
-            return null;
-        }
     }
 
     /** Whether there can be an object before its fields are known. */
@@ -134,7 +116,7 @@ final class Blueprint {
                 log.trace("Created without its constructor", notForThis);
             }
         }
-        return WITHOUT_CONSTRUCTOR.newInstance(type);
+        return ClassModel.of(type).newInstance();
     }
 
     private Object create(Constructor<?> by, @Nullable Object... values) {

@@ -1,6 +1,7 @@
 package io.raftify.replication.isolation;
 
 import io.raftify.replication.graph.Contents;
+import io.raftify.replication.types.ClassModel;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Map;
@@ -53,7 +54,7 @@ final class CollectionNode extends Node {
     @Override
     Object allocate() throws ReflectiveOperationException {
         Class<?> actual = original.getClass();
-        cloned = original instanceof Cloneable && (subclass != null || Nodes.isJdk(actual));
+        cloned = original instanceof Cloneable && (subclass != null || ClassModel.isJdk(actual));
         if (cloned) {
             filled = JdkCollections.cloneOf(original);
             return filled;

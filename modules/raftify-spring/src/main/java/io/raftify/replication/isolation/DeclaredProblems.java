@@ -1,6 +1,7 @@
 package io.raftify.replication.isolation;
 
 import io.raftify.replication.encoding.WrittenField;
+import io.raftify.replication.types.ClassModel;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
@@ -44,6 +45,8 @@ final class DeclaredProblems {
     }
 
     private static boolean isFunction(Class<?> type) {
-        return type != Comparator.class && Nodes.isJdk(type) && type.isAnnotationPresent(FunctionalInterface.class);
+        return type != Comparator.class
+                && ClassModel.isJdk(type)
+                && type.isAnnotationPresent(FunctionalInterface.class);
     }
 }

@@ -1,6 +1,7 @@
 package io.raftify.replication.isolation;
 
 import io.raftify.replication.graph.Contents;
+import io.raftify.replication.types.ClassModel;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.Optional;
@@ -28,14 +29,8 @@ final class Handles {
         if (Nodes.isContainer(type)) {
             return false;
         }
-        for (Class<?> level = type; level != null && !Nodes.isJdk(level); level = level.getSuperclass()) {
-            for (Field field : level.getDeclaredFields()) {
-                if (!Modifier.isStatic(field.getModifiers()) && synchronizes(field)) {
-                    return true;
-                }
-            }
-        }
-        return false;
+        return ClassModel.of(type).instanceFields().stream()
+                .anyMatch(field -> !ClassModel.isJdk(field.getDeclaringClass()) && synchronizes(field));
     }
 
     /** A volatile field that is also transient, or holds text, only caches a value. */
@@ -66,6 +61,8 @@ final class Handles {
         } else if (part instanceof Object[] array) {
             return array;
         }
-        return Nodes.isJdk(part.getClass()) && Nodes.isContainer(part.getClass()) ? Contents.of(part) : Node.NO_PARTS;
+        return ClassModel.isJdk(part.getClass()) && Nodes.isContainer(part.getClass())
+                ? Contents.of(part)
+                : Node.NO_PARTS;
     }
 }

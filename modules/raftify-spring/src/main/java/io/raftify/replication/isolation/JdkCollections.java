@@ -1,5 +1,6 @@
 package io.raftify.replication.isolation;
 
+import io.raftify.replication.types.ClassModel;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -65,7 +66,7 @@ final class JdkCollections {
 
     private static Class<?> nearestPublic(Class<?> type) {
         Class<?> level = type;
-        while (!Nodes.isJdk(level) || !Modifier.isPublic(level.getModifiers())) {
+        while (!ClassModel.isJdk(level) || !Modifier.isPublic(level.getModifiers())) {
             level = level.getSuperclass();
         }
         return level;

@@ -1,17 +1,15 @@
 package io.raftify.replication.isolation;
 
+import io.raftify.replication.types.ClassModel;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
-import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.ReflectionUtils;
@@ -47,19 +45,11 @@ final class Layout {
 
     Layout(Class<?> type, StateTypes state) {
         Class<?> closed = null;
-        for (Class<?> level = type; level != null; level = level.getSuperclass()) {
-            for (Field field : level.getDeclaredFields()) {
-                if (!Modifier.isStatic(field.getModifiers()) && !add(field, type, state) && closed == null) {
-                    closed = level;
-                }
+        ClassModel model = ClassModel.of(type);
+        for (Field field : type.isRecord() ? model.components() : model.instanceFields()) {
+            if (!add(field, type, state) && closed == null) {
+                closed = field.getDeclaringClass();
             }
-        }
-        if (type.isRecord()) {
-            List<String> order = Stream.of(type.getRecordComponents())
-                    .map(RecordComponent::getName)
-                    .toList();
-            slots.sort(
-                    Comparator.comparingInt(slot -> order.indexOf(slot.field().getName())));
         }
         this.closedSuperclass = closed;
         this.mutableState = state.includes(type)
@@ -72,7 +62,7 @@ final class Layout {
 
     private boolean add(Field field, Class<?> type, StateTypes state) {
         Class<?> owner = field.getDeclaringClass();
-        boolean jdk = Nodes.isJdk(owner);
+        boolean jdk = ClassModel.isJdk(owner);
         // The JDK's abstract collections only cache views and count modifications.
         if (jdk && owner.getName().startsWith("java.util.Abstract")) {
             return true;

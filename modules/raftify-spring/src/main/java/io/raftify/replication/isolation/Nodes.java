@@ -4,6 +4,7 @@ import io.raftify.replication.encoding.ImmutableTypes;
 import io.raftify.replication.graph.Contents;
 import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.stored.RangeMap;
+import io.raftify.replication.types.ClassModel;
 import java.io.InputStream;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
@@ -53,11 +54,6 @@ final class Nodes {
         this.replicatedBeans = replicatedBeans;
     }
 
-    static boolean isJdk(Class<?> type) {
-        ClassLoader loader = type.getClassLoader();
-        return loader == null || loader.equals(ClassLoader.getPlatformClassLoader());
-    }
-
     static boolean isContainer(Class<?> type) {
         return Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type);
     }
@@ -104,19 +100,22 @@ final class Nodes {
             return Kind.SHARED;
         } else if (Throwable.class.isAssignableFrom(type)) {
             return Kind.THROWABLE;
-        } else if (Handles.isHandle(type) && !state.declares(type) && (!isJdk(type) || isContainer(type))) {
+        } else if (Handles.isHandle(type) && !state.declares(type) && (!ClassModel.isJdk(type) || isContainer(type))) {
             return Kind.HANDLE;
-        } else if (isContainer(type) && (isJdk(type) || isUnnamedView(type))) {
+        } else if (isContainer(type) && (ClassModel.isJdk(type) || isUnnamedView(type))) {
             return Kind.COLLECTION;
         }
-        return isJdk(type) ? Kind.JDK : Kind.OBJECT;
+        return ClassModel.isJdk(type) ? Kind.JDK : Kind.OBJECT;
     }
 
     private @Nullable Node ofHandle(Object handle) throws IllegalAccessException {
         if (!services.contains(handle) && !replicatedBeans.contains(handle)) {
             Class<?> actual = handle.getClass();
             if (Handles.holds(
-                    isJdk(actual) ? Contents.of(handle) : layoutOf(actual).read(handle), this::isEntity)) {
+                    ClassModel.isJdk(actual)
+                            ? Contents.of(handle)
+                            : layoutOf(actual).read(handle),
+                    this::isEntity)) {
                 throw new NotCopyableException(
                         actual.getName()
                                 + " is a resource or is shared between threads, and holds a part of the state; fill it with the result of a query");
@@ -127,15 +126,18 @@ final class Nodes {
 
     private boolean isEntity(Object value) {
         Class<?> actual = value.getClass();
-        return state.declares(actual) && !isJdk(actual) && !(value instanceof Enum<?>) && layoutOf(actual).mutableState;
+        return state.declares(actual)
+                && !ClassModel.isJdk(actual)
+                && !(value instanceof Enum<?>)
+                && layoutOf(actual).mutableState;
     }
 
     /** No caller can depend on such a class, and it often holds the bean that created it. */
     private static boolean isUnnamedView(Class<?> type) {
         boolean hidden = type.isAnonymousClass() || type.isLocalClass() || Modifier.isPrivate(type.getModifiers());
         return hidden
-                && isJdk(type.getSuperclass())
-                && Stream.of(type.getInterfaces()).allMatch(Nodes::isJdk)
+                && ClassModel.isJdk(type.getSuperclass())
+                && Stream.of(type.getInterfaces()).allMatch(ClassModel::isJdk)
                 && Stream.of(type.getDeclaredFields())
                         .anyMatch(field -> field.getName().startsWith("this$"));
     }

@@ -1,37 +1,16 @@
 package io.raftify.replication.isolation;
 
 import io.raftify.replication.encoding.Differences;
-import java.lang.reflect.Constructor;
-import java.lang.reflect.RecordComponent;
-import java.util.Arrays;
+import io.raftify.replication.types.ClassModel;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.springframework.objenesis.Objenesis;
-import org.springframework.objenesis.SpringObjenesis;
-import org.springframework.util.ReflectionUtils;
 
 /** An object that is copied field by field. No constructor runs, except that of a record, whose fields cannot be set. */
 final class ObjectNode extends Node {
-
-    private static final Objenesis OBJENESIS = new SpringObjenesis();
-
-    private static final ClassValue<Constructor<?>> CANONICAL = new ClassValue<>() {
-        @Override
-        protected Constructor<?> computeValue(Class<?> record) {
-            RecordComponent[] components = record.getRecordComponents();
-            Class<?>[] types = new Class<?>[components.length];
-            Arrays.setAll(types, i -> components[i].getType());
-            try {
-                return ReflectionUtils.accessibleConstructor(record, types);
-            } catch (NoSuchMethodException impossible) {
-                throw new IllegalStateException(record + " has no canonical constructor", impossible);
-            }
-        }
-    };
 
     private final Declared declared;
     private final Layout layout;
@@ -61,7 +40,7 @@ final class ObjectNode extends Node {
         if (type.isRecord()) {
             return null;
         }
-        allocated = OBJENESIS.newInstance(type);
+        allocated = ClassModel.of(type).newInstance();
         // In a cycle, a hash code may be computed before the parts are copied.
         layout.write(allocated, parts);
         return allocated;
@@ -99,7 +78,7 @@ final class ObjectNode extends Node {
     }
 
     private Object buildRecord(@Nullable Object[] components) throws ReflectiveOperationException {
-        Object record = CANONICAL.get(original.getClass()).newInstance(components);
+        Object record = ClassModel.of(original.getClass()).construct(components);
         @Nullable Object[] stored = layout.read(record);
         for (int i = 0; i < stored.length; i++) {
             if (Differences.between(components[i], stored[i]) != null) {

@@ -2,6 +2,7 @@ package io.raftify.replication.json;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import com.fasterxml.jackson.annotation.JsonCreator;
+import io.raftify.replication.types.ClassModel;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.math.BigDecimal;
@@ -121,9 +122,7 @@ final class FieldAccess extends NopAnnotationIntrospector {
             return false;
         }
         Class<?> level = type;
-        while (level != null
-                && level.getClassLoader() != null
-                && level.getClassLoader() != ClassLoader.getPlatformClassLoader()) {
+        while (level != null && !ClassModel.isJdk(level)) {
             level = level.getSuperclass();
         }
         return level == Object.class && type != Object.class;

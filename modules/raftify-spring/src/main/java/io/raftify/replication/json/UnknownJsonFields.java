@@ -1,6 +1,6 @@
 package io.raftify.replication.json;
 
-import io.raftify.replication.encoding.WrittenField;
+import io.raftify.replication.types.ClassModel;
 import java.lang.reflect.Modifier;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import org.springframework.core.ResolvableType;
 import org.springframework.util.StringUtils;
 import tools.jackson.core.JsonParser;
 import tools.jackson.databind.DeserializationContext;
@@ -59,8 +58,7 @@ final class UnknownJsonFields extends DeserializationProblemHandler {
 
     /** Whether the class has such a field, and Jackson does not know it under a similar name. */
     private static boolean isPrivateField(Class<?> type, String name, Collection<Object> declared) {
-        return WrittenField.all(ResolvableType.forClass(type)).stream()
-                        .map(WrittenField::field)
+        return ClassModel.of(type).stateFields().stream()
                         .anyMatch(field -> !Modifier.isTransient(field.getModifiers())
                                 && (plain(field.getName()).equals(plain(name))
                                         || plain(field.getName()).equals("is" + plain(name))))

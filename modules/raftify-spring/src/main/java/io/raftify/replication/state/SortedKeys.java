@@ -1,10 +1,10 @@
 package io.raftify.replication.state;
 
 import io.raftify.replication.encoding.SealedTypes;
-import io.raftify.replication.encoding.SerializedNames;
 import io.raftify.replication.encoding.WrittenField;
 import io.raftify.replication.stored.RangeMap;
 import io.raftify.replication.stored.keys.ValueClasses;
+import io.raftify.replication.types.SerializedNames;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

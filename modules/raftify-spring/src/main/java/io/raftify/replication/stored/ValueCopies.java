@@ -1,10 +1,11 @@
 package io.raftify.replication.stored;
 
 import io.raftify.replication.encoding.Differences;
-import io.raftify.replication.encoding.FinalFields;
 import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.stored.keys.Keys;
 import io.raftify.replication.stored.keys.ValueClasses;
+import io.raftify.replication.types.ClassModel;
+import io.raftify.replication.types.FinalFields;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -17,9 +18,6 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.springframework.objenesis.Objenesis;
-import org.springframework.objenesis.ObjenesisStd;
-import org.springframework.objenesis.instantiator.ObjectInstantiator;
 
 /**
  * Separates a value from the map that holds it, in the same way in a table and in the heap. Byte arrays are cloned, and the collections
@@ -27,15 +25,6 @@ import org.springframework.objenesis.instantiator.ObjectInstantiator;
  */
 @NullMarked
 final class ValueCopies {
-
-    private static final Objenesis OBJENESIS = new ObjenesisStd(false);
-
-    private static final ClassValue<ObjectInstantiator<?>> INSTANTIATORS = new ClassValue<>() {
-        @Override
-        protected ObjectInstantiator<?> computeValue(Class<?> type) {
-            return OBJENESIS.getInstantiatorOf(type);
-        }
-    };
 
     private ValueCopies() {}
 
@@ -119,7 +108,7 @@ final class ValueCopies {
             return Keys.create(Keys.constructor(type), parts);
         }
         // A constructor could put a modifiable collection back.
-        Object copy = INSTANTIATORS.get(type).newInstance();
+        Object copy = ClassModel.of(type).newInstance();
         List<Field> fields = ValueClasses.fields(type);
         for (int i = 0; i < fields.size(); i++) {
             FinalFields.set(fields.get(i), copy, parts.get(i));

@@ -3,6 +3,7 @@ package io.raftify.replication.stored;
 import io.raftify.replication.encoding.SealedTypes;
 import io.raftify.replication.encoding.WrittenField;
 import io.raftify.replication.stored.keys.ValueClasses;
+import io.raftify.replication.types.ClassModel;
 import java.lang.reflect.Field;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -38,8 +39,7 @@ public record ValueSize(int valueWidth, int elementWidth) {
     private static final ClassValue<List<Field>> COMPONENTS = new ClassValue<>() {
         @Override
         protected List<Field> computeValue(Class<?> type) {
-            return WrittenField.all(ResolvableType.forClass(type)).stream()
-                    .map(WrittenField::field)
+            return ClassModel.of(type).stateFields().stream()
                     .filter(field -> !field.getType().isPrimitive() && field.trySetAccessible())
                     .toList();
         }

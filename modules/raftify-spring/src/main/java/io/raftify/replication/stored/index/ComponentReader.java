@@ -1,10 +1,10 @@
 package io.raftify.replication.stored.index;
 
 import io.raftify.replication.encoding.CborFormat;
-import io.raftify.replication.encoding.SerializedNames;
 import io.raftify.replication.stored.keys.KeyOutput;
 import io.raftify.replication.stored.keys.Keys;
 import io.raftify.replication.stored.keys.ValueClasses;
+import io.raftify.replication.types.SerializedNames;
 import java.lang.reflect.Array;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,6 @@
 package io.raftify.replication.stored.index;
 
 import io.raftify.replication.encoding.CborFormat;
-import io.raftify.replication.encoding.SerializedNames;
 import io.raftify.replication.encoding.WrittenForms;
 import io.raftify.replication.stored.index.IndexComponents.Source;
 import io.raftify.replication.stored.keys.KeyInput;
@@ -10,6 +9,7 @@ import io.raftify.replication.stored.keys.KeyOutput;
 import io.raftify.replication.stored.keys.Keys;
 import io.raftify.replication.stored.keys.ScalarKey;
 import io.raftify.replication.stored.keys.ValueClasses;
+import io.raftify.replication.types.SerializedNames;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,7 +1,7 @@
 package io.raftify.replication.stored.keys;
 
 import io.raftify.node.StateTable;
-import io.raftify.replication.encoding.SerializedNames;
+import io.raftify.replication.types.SerializedNames;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.math.BigDecimal;

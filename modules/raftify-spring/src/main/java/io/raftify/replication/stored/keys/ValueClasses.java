@@ -2,11 +2,11 @@ package io.raftify.replication.stored.keys;
 
 import io.raftify.replication.encoding.WrittenField;
 import io.raftify.replication.kotlin.KotlinTypes;
+import io.raftify.replication.types.ClassModel;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Parameter;
-import java.lang.reflect.RecordComponent;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +34,7 @@ public final class ValueClasses {
             if (!type.isRecord() && (!isApplicationClass(type) || problemWith(type) != null)) {
                 return new Layout(false, List.of(), false);
             }
-            List<Field> fields = declaredFields(type);
+            List<Field> fields = ClassModel.of(type).stateFields();
             if (!fields.stream().allMatch(Field::trySetAccessible) && !type.isRecord()) {
                 return new Layout(false, List.of(), false);
             }
@@ -86,7 +86,7 @@ public final class ValueClasses {
     public static @Nullable UnfitTypeException problemWith(Class<?> type) {
         boolean kotlin = KotlinTypes.isKotlin(type);
         String name = type.getSimpleName();
-        for (Field field : declaredFields(type)) {
+        for (Field field : ClassModel.of(type).stateFields()) {
             String member = (kotlin ? "the property '" : "the field '") + field.getName() + "' of "
                     + field.getDeclaringClass().getSimpleName();
             if (!Modifier.isFinal(field.getModifiers())) {
@@ -112,17 +112,11 @@ public final class ValueClasses {
                         kotlin ? "Remove 'open' from the class." : "Make the class final, or make it a record.");
     }
 
-    private static List<Field> declaredFields(Class<?> type) {
-        return WrittenField.all(ResolvableType.forClass(type)).stream()
-                .map(WrittenField::field)
-                .toList();
-    }
-
     /** The fields in the order of each constructor that takes all of them. */
     private static List<List<Field>> ordersOf(Class<?> type, List<Field> fields) {
         Stream<List<Field>> orders;
         if (type.isRecord()) {
-            orders = Stream.of(named(Stream.of(type.getRecordComponents()).map(RecordComponent::getName), fields));
+            orders = Stream.of(ClassModel.of(type).components());
         } else if (KotlinTypes.isValueClass(type)) {
             orders = Stream.of(fields);
         } else {

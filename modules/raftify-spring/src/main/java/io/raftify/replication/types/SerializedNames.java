@@ -1,4 +1,4 @@
-package io.raftify.replication.encoding;
+package io.raftify.replication.types;
 
 import io.raftify.annotation.Formerly;
 import java.lang.reflect.Field;
@@ -25,7 +25,7 @@ public final class SerializedNames {
     }
 
     /** Why two constants of the enum cannot be told apart when stored, as a clause; null if all can. */
-    static @Nullable String conflictIn(Class<?> enumType) {
+    public static @Nullable String conflictIn(Class<?> enumType) {
         Set<String> names = new HashSet<>();
         for (Field field : enumType.getDeclaredFields()) {
             if (field.isEnumConstant() && !names.add(of(field))) {

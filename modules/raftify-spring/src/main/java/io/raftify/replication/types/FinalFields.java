@@ -1,4 +1,4 @@
-package io.raftify.replication.encoding;
+package io.raftify.replication.types;
 
 import java.lang.reflect.Field;
 import java.util.Objects;
