@@ -1,8 +1,7 @@
 package io.raftify.replication.admission;
 
-import io.raftify.node.NodeStatus;
+import io.raftify.internal.DaemonThreads;
 import io.raftify.node.OverloadedException;
-import io.raftify.node.PeerStatus;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeListener;
 import io.raftify.replication.ReplicatedMethod;
@@ -15,6 +14,8 @@ import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.state.ApplicationState;
 import io.raftify.replication.state.StateDigests;
 import io.raftify.replication.timers.TaskHandlers;
+import io.raftify.replication.upgrade.Announced;
+import io.raftify.replication.upgrade.Announced.Unheard;
 import io.raftify.replication.upgrade.AppliedCommands;
 import io.raftify.replication.upgrade.AppliedCommands.Applied;
 import io.raftify.replication.upgrade.PeerFeature;
@@ -50,6 +51,16 @@ public final class CommandAdmission implements RaftNodeListener {
 
     private static final Logger log = LoggerFactory.getLogger(CommandAdmission.class);
     private static final int SHOWN = 5;
+
+    /** One reason to hold a command back. */
+    private interface Rule {
+
+        /** Null if this rule admits the command. */
+        @Nullable UnsupportedCommandException refusal(RaftNode member, ReplicatedMethod method);
+    }
+
+    /** The first refusal is the one that the caller gets. */
+    private final List<Rule> rules;
 
     private final Supplier<@Nullable RaftNode> node;
     private final BeanCatalog catalog;
@@ -88,6 +99,13 @@ public final class CommandAdmission implements RaftNodeListener {
         this.disabled = disabled;
         this.build = build;
         this.rejectedEntries = new RejectedEntryCheck(state, build);
+        this.rules = List.of(
+                (member, method) -> refusalOfDisabled(method),
+                (member, method) -> refusalOfFirstValues(method),
+                (member, method) -> refusalOfArguments(method),
+                this::refusalOfNew,
+                rejectedEntries::refusal,
+                this::refusalOfKeyOrder);
     }
 
     public RejectedEntryCheck rejectedEntries() {
@@ -98,7 +116,7 @@ public final class CommandAdmission implements RaftNodeListener {
     public void announce() {
         RaftNode member = node.get();
         if (member != null) {
-            keyOrders = new PeerKeyOrders(member, build.get().keyOrders().all());
+            keyOrders = new PeerKeyOrders(member, build.get().keyOrders().all(), BUILD);
             builds.announce(member, build.get().names());
             runtimes.announce(member, javaNames());
             firstValues.announce(member, digests(state));
@@ -261,55 +279,51 @@ public final class CommandAdmission implements RaftNodeListener {
         if (member == null) {
             return null;
         }
+        for (Rule rule : rules) {
+            UnsupportedCommandException refusal = rule.refusal(member, method);
+            if (refusal != null) {
+                return refusal;
+            }
+        }
+        return null;
+    }
+
+    private @Nullable UnsupportedCommandException refusalOfDisabled(ReplicatedMethod method) {
         String faulty = disabled.rejection(method.command());
-        if (faulty != null) {
-            return refused(method, faulty + ".", List.of(), List.of());
-        }
+        return faulty == null ? null : refused(method, faulty + ".", List.of(), List.of());
+    }
+
+    private @Nullable UnsupportedCommandException refusalOfFirstValues(ReplicatedMethod method) {
         String different = state.isBegun() ? differentStart() : null;
-        if (different != null && !isLibraryInUse(method)) {
-            return refused(method, different, List.of(), List.of());
-        }
-        String codec = codecs.primary().id();
-        String command = ApplicationBuild.name(method.command(), method.version(), codec);
+        return different == null || isLibraryInUse(method) ? null : refused(method, different, List.of(), List.of());
+    }
+
+    private @Nullable UnsupportedCommandException refusalOfArguments(ReplicatedMethod method) {
+        String command = nameOf(method);
         List<String> differing = new ArrayList<>();
         builds.differences().forEach((peer, difference) -> {
             if (difference.differs().contains(command)) {
                 differing.add(peer);
             }
         });
-        if (!differing.isEmpty()) {
-            return refused(method, "the " + otherArguments(command, differing), differing, List.of());
-        }
-        boolean isNew = !wasApplied(method);
-        UnsupportedCommandException refusal = isNew ? refusalOfNew(member, method, command) : null;
-        if (refusal == null) {
-            refusal = rejectedEntries.refusal(member, method);
-        }
-        return refusal != null ? refusal : refusalOfKeyOrder(member, method, command, isNew);
+        return differing.isEmpty()
+                ? null
+                : refused(method, "the " + otherArguments(command, differing), differing, List.of());
     }
 
-    private @Nullable UnsupportedCommandException refusalOfKeyOrder(
-            RaftNode member, ReplicatedMethod method, String command, boolean isNew) {
+    private @Nullable UnsupportedCommandException refusalOfKeyOrder(RaftNode member, ReplicatedMethod method) {
         PeerKeyOrders peers = keyOrders;
         KeyOrderCheck check = build.get().keyOrders();
         if (peers == null || check.recordedBy(method).isEmpty()) {
             return null;
         }
         // A member that has just changed the order must not make the others park, so it hears them first.
-        List<String> unheard = new ArrayList<>();
         boolean reordered = state.isReordered();
-        if (reordered || isNew) {
-            for (PeerStatus peer : member.status().peers()) {
-                if (member.announced(peer.nodeId(), BUILD) == null) {
-                    unheard.add(peer.nodeId());
-                }
-                peers.hear(peer.nodeId());
-            }
-        }
+        List<String> unheard = reordered || !wasApplied(method) ? peers.hearAll() : List.of();
         Map<String, Set<String>> conflicts = new TreeMap<>(peers.conflicts());
         conflicts.values().removeIf(fields -> !check.reaches(method, fields));
         if (!conflicts.isEmpty()) {
-            String why = "the " + command + " is held back, since " + PeerKeyOrders.describe(conflicts);
+            String why = "the " + nameOf(method) + " is held back, since " + PeerKeyOrders.describe(conflicts);
             return refused(method, why, List.copyOf(conflicts.keySet()), List.of());
         }
         if (!reordered) {
@@ -322,14 +336,17 @@ public final class CommandAdmission implements RaftNodeListener {
         String members = String.join(", ", unheard);
         return refused(
                 method,
-                "the " + command + " is held back, since this version has changed the order of some keys, and the"
-                        + " order on " + members + " is not known yet. Start " + members + " with this version.",
+                "the " + nameOf(method)
+                        + " is held back, since this version has changed the order of some keys, and the" + " order on "
+                        + members + " is not known yet. Start " + members + " with this version.",
                 List.of(),
                 unheard);
     }
 
-    private @Nullable UnsupportedCommandException refusalOfNew(
-            RaftNode member, ReplicatedMethod method, String command) {
+    private @Nullable UnsupportedCommandException refusalOfNew(RaftNode member, ReplicatedMethod method) {
+        if (wasApplied(method)) {
+            return null;
+        }
         boolean task = tasks.isTaskCommand(method);
         if (task && method.version() == 1) {
             // Every member that could apply the command that scheduled it has the handler.
@@ -338,25 +355,18 @@ public final class CommandAdmission implements RaftNodeListener {
         boolean libraryInUse = isLibraryInUse(method);
         List<ReplicatedMethod> together =
                 ReplicatedBean.isLibrary(method.beanClass()) ? commandsOf(method.beanName()) : List.of(method);
-        NodeStatus status = member.status();
-        List<String> lacking = new ArrayList<>();
-        List<String> unheard = new ArrayList<>();
-        for (PeerStatus peer : status.peers()) {
-            PeerNames.Difference difference = builds.hear(member, peer.nodeId());
-            if (difference == null) {
-                if (!task && !libraryInUse) {
-                    unheard.add(peer.nodeId());
-                }
-            } else if (libraryInUse) {
-                // A member that lacks an applied command is parked already.
-                if (difference.lacks().contains(command)
-                        && together.stream().noneMatch(each -> wasApplied(each) && lacks(difference, each))) {
-                    lacking.add(peer.nodeId());
-                }
-            } else if (together.stream().anyMatch(each -> lacks(difference, each))) {
-                lacking.add(peer.nodeId());
+        Announced.Poll poll = builds.poll(member, task || libraryInUse ? Unheard.IGNORE : Unheard.BLOCK, peer -> {
+            if (!libraryInUse) {
+                return together.stream().anyMatch(each -> lacks(peer, each));
             }
+            // A member that lacks an applied command is parked already.
+            return lacks(peer, method) && together.stream().noneMatch(each -> wasApplied(each) && lacks(peer, each));
+        });
+        if (!poll.blocked()) {
+            return null;
         }
+        List<String> lacking = poll.differing();
+        List<String> unheard = poll.unheard();
         List<String> why = new ArrayList<>();
         if (!lacking.isEmpty()) {
             why.add("the build of the application on " + String.join(", ", lacking) + " does not have it");
@@ -364,17 +374,14 @@ public final class CommandAdmission implements RaftNodeListener {
         if (!unheard.isEmpty()) {
             why.add(String.join(", ", unheard) + (unheard.size() == 1 ? " has" : " have")
                     + " not been heard of since this member started"
-                    + (status.caughtUp() ? "" : ", and it does not know yet what was applied before"));
-        }
-        if (why.isEmpty()) {
-            return null;
+                    + (member.status().caughtUp() ? "" : ", and it does not know yet what was applied before"));
         }
         String remedy = lacking.isEmpty()
                 ? "Start " + String.join(", ", unheard) + "."
                 : "It is accepted as soon as every member runs a build that has it: deploy this one there.";
         return refused(
                 method,
-                "the " + command + " is held back, since " + String.join(", and ", why) + ". " + remedy,
+                "the " + nameOf(method) + " is held back, since " + String.join(", and ", why) + ". " + remedy,
                 lacking,
                 unheard);
     }
@@ -390,9 +397,12 @@ public final class CommandAdmission implements RaftNodeListener {
     }
 
     private boolean lacks(PeerNames.Difference peer, ReplicatedMethod method) {
-        return peer.lacks()
-                .contains(ApplicationBuild.name(
-                        method.command(), method.version(), codecs.primary().id()));
+        return peer.lacks().contains(nameOf(method));
+    }
+
+    private String nameOf(ReplicatedMethod method) {
+        return ApplicationBuild.name(
+                method.command(), method.version(), codecs.primary().id());
     }
 
     private boolean wasApplied(ReplicatedMethod method) {
@@ -405,8 +415,12 @@ public final class CommandAdmission implements RaftNodeListener {
         RaftNode member = node.get();
         if (member != null) {
             // The status takes a lock of the engine, whose holder may be waiting for the apply thread.
+            // The application may have filled the common pool, so this rare lookup gets its own thread.
             CompletableFuture.runAsync(
-                            () -> member.status().peers().forEach(peer -> builds.hear(member, peer.nodeId())))
+                            () -> Announced.peersOf(member).forEach(peer -> builds.hear(member, peer)),
+                            lookup -> DaemonThreads.named("raftify-peer-lookup")
+                                    .newThread(lookup)
+                                    .start())
                     .completeOnTimeout(null, 1, TimeUnit.SECONDS)
                     .join();
         }

@@ -2,13 +2,14 @@ package io.raftify.replication.admission;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftify.internal.FormatFeature;
-import io.raftify.node.PeerStatus;
 import io.raftify.node.RaftNode;
 import io.raftify.node.UnsupportedEntryException;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.UnsupportedCommandException;
 import io.raftify.replication.state.ApplicationState;
 import io.raftify.replication.stored.StoredField;
+import io.raftify.replication.upgrade.Announced;
+import io.raftify.replication.upgrade.Announced.Unheard;
 import io.raftify.replication.wire.CommandEnvelope;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +34,8 @@ public final class RejectedEntryCheck {
     private final Supplier<ApplicationBuild> build;
     private final Supplier<List<StoredField>> maps;
     private final Supplier<List<Integer>> formats;
+    private final Announced<List<Integer>> peers =
+            new Announced<>(PART, CommandAdmission.BUILD, RejectedEntryCheck::parse);
 
     RejectedEntryCheck(ApplicationState state, Supplier<ApplicationBuild> build) {
         this.build = build;
@@ -80,41 +83,33 @@ public final class RejectedEntryCheck {
         return found;
     }
 
-    /** Null if the command may be proposed. As for a {@code PeerFeature}, a minority that is down holds nothing back. */
+    /** Null if the command may be proposed. */
     @Nullable UnsupportedCommandException refusal(RaftNode member, ReplicatedMethod command) {
         for (StoredField map : rejectingMapsInReachOf(command)) {
-            List<PeerStatus> peers = member.status().peers();
-            List<String> differing = new ArrayList<>();
-            List<String> unheard = new ArrayList<>();
-            for (PeerStatus peer : peers) {
-                if (member.announced(peer.nodeId(), CommandAdmission.BUILD) == null) {
-                    unheard.add(peer.nodeId());
-                } else if (!announcedBy(member, peer.nodeId()).contains(formatOf(map))) {
-                    differing.add(peer.nodeId());
-                }
-            }
-            if (!differing.isEmpty() || 2 * unheard.size() > peers.size()) {
+            Announced.Poll poll = peers.poll(
+                    member,
+                    Announced.peersOf(member),
+                    Unheard.BLOCK_WITHOUT_MAJORITY,
+                    theirs -> !theirs.contains(formatOf(map)));
+            if (poll.blocked()) {
                 return new UnsupportedCommandException(
                         command.command(),
                         command.version(),
                         "Not proposed: the command '" + command.command()
                                 + "' is held back, since this version rejects entries of the StoredMap '" + map.name()
                                 + "' that the version on "
-                                + String.join(", ", differing.isEmpty() ? unheard : differing)
+                                + String.join(", ", poll.differing().isEmpty() ? poll.unheard() : poll.differing())
                                 + " may read. Finish the deployment, or roll it back.",
-                        differing,
-                        unheard);
+                        poll.differing(),
+                        poll.unheard());
             }
         }
         return null;
     }
 
-    private static List<Integer> announcedBy(RaftNode member, String peer) {
-        byte[] announced = member.announced(peer, PART);
+    private static List<Integer> parse(byte[] announced) {
         try {
-            return announced == null
-                    ? List.of()
-                    : CommandEnvelope.parseFrom(announced).getRowFormatsList();
+            return CommandEnvelope.parseFrom(announced).getRowFormatsList();
         } catch (InvalidProtocolBufferException malformed) {
             return List.of();
         }

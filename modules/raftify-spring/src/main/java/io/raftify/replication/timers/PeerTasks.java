@@ -5,6 +5,7 @@ import io.raftify.node.NodeStatus;
 import io.raftify.node.PeerStatus;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.encoding.Sha256;
+import io.raftify.replication.upgrade.Announced;
 import io.raftify.replication.wire.AnnouncedTasks;
 import io.raftify.replication.wire.Schedule;
 import java.nio.ByteBuffer;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Tells the other members which schedules this one declares and which effects it runs, and reads what they tell. Thread-safe. */
@@ -27,6 +29,7 @@ final class PeerTasks {
 
     private final RaftNode node;
     private final AnnouncedTasks schedules;
+    private final Announced<Optional<AnnouncedTasks>> peers = new Announced<>(PART, PART, PeerTasks::parse);
 
     PeerTasks(RaftNode node, Map<String, Schedule> declared) {
         AnnouncedTasks.Builder own = AnnouncedTasks.newBuilder().setPresent(true);
@@ -58,14 +61,18 @@ final class PeerTasks {
 
     /** Null if this member has not heard from the peer. A peer without handlers announces nothing. */
     private @Nullable AnnouncedTasks of(PeerStatus peer) {
-        byte[] announced = node.announced(peer.nodeId(), PART);
+        Optional<AnnouncedTasks> announced = peers.hear(node, peer.nodeId());
         if (announced == null) {
             return peer.role() == null ? null : AnnouncedTasks.getDefaultInstance();
         }
+        return announced.orElse(null);
+    }
+
+    private static Optional<AnnouncedTasks> parse(byte[] announced) {
         try {
-            return AnnouncedTasks.parseFrom(announced);
+            return Optional.of(AnnouncedTasks.parseFrom(announced));
         } catch (InvalidProtocolBufferException unreadable) {
-            return null;
+            return Optional.empty();
         }
     }
 

@@ -1,6 +1,5 @@
 package io.raftify.replication.upgrade;
 
-import io.raftify.node.PeerStatus;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeListener;
 import java.util.List;
@@ -19,7 +18,7 @@ public final class PeerFeature implements RaftNodeListener {
     private static final byte[] PRESENT = {1};
 
     private final String name;
-    private final String always;
+    private final Announced<Boolean> present;
 
     /** Cached, because the member's status is too expensive for every command. */
     private volatile @Nullable List<String> peers;
@@ -27,7 +26,7 @@ public final class PeerFeature implements RaftNodeListener {
     /** @param always a part that every version announces, which shows that a member was heard */
     public PeerFeature(String name, String always) {
         this.name = name;
-        this.always = always;
+        this.present = new Announced<>(name, always, bytes -> bytes.length > 0);
     }
 
     /** To be called before the member starts. */
@@ -43,21 +42,12 @@ public final class PeerFeature implements RaftNodeListener {
     public boolean isOnAllMembers(RaftNode node) {
         List<String> known = peers;
         List<String> others = known != null ? known : findPeers(node);
-        int unheard = 0;
-        for (String peer : others) {
-            if (node.announced(peer, name) == null) {
-                if (node.announced(peer, always) != null) {
-                    return false;
-                }
-                unheard++;
-            }
-        }
-        return 2 * unheard <= others.size();
+        return !present.poll(node, others, Announced.Unheard.BLOCK_WITHOUT_MAJORITY, has -> !has)
+                .blocked();
     }
 
     private synchronized List<String> findPeers(RaftNode node) {
-        List<String> found =
-                node.status().peers().stream().map(PeerStatus::nodeId).toList();
+        List<String> found = Announced.peersOf(node);
         peers = found;
         return found;
     }

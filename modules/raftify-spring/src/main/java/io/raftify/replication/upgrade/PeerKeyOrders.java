@@ -1,14 +1,13 @@
 package io.raftify.replication.upgrade;
 
-import io.raftify.node.PeerStatus;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.state.KeyOrders;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,37 +24,49 @@ public final class PeerKeyOrders {
     private static final Logger log = LoggerFactory.getLogger(PeerKeyOrders.class);
 
     private final RaftNode member;
-    private final KeyOrders own;
-    private final Map<String, Set<String>> conflicts = new ConcurrentHashMap<>();
+    private final Announced<Set<String>> conflicts;
 
-    /** Announces the orders, and shows conflicts in the member's warnings. */
-    public PeerKeyOrders(RaftNode member, KeyOrders own) {
+    /**
+     * Announces the orders, and shows conflicts in the member's warnings.
+     *
+     * @param always a part that every version announces
+     */
+    public PeerKeyOrders(RaftNode member, KeyOrders own, String always) {
         this.member = member;
-        this.own = own;
+        this.conflicts = new Announced<>(
+                KeyOrders.PART,
+                always,
+                bytes -> own.isEmpty() || bytes.length == 0 ? Set.of() : own.conflictsWith(bytes),
+                PeerKeyOrders::report);
         member.announce(KeyOrders.PART, own.toBytes());
         member.addWarning("keyOrder", this::warning);
     }
 
     /** Reads what the peer announces now. */
-    public synchronized void hear(String peer) {
-        byte[] announced = own.isEmpty() ? null : member.announced(peer, KeyOrders.PART);
-        Set<String> fields = announced == null ? Set.of() : own.conflictsWith(announced);
-        if (fields.isEmpty()) {
-            conflicts.remove(peer);
-        } else if (!fields.equals(conflicts.put(peer, fields))) {
+    public void hear(String peer) {
+        conflicts.hear(member, peer);
+    }
+
+    /** Reads what every peer announces now, and returns those that have not been heard. */
+    public List<String> hearAll() {
+        return conflicts
+                .poll(member, Announced.peersOf(member), Announced.Unheard.BLOCK, fields -> !fields.isEmpty())
+                .unheard();
+    }
+
+    private static void report(String peer, @Nullable Set<String> before, Set<String> fields) {
+        if (!fields.isEmpty() && !fields.equals(before)) {
             log.warn("Key orders differ: {}", describe(Map.of(peer, fields)));
         }
     }
 
     /** The fields that other members sort differently, by member. */
     public Map<String, Set<String>> conflicts() {
-        if (conflicts.isEmpty()) {
-            return Map.of();
+        SortedMap<String, Set<String>> current = new TreeMap<>(conflicts.heard());
+        current.values().removeIf(Set::isEmpty);
+        if (!current.isEmpty()) {
+            current.keySet().retainAll(Announced.peersOf(member));
         }
-        SortedMap<String, Set<String>> current = new TreeMap<>(conflicts);
-        current.keySet()
-                .retainAll(
-                        member.status().peers().stream().map(PeerStatus::nodeId).toList());
         return current;
     }
 

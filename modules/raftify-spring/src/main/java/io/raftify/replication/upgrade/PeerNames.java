@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,8 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class PeerNames {
 
     private final String part;
-    private final BiConsumer<String, Difference> report;
-    private final Map<String, Difference> peers = new ConcurrentHashMap<>();
+    private final Announced<Difference> peers;
 
     private volatile SortedMap<String, String> own = Collections.emptySortedMap();
     private volatile byte[] ownBytes = {};
@@ -49,7 +48,11 @@ public final class PeerNames {
      */
     public PeerNames(String part, BiConsumer<String, Difference> report) {
         this.part = part;
-        this.report = report;
+        this.peers = new Announced<>(part, part, this::compare, (peer, before, now) -> {
+            if (before != null || !now.isNone()) {
+                report.accept(peer, now);
+            }
+        });
     }
 
     /**
@@ -84,7 +87,7 @@ public final class PeerNames {
     /** Whether any member that was heard of has the name, which need not be known here. */
     public boolean anyHas(String name) {
         int wanted = hash(name);
-        for (Difference peer : peers.values()) {
+        for (Difference peer : peers.heard().values()) {
             ByteBuffer hashes = ByteBuffer.wrap(peer.announced);
             for (int at = 0; at + Long.BYTES <= hashes.limit(); at += Long.BYTES) {
                 if (hashes.getInt(at) == wanted) {
@@ -102,25 +105,17 @@ public final class PeerNames {
 
     /** By member, as far as they were heard of. */
     public Map<String, Difference> differences() {
-        return peers;
+        return peers.heard();
     }
 
     /** Looks at what the member announces now; null if it was never heard of. */
     public @Nullable Difference hear(RaftNode node, String peer) {
-        byte[] announced = node.announced(peer, part);
-        if (announced == null) {
-            return null;
-        }
-        Difference before = peers.get(peer);
-        if (before != null && Arrays.equals(before.announced, announced)) {
-            return before;
-        }
-        Difference now = compare(announced);
-        peers.put(peer, now);
-        if (before != null || !now.isNone()) {
-            report.accept(peer, now);
-        }
-        return now;
+        return peers.hear(node, peer);
+    }
+
+    /** Compares the current names of every other member. */
+    public Announced.Poll poll(RaftNode node, Announced.Unheard policy, Predicate<Difference> differs) {
+        return peers.poll(node, Announced.peersOf(node), policy, differs);
     }
 
     private Difference compare(byte[] announced) {
