@@ -21,26 +21,40 @@ import io.raftify.replication.state.ApplicationState;
 import io.raftify.replication.support.CallScope;
 import io.raftify.replication.wire.CommandEnvelope;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Serializes a call of a command into its log entry. Thread-safe. */
 public final class CommandWriter {
 
+    /** From this format level on, no member runs a release that knows only the digest with null fields. */
+    private static final int SPARSE_DIGEST_LEVEL = 4;
+
+    private static final byte CBOR_NULL = (byte) 0xF6;
+
     /** A serialized command with its idempotency key, if it has one. */
     static final class Entry {
 
         private final byte[] bytes;
-        private final @Nullable CallKey key;
+        private final List<CallKey> keys;
         private final boolean shortLivedKey;
 
-        private Entry(byte[] bytes, @Nullable CallKey key, boolean shortLivedKey) {
+        private Entry(byte[] bytes, List<CallKey> keys, boolean shortLivedKey) {
             this.bytes = bytes;
-            this.key = key;
+            this.keys = keys;
             this.shortLivedKey = shortLivedKey;
         }
 
         CompletableFuture<byte[]> propose(RaftNode node, Duration timeout) {
+            if (keys.size() < 2) {
+                return propose(node, keys.isEmpty() ? null : keys.get(0), timeout);
+            }
+            return TwoDigestProposal.start(keys.get(0), keys.get(1), timeout, (key, left) -> propose(node, key, left));
+        }
+
+        private CompletableFuture<byte[]> propose(RaftNode node, @Nullable CallKey key, Duration timeout) {
             return key != null && shortLivedKey
                     ? node.proposeWithShortLivedKey(bytes, key, timeout)
                     : node.propose(bytes, key, timeout);
@@ -56,6 +70,7 @@ public final class CommandWriter {
     private final StoredWriteRules storedWrites;
     private final ApplicationBuild build;
     private final KeyedCalls keyed = new KeyedCalls(new CborFormat());
+    private final KeyedCalls sparse = new KeyedCalls(new CborFormat().withoutAbsentFields());
 
     public CommandWriter(
             Codecs codecs,
@@ -79,10 +94,10 @@ public final class CommandWriter {
     Entry write(ReplicatedMethod method, @Nullable Object[] arguments, ByteString seed, RaftNode node) {
         @Nullable Object[] written = Signatures.written(method, arguments);
         byte[] payload;
-        CallKey key;
+        List<CallKey> keys;
         try {
             payload = codecs.encodeExactly(method, written, sortedArguments);
-            key = key(method, written, payload);
+            keys = keys(method, written, payload, node);
         } catch (IllegalArgumentException unwritable) {
             throw new UnsupportedArgumentException(unwritable);
         }
@@ -114,18 +129,37 @@ public final class CommandWriter {
         command.setKeyOrders(build.keyOrders().recordedBy(method));
         scopes.describe(method, command, node);
         storedWrites.describe(method, command);
-        boolean shortLivedKey = key != null && declaredKey == null && KeyedCalls.isShortLived(CallScope.key());
-        return new Entry(command.build().toByteArray(), key, shortLivedKey);
+        boolean shortLivedKey = !keys.isEmpty() && declaredKey == null && KeyedCalls.isShortLived(CallScope.key());
+        return new Entry(command.build().toByteArray(), keys, shortLivedKey);
     }
 
-    private @Nullable CallKey key(ReplicatedMethod method, @Nullable Object[] written, byte[] payload) {
+    /** The call's key with each digest of the arguments that may be stored; a new key is stored with the first. */
+    private List<CallKey> keys(ReplicatedMethod method, @Nullable Object[] written, byte[] payload, RaftNode node) {
         int at = method.keyArgument();
         byte[] name = at < 0 ? null : keyed.name(method, Signatures.keyType(method), written[at]);
         if (name == null) {
             name = keyed.name(method, String.class, CallScope.key());
         }
-        return name == null
-                ? null
-                : new CallKey(name, method.version(), keyed.arguments(method.argumentTypes(), written, payload));
+        if (name == null) {
+            return List.of();
+        }
+        CallKey full = new CallKey(name, method.version(), keyed.arguments(method.argumentTypes(), written, payload));
+        byte[] digest =
+                mayContainNull(payload) ? sparse.arguments(method.argumentTypes(), written, payload) : full.arguments();
+        if (Arrays.equals(digest, full.arguments())) {
+            return List.of(full);
+        }
+        CallKey withoutNulls = new CallKey(name, method.version(), digest);
+        return node.formatLevel() >= SPARSE_DIGEST_LEVEL ? List.of(withoutNulls, full) : List.of(full, withoutNulls);
+    }
+
+    /** Saves most calls the second digest. */
+    private boolean mayContainNull(byte[] payload) {
+        for (byte each : payload) {
+            if (each == CBOR_NULL) {
+                return true;
+            }
+        }
+        return !codec.id().equals(CborCommandCodec.ID);
     }
 }

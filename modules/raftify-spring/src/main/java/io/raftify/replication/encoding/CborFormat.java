@@ -1,6 +1,7 @@
 package io.raftify.replication.encoding;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
 import java.util.LinkedHashSet;
 import java.util.Locale;
@@ -140,6 +141,14 @@ public final class CborFormat {
                 .addModule(new SimpleModule("raftify-equality")
                         .setDefaultNullKeySerializer(new UnorderedContainers.NullKey())
                         .setSerializerModifier(new UnorderedContainers()))
+                .build());
+    }
+
+    /** Omits fields that are null or an empty {@code Optional}, so that adding such a field does not change a hash. */
+    public CborFormat withoutAbsentFields() {
+        return new CborFormat(mapper.rebuild()
+                .changeDefaultPropertyInclusion(
+                        all -> JsonInclude.Value.construct(JsonInclude.Include.NON_ABSENT, JsonInclude.Include.ALWAYS))
                 .build());
     }
 
