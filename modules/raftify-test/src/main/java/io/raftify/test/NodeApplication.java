@@ -4,10 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.Banner;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
 import org.springframework.boot.context.event.ApplicationFailedEvent;
 import org.springframework.boot.context.logging.LoggingApplicationListener;
@@ -21,6 +23,7 @@ import org.springframework.context.event.GenericApplicationListener;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.Ordered;
 import org.springframework.core.ResolvableType;
+import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.io.DefaultResourceLoader;
 import org.springframework.core.io.support.PropertySourceDescriptor;
@@ -35,6 +38,9 @@ final class NodeApplication {
 
     /** Where there is such a bean, Boot does not register the one that would take logging down with its context. */
     private static final String LOGGING_LIFECYCLE = "springBootLoggingLifecycle";
+
+    private static final String SCAN_FILTER = "ExcludeFilterContextCustomizer";
+    private static final String DYNAMIC_PROPERTIES = "DynamicPropertiesContextCustomizer";
 
     private final MergedContextConfiguration configuration;
     private final boolean web;
@@ -51,9 +57,6 @@ final class NodeApplication {
 
     /** Another application, without the test's beans, profiles and properties. Its component scan still skips test classes. */
     NodeApplication other(Class<?> application) {
-        Set<ContextCustomizer> scanFilter = configuration.getContextCustomizers().stream()
-                .filter(customizer -> customizer.getClass().getSimpleName().equals("ExcludeFilterContextCustomizer"))
-                .collect(Collectors.toSet());
         return new NodeApplication(
                 new MergedContextConfiguration(
                         configuration.getTestClass(),
@@ -63,7 +66,7 @@ final class NodeApplication {
                         null,
                         List.<PropertySourceDescriptor>of(),
                         null,
-                        scanFilter,
+                        customizers(SCAN_FILTER),
                         configuration.getContextLoader(),
                         new DefaultCacheAwareContextLoaderDelegate(),
                         null),
@@ -71,10 +74,68 @@ final class NodeApplication {
     }
 
     /**
+     * A version with the test's profiles and properties, and further ones.
+     *
+     * @param application replaces the configuration and the test's beans; null keeps both
+     */
+    NodeApplication version(@Nullable Class<?> application, List<String> properties) {
+        return new NodeApplication(
+                new MergedContextConfiguration(
+                        configuration.getTestClass(),
+                        null,
+                        application == null ? configuration.getClasses() : new Class<?>[] {application},
+                        null,
+                        configuration.getActiveProfiles(),
+                        configuration.getPropertySourceDescriptors(),
+                        Stream.concat(Stream.of(configuration.getPropertySourceProperties()), properties.stream())
+                                .toArray(String[]::new),
+                        application == null
+                                ? configuration.getContextCustomizers()
+                                : customizers(SCAN_FILTER, DYNAMIC_PROPERTIES),
+                        configuration.getContextLoader(),
+                        new DefaultCacheAwareContextLoaderDelegate(),
+                        null),
+                web);
+    }
+
+    private Set<ContextCustomizer> customizers(String... simpleNames) {
+        return configuration.getContextCustomizers().stream()
+                .filter(customizer ->
+                        List.of(simpleNames).contains(customizer.getClass().getSimpleName()))
+                .collect(Collectors.toSet());
+    }
+
+    Class<?> applicationClass() {
+        return Stream.of(configuration.getClasses())
+                .filter(each -> AnnotatedElementUtils.hasAnnotation(each, EnableAutoConfiguration.class))
+                .findFirst()
+                .orElse(configuration.getClasses()[0]);
+    }
+
+    /**
      * @param properties win over those of the test
      * @param prepared runs when what is shared by all applications of this JVM, such as logging, has been set up
      */
     ConfigurableApplicationContext start(
+            ApplicationContextInitializer<GenericApplicationContext> role, List<String> properties, Runnable prepared) {
+        Thread thread = Thread.currentThread();
+        ClassLoader before = thread.getContextClassLoader();
+        ClassLoader loader = applicationClass().getClassLoader() instanceof BuildClassLoader build ? build : before;
+        thread.setContextClassLoader(loader);
+        try {
+            return run(
+                    context -> {
+                        context.setClassLoader(loader);
+                        role.initialize(context);
+                    },
+                    properties,
+                    prepared);
+        } finally {
+            thread.setContextClassLoader(before);
+        }
+    }
+
+    private ConfigurableApplicationContext run(
             ApplicationContextInitializer<GenericApplicationContext> role, List<String> properties, Runnable prepared) {
         SpringApplication application = new SpringApplication(configuration.getClasses());
         application.setMainApplicationClass(configuration.getTestClass());

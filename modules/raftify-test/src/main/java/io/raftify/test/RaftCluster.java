@@ -3,6 +3,8 @@ package io.raftify.test;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.PeerAddress;
 import io.raftify.test.network.InProcessNetwork;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -19,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.util.FileSystemUtils;
 
 /**
  * A cluster of applications in this JVM, and what can happen to it. Comes from {@link RaftClusterTest}.
@@ -38,6 +42,8 @@ public final class RaftCluster {
     private final Map<String, PeerAddress> addresses = new LinkedHashMap<>();
     private final List<RaftClusterNode> nodes;
     private final Clients clients;
+    private final Versions versions;
+    private final Map<RaftClusterNode, NodeApplication> deployed = new ConcurrentHashMap<>();
 
     /** @param directory for the nodes' data; null if they keep it in memory */
     RaftCluster(NodeApplication application, int size, @Nullable Path directory, Duration timeout) {
@@ -51,6 +57,7 @@ public final class RaftCluster {
                 .mapToObj(number -> new RaftClusterNode("n" + number, timeout))
                 .toList();
         this.clients = new Clients(nodes, network, time);
+        this.versions = new Versions(application);
     }
 
     /** All nodes, whether they run or not. */
@@ -243,6 +250,51 @@ public final class RaftCluster {
         });
     }
 
+    /**
+     * Replaces the cluster with an empty one that runs the given version, typically the one that a deployment starts from. Kills all
+     * clients, deletes the nodes' data, ends all faults, and waits until every node is ready.
+     *
+     * @since 0.1.0
+     */
+    public void startOver(ApplicationVersion version) {
+        NodeApplication resolved = versions.resolve(version);
+        clients.killAllBut(List.of());
+        InParallel.forEach(nodes, RaftClusterNode::kill);
+        for (RaftClusterNode node : nodes) {
+            deployed.put(node, resolved);
+            try {
+                FileSystemUtils.deleteRecursively(directory == null ? null : directory.resolve(node.id()));
+            } catch (IOException failure) {
+                throw new UncheckedIOException("Cannot delete the data of node " + node, failure);
+            }
+        }
+        restore();
+    }
+
+    /**
+     * Performs a rolling deployment or rollback: stops one node gracefully, starts the given version on its data, and waits until it
+     * is ready before it replaces the next. A node keeps its version across restarts and test methods.
+     *
+     * @param order the nodes to replace; if there are none, all nodes, with the present leader last
+     * @throws AssertionError if a node is not ready within the timeout; the remaining nodes are not replaced
+     * @since 0.1.0
+     */
+    public void deploy(ApplicationVersion version, RaftClusterNode... order) {
+        NodeApplication resolved = versions.resolve(version);
+        List<RaftClusterNode> replaced = new ArrayList<>(List.of(order));
+        replaced.forEach(this::own);
+        if (replaced.isEmpty()) {
+            RaftClusterNode leader = newestLeader();
+            replaced.addAll(nodes);
+            replaced.sort(Comparator.comparing(node -> node.equals(leader)));
+        }
+        for (RaftClusterNode node : replaced) {
+            deployed.put(node, resolved);
+            restart(node);
+            node.awaitReady();
+        }
+    }
+
     private RaftClusterNode own(RaftClusterNode node) {
         if (!nodes.contains(node)) {
             throw new IllegalArgumentException("Node " + node + " belongs to another cluster.");
@@ -280,8 +332,8 @@ public final class RaftCluster {
             member.initialize(context);
             node.addService(context);
         };
-        ConfigurableApplicationContext started =
-                InParallel.named(node.id(), () -> application.start(role, List.of(), prepared));
+        ConfigurableApplicationContext started = InParallel.named(
+                node.id(), () -> deployed.getOrDefault(node, application).start(role, List.of(), prepared));
         node.started(started);
     }
 
@@ -309,6 +361,7 @@ public final class RaftCluster {
             clients.killAllBut(List.of());
         } finally {
             InParallel.forEach(nodes, RaftClusterNode::kill);
+            versions.close();
         }
     }
 
