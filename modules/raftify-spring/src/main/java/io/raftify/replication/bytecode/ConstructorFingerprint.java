@@ -3,13 +3,17 @@ package io.raftify.replication.bytecode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.objectweb.asm.ClassReader;
@@ -35,10 +39,16 @@ public final class ConstructorFingerprint {
 
     private static final String CONSTRUCTOR = "<init>";
 
+    /** A call of a library that can run any overriding method of an object, such as {@code toString} or {@code compareTo}. */
+    private static final Pattern CALLS_BACK = Pattern.compile(
+            "(?!\\S+ (requireNonNull|check|getClass|equals|contains)|java/util/\\w+ copyOf|\\S+Exception )(java|kotlin)/"
+                    + "(\\S+ (sort|min\\(L|max\\(L)|util/\\S+ (toString|hashCode)|\\S+ [^(]+\\([^)]*L(?!java/(lang/(String|CharSequence);|math/|time/|util/Locale)))");
+
+    private final Map<MethodNode, ClassNode> owners = new LinkedHashMap<>();
     private final Class<?> type;
     private final CRC32C checksum = new CRC32C();
     private final Map<String, Optional<ClassNode>> classes = new HashMap<>();
-    private final Set<MethodNode> seen = new HashSet<>();
+
     private final Deque<MethodNode> pending = new ArrayDeque<>();
 
     private ConstructorFingerprint(Class<?> type) {
@@ -55,8 +65,101 @@ public final class ConstructorFingerprint {
         return new ConstructorFingerprint(type).compute("constructor-impl");
     }
 
+    /**
+     * Hashes the further code that the constructors reach through the objects that they are given: the initializers of enum constants
+     * whose fields they read, and overriding methods. It is separate because releases store {@link #of}.
+     *
+     * @param parts the classes of those objects, at any depth
+     * @return zero if there is no such code
+     */
+    public static long ofArguments(Class<?> type, Collection<Class<?>> parts) {
+        ConstructorFingerprint code = new ConstructorFingerprint(type);
+        code.compute(CONSTRUCTOR);
+        code.checksum.reset();
+        int followed = 0;
+        while (followed < code.owners.size()) {
+            List<MethodNode> methods =
+                    code.owners.keySet().stream().skip(followed).toList();
+            followed += methods.size();
+            methods.stream()
+                    .filter(method -> !Objects.requireNonNull(code.owners.get(method))
+                            .name
+                            .startsWith("kotlin/"))
+                    .forEach(method -> method.instructions.forEach(instruction -> code.followInto(parts, instruction)));
+            code.hashPending();
+        }
+        return code.checksum.getValue();
+    }
+
+    private void followInto(Collection<Class<?>> parts, AbstractInsnNode instruction) {
+        if (instruction instanceof FieldInsnNode field && field.getOpcode() == Opcodes.GETFIELD) {
+            subtypesOf(field.owner, parts).filter(Class::isEnum).forEach(this::reachConstants);
+        } else if (instruction instanceof MethodInsnNode call && call.getOpcode() != Opcodes.INVOKESPECIAL) {
+            callOn(parts, call.owner, call.name, call.desc);
+        } else if (instruction instanceof MethodInsnNode created && created.owner.startsWith("java/util/Tree")) {
+            parts.forEach(this::reachCallbacks);
+        } else if (instruction instanceof InvokeDynamicInsnNode dynamic) {
+            callOn(parts, dynamic.bsm.getOwner(), dynamic.name, dynamic.desc);
+            Stream.of(dynamic.bsmArgs)
+                    .filter(Handle.class::isInstance)
+                    .map(Handle.class::cast)
+                    .forEach(target -> callOn(parts, target.getOwner(), target.getName(), target.getDesc()));
+        }
+    }
+
+    private void callOn(Collection<Class<?>> parts, String owner, String name, String descriptor) {
+        subtypesOf(owner, parts).forEach(part -> {
+            if (part.isEnum() && name.matches("ordinal|compareTo")) {
+                reachConstants(part);
+            }
+            withConstantBodies(part)
+                    .forEach(each -> reach(each, method -> method.name.equals(name) && method.desc.equals(descriptor)));
+        });
+        if (CALLS_BACK.matcher(owner + " " + name + descriptor).lookingAt()) {
+            parts.forEach(this::reachCallbacks);
+        }
+    }
+
+    private void reachConstants(Class<?> enumType) {
+        reach(Type.getInternalName(enumType), method -> method.name.equals("<clinit>"));
+    }
+
+    /** The generated methods of a record follow from its components. */
+    private void reachCallbacks(Class<?> part) {
+        withConstantBodies(part)
+                .forEach(each -> reach(
+                        each,
+                        method -> method.name.matches("toString|hashCode|equals|compareTo")
+                                && Stream.of(method.instructions.toArray())
+                                        .noneMatch(instruction -> instruction instanceof InvokeDynamicInsnNode generated
+                                                && generated
+                                                        .bsm
+                                                        .getOwner()
+                                                        .equals("java/lang/runtime/ObjectMethods"))));
+    }
+
+    private static Stream<Class<?>> subtypesOf(String owner, Collection<Class<?>> parts) {
+        return parts.stream()
+                .filter(part -> owner.equals("java/lang/Object")
+                        || BeanClasses.withSupertypes(part)
+                                .map(Type::getInternalName)
+                                .anyMatch(owner::equals));
+    }
+
+    private static Stream<String> withConstantBodies(Class<?> part) {
+        return part.isEnum()
+                ? Stream.of(part.getEnumConstants())
+                        .map(constant -> Type.getInternalName(constant.getClass()))
+                        .distinct()
+                : Stream.of(Type.getInternalName(part));
+    }
+
     private long compute(String constructor) {
         reach(Type.getInternalName(type), method -> method.name.equals(constructor));
+        return hashPending();
+    }
+
+    private long hashPending() {
         for (MethodNode method = pending.poll(); method != null; method = pending.poll()) {
             ClassWriter alone = new ClassWriter(0);
             alone.visit(Opcodes.V17, 0, "Method", null, null, null);
@@ -96,7 +199,7 @@ public final class ConstructorFingerprint {
             return;
         }
         for (MethodNode method : node.methods) {
-            if (seen.size() < MAX_METHODS && wanted.test(method) && seen.add(method)) {
+            if (owners.size() < MAX_METHODS && wanted.test(method) && owners.putIfAbsent(method, node) == null) {
                 pending.add(method);
             }
         }

@@ -18,9 +18,12 @@ import io.raftify.replication.stored.keys.Keys;
 import io.raftify.replication.stored.keys.UnfitTypeException;
 import io.raftify.replication.stored.keys.ValueClasses;
 import java.lang.reflect.Field;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.springframework.core.ResolvableType;
@@ -78,12 +81,43 @@ final class RowFormat {
 
     private static String describe(ResolvableType type) {
         return StateSchema.of(type)
+                + argumentCode(type)
                 + records(type).map(ConstructorFingerprint::of).toList()
                 + records(type)
                         .flatMap(ValueClassInits::within)
                         .map(ConstructorFingerprint::ofValueClass)
                         .map(String::valueOf)
                         .collect(Collectors.joining(" "));
+    }
+
+    /** Empty unless a constructor runs code of its arguments, so that other maps keep their released fingerprint. */
+    private static String argumentCode(ResolvableType type) {
+        Set<Class<?>> parts = new LinkedHashSet<>();
+        addParts(type, parts, new HashSet<>());
+        return parts.stream()
+                .filter(ValueClasses::isComposite)
+                .map(owner -> ConstructorFingerprint.ofArguments(
+                        owner, parts.stream().filter(part -> part != owner).toList()))
+                .filter(code -> code != 0)
+                .map(code -> "+" + code)
+                .collect(Collectors.joining());
+    }
+
+    private static void addParts(ResolvableType type, Set<Class<?>> parts, Set<String> seen) {
+        Class<?> raw = type.toClass();
+        if (!seen.add(type.toString())) {
+            return;
+        }
+        if (raw.isEnum()) {
+            parts.add(raw);
+        } else if (SealedTypes.isSealed(raw)) {
+            SealedTypes.typesOf(type).forEach(subtype -> addParts(subtype, parts, seen));
+        } else if (ValueClasses.isComposite(raw)) {
+            parts.add(raw);
+            WrittenField.all(type).forEach(field -> addParts(field.type(), parts, seen));
+        } else {
+            Stream.of(type.getGenerics()).forEach(element -> addParts(element, parts, seen));
+        }
     }
 
     /** Whether one of the changes is in the map of this name, or in a class of its entries. */
@@ -116,6 +150,7 @@ final class RowFormat {
         Version jackson = cbor.mapper().version();
         return WrittenForms.hash(Stream.of(keyType, valueType)
                         .map(type -> StateSchema.layout(type)
+                                + argumentCode(type)
                                 + records(type).map(ConstructorFingerprint::of).toList())
                         .toList()
                 + "," + jackson.getMajorVersion() + "." + jackson.getMinorVersion() + CanonicalForm.variant(valueType));

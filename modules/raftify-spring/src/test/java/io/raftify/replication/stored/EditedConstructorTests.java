@@ -12,6 +12,7 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Set;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -62,6 +63,54 @@ class EditedConstructorTests {
                     .isEqualTo(before.encode(100L));
         }
     }
+
+    /** The constructor reaches the edited code through an object that it is given. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            part.code            | enum Part { A("de".#()); final String code; Part(String code) { this.code = code; } }
+            part.code()          | enum Part { A; private final String code = "de".#(); String code() { return code; } }
+            part.code()          | enum Part { A { String code() { return "de".#(); } }; abstract String code(); }
+            ((Has) part).code()  | enum Part implements Has { A; public String code() { return "de".#(); } } interface Has { String code(); }
+            "" + part            | enum Part { A; public String toString() { return "de".#(); } }
+            "%s".formatted(part) | record Part(int n) { static final Part A = new Part(1); public String toString() { return "de".#(); } }
+            part.code()          | sealed interface Part { Part A = new One(1); String code(); } record One(int n) implements Part { public String code() { return "de".#(); } }
+            """)
+    void indexIsRebuiltWhenTheCodeOfAComponentChanges(String computed, String part) throws Exception {
+        String body = "public record Row(Part part, String v) { public Row { v = " + computed
+                + "; } } public static Object row() { return new Row(Part.A, null); } " + part;
+        try (URLClassLoader first = build(body.replace("#", "trim"));
+                URLClassLoader second = build(body.replace("#", "toUpperCase"))) {
+            RowFormat before = new RowFormat(forClass(Long.class), forClass(first.loadClass("Iban$Row")), CBOR);
+            RowFormat after = new RowFormat(forClass(Long.class), forClass(second.loadClass("Iban$Row")), CBOR);
+            StateTables tables = StateTables.inMemory();
+            MapTable table = MapTable.empty(tables, "bean.map");
+            table.load(
+                    Map.of(1L, first.loadClass("Iban").getMethod("row").invoke(null))
+                            .entrySet()
+                            .iterator(),
+                    1,
+                    before);
+            new TableIndexes("bean.map", Set.of(ByCode.class), before).complete(table);
+
+            MapTable opened = open(
+                    new TableReference(
+                            table.name(),
+                            before.fingerprint(),
+                            table.totals(),
+                            before.keys().names()),
+                    after,
+                    tables);
+            TableIndexes indexes = new TableIndexes("bean.map", Set.of(ByCode.class), after);
+            indexes.complete(opened);
+
+            assertThat(opened.index(indexes.kindOf(ByCode.class)).scan(null, true, false, 9))
+                    .singleElement()
+                    .satisfies(hit -> assertThat(hit.position()).startsWith(Keys.encode(new ByCode("DE"))));
+            assertThat(after.looseFingerprint()).isNotEqualTo(before.looseFingerprint());
+        }
+    }
+
+    record ByCode(String v) {}
 
     @Test
     void otherEditsNeedNoScan() throws Exception {
