@@ -39,6 +39,7 @@ nav:
   - Start:
       - Getting started: getting-started.md
       - Tutorial: tutorial.md
+      - From a JPA application: from-jpa.md
       - Concepts: concepts.md
       - Use cases: use-cases.md
       - Guarantees: guarantees.md

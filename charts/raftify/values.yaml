@@ -3,7 +3,8 @@
 # The application's image. Required.
 image: ""
 
-# Spring properties of members and clients. The chart's own settings override them.
+# Spring properties of members and clients. The chart's own settings override them. For example:
+#   raftify.determinism.check: strict
 config: {}
 
 http:

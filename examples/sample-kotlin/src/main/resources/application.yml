@@ -11,7 +11,7 @@ spring.config.activate.on-profile: n1 | n2 | n3
 raftify:
   data-dir: target/members/${raftify.node-id}
   determinism:
-    check: fail
+    check: strict
   cluster:
     name: shop
     peers:

@@ -1,5 +1,6 @@
 raftify:
   data-dir: ./data/${raftify.node-id}
+  determinism.check: strict
   cluster:
     name: cards
     peers:

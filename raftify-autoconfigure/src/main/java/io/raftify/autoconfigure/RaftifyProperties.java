@@ -78,7 +78,8 @@ record RaftifyProperties(
 
     /**
      * @param check What to do at the start about code of replicated beans that could make members differ: 'warn' in the
-     *     log, 'fail' to start, or 'off'. Commands called past their proxy are refused in any case.
+     *     log, 'fail' to start on findings in a bean's own packages, 'strict' to fail on all findings, or 'off'.
+     *     Commands called past their proxy are refused in any case.
      */
     record Determinism(@DefaultValue("warn") DeterminismCheck check) {}
 

@@ -42,6 +42,7 @@ class DocumentedSnippetsTests {
             Path.of("../tests/raftify-system-tests/src/test/java/io/raftify/docs"),
             Path.of("../raftify-cli/src/test/java"),
             Path.of("../modules/raftify-coordination/src/test/java"),
+            Path.of("../modules/raftify-spring/src/test/java"),
             Path.of("../modules/raftify-test/src/test/java"));
     private static final Pattern SNIPPET = Pattern.compile("```java\\R(.*?)```", Pattern.DOTALL);
 

@@ -30,7 +30,10 @@ public enum FormatFeature {
     /** A command that exceeds the limit of its writes to stored maps fails, instead of causing a warning. */
     WRITE_LIMIT(3),
 
-    /** The proposer of a command can widen or lift that limit. */
+    /** Advice such as {@code @Async} and {@code @Cacheable} follows its rule for calls inside a command. */
+    NESTED_ADVICE(4),
+
+    /** The proposer of a command can widen or lift the limit of its writes. */
     WIDER_WRITE_LIMIT(4);
 
     private final int level;

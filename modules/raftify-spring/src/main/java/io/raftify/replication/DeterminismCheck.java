@@ -10,6 +10,13 @@ public enum DeterminismCheck {
     OFF,
     /** Each finding is a warning in the log. */
     WARN,
-    /** The application does not start while there are findings. */
-    FAIL
+    /** The application does not start with findings in a bean's own packages or in its values. Other findings are warnings. */
+    FAIL,
+
+    /**
+     * The application does not start with any finding, including those in other packages, jars, injected beans and advice.
+     *
+     * @since 0.1.0
+     */
+    STRICT
 }

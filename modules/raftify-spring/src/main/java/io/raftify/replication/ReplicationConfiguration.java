@@ -2,7 +2,7 @@ package io.raftify.replication;
 
 import io.raftify.node.ClusterClock;
 import io.raftify.node.RaftNode;
-import io.raftify.replication.admission.LikelyCulprits;
+import io.raftify.replication.bytecode.ClassFiles;
 import io.raftify.replication.codec.CborCommandCodec;
 import io.raftify.replication.codec.Codecs;
 import io.raftify.replication.divergence.DivergenceWatch;
@@ -52,12 +52,18 @@ public final class ReplicationConfiguration {
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static ReplicatedMethodAdvisor replicatedMethodAdvisor(ObjectProvider<ReplicatedBeans> beans) {
+    static ClassFiles replicatedClassFiles() {
+        return new ClassFiles();
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static ReplicatedMethodAdvisor replicatedMethodAdvisor(ObjectProvider<ReplicatedBeans> beans, ClassFiles files) {
         // Looked up at the first call: an advisor is created before the beans that it serves.
         SingletonSupplier<MethodInterceptor> interceptor =
                 SingletonSupplier.of(() -> beans.getObject().parts().interceptor());
         return new ReplicatedMethodAdvisor(
-                (MethodInterceptor) invocation -> interceptor.obtain().invoke(invocation));
+                (MethodInterceptor) invocation -> interceptor.obtain().invoke(invocation), files);
     }
 
     @Bean
@@ -103,7 +109,7 @@ public final class ReplicationConfiguration {
                 member,
                 beans.parts().answers,
                 beans.parts().gate.verification(),
-                new LikelyCulprits(beans.parts().catalog),
+                beans.parts().culprits(),
                 diverged,
                 environment.getProperty("raftify.repair.from-leader", Boolean.class, true));
         DivergenceWatch watch = new DivergenceWatch(

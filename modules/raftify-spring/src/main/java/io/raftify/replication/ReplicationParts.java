@@ -4,11 +4,15 @@ import io.raftify.node.RaftNode;
 import io.raftify.node.StateMachine;
 import io.raftify.replication.admission.ApplicationBuild;
 import io.raftify.replication.admission.CommandAdmission;
+import io.raftify.replication.admission.LikelyCulprits;
+import io.raftify.replication.advice.NestedAdvice;
 import io.raftify.replication.apply.CommandApplication;
 import io.raftify.replication.apply.CommandReader;
 import io.raftify.replication.apply.KnownCommands;
 import io.raftify.replication.atomic.AtomicScopes;
+import io.raftify.replication.atomic.CommandAnalysis;
 import io.raftify.replication.atomic.StoredWriteRules;
+import io.raftify.replication.bytecode.ClassFiles;
 import io.raftify.replication.call.BeanCalls;
 import io.raftify.replication.call.CallRules;
 import io.raftify.replication.call.CommandCaller;
@@ -76,7 +80,8 @@ final class ReplicationParts {
             ObjectProvider<CommandListener> listeners) {}
 
     /** The parts that are derived from the beans, and so exist only after the start. */
-    private record Analysis(ApplicationBuild build, AtomicScopes scopes, StoredWriteRules storedWrites) {}
+    private record Analysis(
+            ApplicationBuild build, AtomicScopes scopes, StoredWriteRules storedWrites, CommandAnalysis commands) {}
 
     final BeanCatalog catalog = new BeanCatalog();
     final StateGate gate = new StateGate();
@@ -103,6 +108,8 @@ final class ReplicationParts {
     final Supplier<CommandCaller> commandCaller = SingletonSupplier.of(this::newCommandCaller);
 
     private final Context context;
+    private final ClassFiles files;
+    private final NestedAdvice advice = new NestedAdvice(gate);
     private final CallRules rules;
     private final RollbackPolicy rollback;
     private final StateExits exits;
@@ -122,6 +129,7 @@ final class ReplicationParts {
             Compatibility compatibility,
             Class<? extends StateMachine> stateMachineType) {
         this.context = context;
+        this.files = context.beanFactory().getBean(ClassFiles.class);
         this.codecs = codecs;
         this.rollback = rollback;
         this.compatibility = compatibility;
@@ -150,12 +158,12 @@ final class ReplicationParts {
         this.remote = SingletonSupplier.of(context.beanFactory().getBeanProvider(RemoteCluster.class)::getIfAvailable);
         this.client = new ClientCalls(
                 context.beanFactory(),
-                new ClientCheck(codecs, context.beanFactory()::resolveEmbeddedValue, rollback),
+                new ClientCheck(codecs, context.beanFactory()::resolveEmbeddedValue, rollback, files),
                 codecs,
                 stateFormat,
                 rules::checkProposal);
-        this.discovery =
-                new BeanDiscovery(context.beanFactory(), codecs, state, rollback, tasks, proxied, stateMachineType);
+        this.discovery = new BeanDiscovery(
+                context.beanFactory(), codecs, state, rollback, tasks, proxied, files, advice, stateMachineType);
     }
 
     /** Finds and analyzes the beans, and announces them to the other members. Calls are accepted from then on. */
@@ -164,15 +172,17 @@ final class ReplicationParts {
         BeanCatalog.Contents found = discovery.discover();
         retired = RetiredBeans.of(beanFactory, found.beans());
         exits.begin(found.beans(), beanFactory);
-        AtomicScopes scopes = new AtomicScopes(state, found.beans());
+        CommandAnalysis commands = new CommandAnalysis(found.beans(), files, discovery.doubtfulCommands());
+        AtomicScopes scopes = new AtomicScopes(state, found.beans(), commands);
         ApplicationBuild build =
-                ApplicationBuild.of(beanFactory, found.commands(), found.beans(), codecs, state.format());
+                ApplicationBuild.of(beanFactory, found.commands(), found.beans(), codecs, state.format(), commands);
         tasks.names().forEach(task -> build.names().put(TaskHandlers.announcedName(task), ""));
-        StoredWriteRules storedWrites = new StoredWriteRules(found.beans(), compatibility);
-        analysis = new Analysis(build, scopes, storedWrites);
+        StoredWriteRules storedWrites = new StoredWriteRules(commands, compatibility);
+        analysis = new Analysis(build, scopes, storedWrites, commands);
         if (remote.get() != null) {
             client.start(found.beans());
         }
+        files.release();
         catalog.publish(found);
         admission.announce();
         context.node().ifAvailable(storedWrites::announce);
@@ -190,6 +200,10 @@ final class ReplicationParts {
 
     ApplicationBuild build() {
         return analysis().build();
+    }
+
+    LikelyCulprits culprits() {
+        return new LikelyCulprits(catalog, () -> analysis().commands());
     }
 
     RetiredBeans retired() {
@@ -219,6 +233,7 @@ final class ReplicationParts {
     }
 
     CommandApplication commandApplication(IntSupplier formatLevel) {
+        advice.useFormatLevel(formatLevel);
         TimerAccess timers = new TimerAccess(tasks, appliedCommands, admission::isAnnouncedByPeer);
         return new CommandApplication(
                 state,

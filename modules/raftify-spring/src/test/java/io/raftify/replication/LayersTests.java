@@ -39,7 +39,7 @@ class LayersTests {
             Set.of("upgrade", "divergence"),
             Set.of(API),
             Set.of("model", "json"),
-            Set.of("codec", "observe", "timers"),
+            Set.of("advice", "codec", "observe", "timers"),
             Set.of("scan"),
             Set.of("atomic"),
             Set.of("isolation", "admission"),

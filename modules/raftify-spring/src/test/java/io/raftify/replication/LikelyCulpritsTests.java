@@ -33,7 +33,7 @@ class LikelyCulpritsTests {
     void blamesTheCommandsThatReachTheField(String ran, String otherOutcome, String field, String blamed) {
         context(Desk.class).run(context -> {
             LikelyCulprits culprits =
-                    new LikelyCulprits(context.getBean(ReplicatedBeans.class).parts().catalog);
+                    context.getBean(ReplicatedBeans.class).parts().culprits();
 
             assertThat(culprits.among(names(ran), names(otherOutcome), Set.of(field)))
                     .isEqualTo(names(blamed));

@@ -10,7 +10,7 @@ import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.replication.atomic.BeanFootprint;
 import io.raftify.replication.atomic.CommandReach;
-import io.raftify.replication.bytecode.CallGraph;
+import io.raftify.replication.bytecode.ClassFiles;
 import io.raftify.replication.bytecode.Inspection;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.testnode.SingleMemberNode;
@@ -59,7 +59,7 @@ class SkippedBeansTests {
                                     till.target(),
                                     beans.commands().get(0),
                                     List.of(BeanFootprint.of(till)),
-                                    new CallGraph.ClassFiles())
+                                    new ClassFiles())
                             .beans())
                     .containsExactly(till.name());
         });

@@ -4,6 +4,7 @@ import io.raftify.replication.CommandUpcaster;
 import io.raftify.replication.ReplicatedBeanException;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.RetiredCommand;
+import io.raftify.replication.atomic.CommandAnalysis;
 import io.raftify.replication.codec.CborCommandCodec;
 import io.raftify.replication.codec.Codecs;
 import io.raftify.replication.codec.Upcasters;
@@ -35,7 +36,8 @@ public record ApplicationBuild(
             Collection<ReplicatedMethod> methods,
             Collection<ReplicatedBean> beans,
             Codecs codecs,
-            CborFormat format) {
+            CborFormat format,
+            CommandAnalysis analysis) {
         Map<String, ReplicatedMethod> commands = new TreeMap<>();
         methods.forEach(method -> commands.put(method.command(), method));
         Upcasters upcasters = Upcasters.of(beanFactory.getBeansOfType(CommandUpcaster.class), commands, format);
@@ -54,7 +56,7 @@ public record ApplicationBuild(
             retired.add(declared.command());
         });
         return new ApplicationBuild(
-                names(commands.values(), upcasters, codecs, beans), upcasters, retired, new KeyOrderCheck(beans));
+                names(commands.values(), upcasters, codecs, beans), upcasters, retired, new KeyOrderCheck(analysis));
     }
 
     private static SortedMap<String, String> names(

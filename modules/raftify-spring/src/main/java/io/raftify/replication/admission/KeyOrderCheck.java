@@ -3,7 +3,9 @@ package io.raftify.replication.admission;
 import com.google.protobuf.ByteString;
 import io.raftify.node.UnsupportedEntryException;
 import io.raftify.replication.ReplicatedMethod;
+import io.raftify.replication.atomic.CommandAnalysis;
 import io.raftify.replication.atomic.CommandReach;
+import io.raftify.replication.bytecode.UnknownReachException;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.state.KeyOrders;
 import java.util.Collection;
@@ -42,8 +44,7 @@ public final class KeyOrderCheck {
 
     private volatile long replayedThrough;
 
-    KeyOrderCheck(Collection<ReplicatedBean> beans) {
-        ApplicationReach application = new ApplicationReach(beans);
+    KeyOrderCheck(CommandAnalysis application) {
         Scope sorted = new Scope(application.beans().stream()
                 .filter(bean -> !ordersOf(List.of(bean)).isEmpty())
                 .toList());
@@ -59,14 +60,14 @@ public final class KeyOrderCheck {
         return KeyOrders.of(beans.stream().map(ReplicatedBean::state).toList());
     }
 
-    private Scope narrow(Scope sorted, ReplicatedBean bean, ReplicatedMethod command, ApplicationReach application) {
+    private Scope narrow(Scope sorted, ReplicatedBean bean, ReplicatedMethod command, CommandAnalysis application) {
         try {
             CommandReach.Result reach = application.of(bean, command);
             reached.put(command.command(), reach.beans());
             return new Scope(sorted.beans().stream()
                     .filter(each -> reach.mayUseOrder() && reach.beans().contains(each.name()))
                     .toList());
-        } catch (RuntimeException | LinkageError unknown) {
+        } catch (UnknownReachException unknown) {
             log.debug("The {} counts as reaching every sorted collection", command, unknown);
             return sorted;
         }

@@ -3,7 +3,6 @@ package io.raftify.replication.atomic;
 import io.raftify.internal.FormatFeature;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.ReplicatedMethod;
-import io.raftify.replication.bytecode.CallGraph;
 import io.raftify.replication.bytecode.UnknownReachException;
 import io.raftify.replication.codec.CborCommandCodec;
 import io.raftify.replication.model.ReplicatedBean;
@@ -41,11 +40,11 @@ public final class AtomicScopes {
     private final ApplicationState state;
 
     private final Map<String, ApplicationState> libraries = new HashMap<>();
-    private final Footprint marked = new Footprint();
+    private final Footprint marked;
     private final Map<String, Scope> byCommand = new ConcurrentHashMap<>();
     private final Scope everything;
 
-    public AtomicScopes(ApplicationState whole, Collection<ReplicatedBean> beans) {
+    public AtomicScopes(ApplicationState whole, Collection<ReplicatedBean> beans, CommandAnalysis analysis) {
         List<BeanState> application = new ArrayList<>();
         for (ReplicatedBean bean : beans) {
             if (ReplicatedBean.isLibrary(bean.type())) {
@@ -55,45 +54,25 @@ public final class AtomicScopes {
             }
         }
         this.state = whole.only(application);
-        List<BeanFootprint> footprints = beans.stream()
+        this.marked = beans.stream()
                         .flatMap(bean -> bean.commands().values().stream())
                         .anyMatch(ReplicatedMethod::atomic)
-                ? footprintsOf(beans)
-                : List.of();
-        footprints.forEach(bean -> marked.addAll(bean.marked()));
+                ? BeanFootprint.ofAll(beans, false)
+                : new Footprint();
         this.everything = new Scope(
                 RollbackScope.getDefaultInstance(), new RollbackCopy(state, name -> true, marked::isFixed), List.of());
-        if (footprints.size() > 1) {
-            CallGraph.ClassFiles files = new CallGraph.ClassFiles();
+        if (beans.stream().filter(BeanFootprint::isReachable).count() > 1) {
             for (ReplicatedBean bean : beans) {
                 bean.commands().values().stream()
                         .filter(ReplicatedMethod::atomic)
-                        .forEach(method -> analyze(bean, method, footprints, files));
+                        .forEach(method -> analyze(bean, method, analysis));
             }
         }
     }
 
-    /** Empty if the beans cannot be inspected. */
-    static List<BeanFootprint> footprintsOf(Collection<ReplicatedBean> beans) {
+    private void analyze(ReplicatedBean bean, ReplicatedMethod method, CommandAnalysis analysis) {
         try {
-            // Commands cannot change the timer table while they run.
-            return beans.stream()
-                    .filter(bean -> bean.state().streamed() == null
-                            || !bean.state().streamed().isBounded())
-                    .map(BeanFootprint::of)
-                    .toList();
-        } catch (RuntimeException | LinkageError unreadable) {
-            log.info(
-                    "Atomic commands copy the heap state of all beans: a bean's fields cannot be inspected: {}",
-                    unreadable.toString());
-            return List.of();
-        }
-    }
-
-    private void analyze(
-            ReplicatedBean bean, ReplicatedMethod method, List<BeanFootprint> footprints, CallGraph.ClassFiles files) {
-        try {
-            CommandReach.Result reach = CommandReach.of(bean.target(), method, footprints, files);
+            CommandReach.Result reach = analysis.of(bean, method);
             RollbackScope beans =
                     RollbackScope.newBuilder().addAllBeans(reach.beans()).build();
             byCommand.put(method.command(), new Scope(beans, copyOf(beans), reach.assumptions()));
@@ -103,8 +82,8 @@ public final class AtomicScopes {
                         method.command(),
                         reach.beans());
             }
-        } catch (RuntimeException | LinkageError unknown) {
-            logFallback(method, unknown instanceof UnknownReachException ? unknown.getMessage() : unknown.toString());
+        } catch (UnknownReachException unknown) {
+            logFallback(method, unknown.getMessage());
         }
     }
 

@@ -6,6 +6,7 @@ import io.raftify.replication.bytecode.LibraryCode;
 import io.raftify.replication.encoding.ContainerKind;
 import io.raftify.replication.model.ReplicatedBean;
 import java.lang.reflect.Field;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
@@ -26,7 +27,25 @@ public record BeanFootprint(
         ReplicatedBean bean, Footprint marked, Footprint streamed, Map<Field, Object> customContainers) {
 
     public static BeanFootprint of(ReplicatedBean bean) {
-        BeanFootprint footprint = new BeanFootprint(bean, new Footprint(), new Footprint(), new LinkedHashMap<>());
+        return of(bean, new Footprint(), new Footprint());
+    }
+
+    /** The union for all beans, in which each type is visited once. */
+    public static Footprint ofAll(Collection<ReplicatedBean> beans, boolean withStreamed) {
+        Footprint all = new Footprint();
+        beans.stream()
+                .filter(BeanFootprint::isReachable)
+                .forEach(bean -> of(bean, all, withStreamed ? all : new Footprint()));
+        return all;
+    }
+
+    /** False for the timer table, which has no queries, and which commands cannot change while they run. */
+    static boolean isReachable(ReplicatedBean bean) {
+        return bean.state().streamed() == null || !bean.state().streamed().isBounded();
+    }
+
+    private static BeanFootprint of(ReplicatedBean bean, Footprint marked, Footprint streamed) {
+        BeanFootprint footprint = new BeanFootprint(bean, marked, streamed, new LinkedHashMap<>());
         footprint.marked.addObject(bean.target());
         ReflectionUtils.doWithFields(bean.type(), footprint::add, field -> !field.isSynthetic());
         return footprint;

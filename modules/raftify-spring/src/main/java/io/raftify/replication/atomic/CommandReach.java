@@ -2,8 +2,10 @@ package io.raftify.replication.atomic;
 
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.StoredMap;
+import io.raftify.replication.advice.CommandAwareAdvisor;
 import io.raftify.replication.bytecode.CallGraph;
 import io.raftify.replication.bytecode.CallGraph.Access;
+import io.raftify.replication.bytecode.ClassFiles;
 import io.raftify.replication.bytecode.FrameworkClasses;
 import io.raftify.replication.bytecode.LibraryCode;
 import io.raftify.replication.bytecode.UnknownReachException;
@@ -79,15 +81,14 @@ public final class CommandReach {
     private boolean reachesStreamedState;
     private boolean usesMutableField;
 
-    private CommandReach(List<BeanFootprint> beans, CallGraph.ClassFiles files, FrameworkClasses framework) {
+    private CommandReach(List<BeanFootprint> beans, ClassFiles files, FrameworkClasses framework) {
         this.framework = framework;
         beans.forEach(bean -> byTarget.put(bean.bean().target(), bean));
         this.code = new CallGraph(files, this::access);
     }
 
     /** Finds the beans that the command can reach, or throws {@link UnknownReachException} if it may be any bean. */
-    public static Result of(
-            Object target, ReplicatedMethod method, List<BeanFootprint> beans, CallGraph.ClassFiles files) {
+    public static Result of(Object target, ReplicatedMethod method, List<BeanFootprint> beans, ClassFiles files) {
         CommandReach reach = new CommandReach(beans, files, FrameworkClasses.forBean(method.beanClass()));
         reach.addObject(target);
         method.argumentTypes().forEach(type -> reach.addArgument(ResolvableType.forType(type)));
@@ -270,7 +271,10 @@ public final class CommandReach {
         Class<?> type = value.getClass();
         if (value instanceof Advised proxy) {
             Object target = AopProxyUtils.getSingletonTarget(proxy);
-            if (target == null || !Stream.of(proxy.getAdvisors()).allMatch(CommandReach::isTransparent)) {
+            if (target == null
+                    || !Stream.of(proxy.getAdvisors())
+                            .map(CommandAwareAdvisor::unwrap)
+                            .allMatch(CommandReach::isTransparent)) {
                 throw unknown(field, "a proxy that is lazy, scoped or has other advice");
             }
             follow(field, target);

@@ -2,7 +2,7 @@ package io.raftify.replication.atomic;
 
 import io.raftify.node.RaftNode;
 import io.raftify.replication.ReplicatedMethod;
-import io.raftify.replication.bytecode.CallGraph;
+import io.raftify.replication.bytecode.UnknownReachException;
 import io.raftify.replication.encoding.ImmutableTypes;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.stored.RangeMap;
@@ -14,7 +14,6 @@ import io.raftify.replication.wire.StoredWrites;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,16 +50,13 @@ public final class StoredWriteRules {
     private int indexes;
     private boolean hasStoredMaps;
 
-    public StoredWriteRules(Collection<ReplicatedBean> beans, Compatibility compatibility) {
+    public StoredWriteRules(CommandAnalysis analysis, Compatibility compatibility) {
         this.unlimited = compatibility.isPreview3();
-        List<ReplicatedBean> application = beans.stream()
-                .filter(bean -> !ReplicatedBean.isLibrary(bean.type()))
-                .toList();
-        for (ReplicatedBean bean : application) {
+        for (ReplicatedBean bean : analysis.beans()) {
             ReflectionUtils.doWithFields(bean.type(), field -> add(bean, field), BeanFootprint::isMarked);
         }
         if (hasStoredMaps) {
-            analyze(application, AtomicScopes.footprintsOf(beans));
+            analyze(analysis);
         }
     }
 
@@ -75,19 +71,15 @@ public final class StoredWriteRules {
         }
     }
 
-    private void analyze(List<ReplicatedBean> beans, List<BeanFootprint> footprints) {
-        if (footprints.isEmpty()) {
-            return;
-        }
-        CallGraph.ClassFiles files = new CallGraph.ClassFiles();
-        for (ReplicatedBean bean : beans) {
+    private void analyze(CommandAnalysis analysis) {
+        for (ReplicatedBean bean : analysis.beans()) {
             for (ReplicatedMethod method : bean.commands().values()) {
                 try {
-                    CommandReach.Result reach = CommandReach.of(bean.target(), method, footprints, files);
+                    CommandReach.Result reach = analysis.of(bean, method);
                     if (!reach.usesMutableObjects()) {
                         reversible.put(method.command(), reach.assumptions());
                     }
-                } catch (RuntimeException | LinkageError unknown) {
+                } catch (UnknownReachException unknown) {
                     log.debug("The {} counts as changing objects in the heap", method, unknown);
                 }
             }

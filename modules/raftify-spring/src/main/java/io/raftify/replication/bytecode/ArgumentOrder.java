@@ -81,7 +81,7 @@ public final class ArgumentOrder {
         if (!visited.add(List.of(method, operand))) {
             return true;
         }
-        ClassNode owner = ClassFile.of(method.getDeclaringClass());
+        ClassNode owner = ClassFiles.withoutLines(method.getDeclaringClass());
         MethodNode code = owner.methods.stream()
                 .filter(each ->
                         each.name.equals(method.getName()) && each.desc.equals(Type.getMethodDescriptor(method)))

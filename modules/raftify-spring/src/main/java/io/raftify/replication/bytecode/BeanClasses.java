@@ -1,24 +1,22 @@
 package io.raftify.replication.bytecode;
 
 import io.raftify.annotation.ReplicatedState;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.lang.reflect.Method;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
 import org.objectweb.asm.tree.AnnotationNode;
@@ -32,24 +30,27 @@ import org.objectweb.asm.tree.FieldNode;
  */
 final class BeanClasses {
 
-    private static final Pattern NAME = Pattern.compile("L([^;<]+)");
     private static final String STATE = Type.getDescriptor(ReplicatedState.class);
 
     private final Class<?> bean;
-    private final FrameworkClasses framework;
+    private final ApplicationCode application;
+    private final ClassFiles files;
     private final @Nullable Class<?> ownForm;
     private final Map<String, Class<?>> own = new LinkedHashMap<>();
     private final Set<String> packages;
-    private final Set<String> values = new LinkedHashSet<>();
+    private final Set<String> visited = new HashSet<>();
+    private final Deque<String> unvisited;
     private final Map<String, Method> methods = new HashMap<>();
     private final Map<String, Mark> marks = new HashMap<>();
-    private final Map<String, Optional<ClassNode>> files = new HashMap<>();
+
     private final Set<String> withoutFile = new LinkedHashSet<>();
     private final Map<String, Set<String>> supertypes = new HashMap<>();
 
-    BeanClasses(Class<?> bean, Class<?> ownForm) {
+    BeanClasses(ClassFiles files, Class<?> bean, Class<?> ownForm) {
         this.bean = bean;
-        this.framework = FrameworkClasses.forBean(bean);
+        this.files = files.open();
+        this.application = new ApplicationCode(List.of(bean));
+        FrameworkClasses framework = FrameworkClasses.forBean(bean);
         this.ownForm = ownForm.isAssignableFrom(bean) ? ownForm : null;
         withSupertypes(bean).filter(each -> each != ownForm).forEach(each -> {
             String name = Type.getInternalName(each);
@@ -64,34 +65,51 @@ final class BeanClasses {
             }
         });
         this.packages = own.keySet().stream().map(BeanClasses::packageOf).collect(Collectors.toSet());
-        own().forEach(level -> {
-            addValues(level.signature);
+        this.unvisited = namedValues();
+    }
+
+    /** The classes that the bean's signatures and state name. */
+    private Deque<String> namedValues() {
+        Deque<String> pending = new ArrayDeque<>();
+        for (ClassNode level : own()) {
+            ClassFiles.namesIn(level.signature).forEach(pending::add);
             level.methods.stream()
                     .filter(each -> marks.containsKey(each.name + each.desc))
-                    .forEach(each -> addValues(each.signature != null ? each.signature : each.desc));
-            addValuesIn(level, BeanClasses::isState);
-        });
+                    .flatMap(each -> ClassFiles.namesIn(each.signature != null ? each.signature : each.desc))
+                    .forEach(pending::add);
+            ClassFiles.namesInFields(level, BeanClasses::isState).forEach(pending::add);
+        }
+        return pending;
     }
 
-    /** Adds the classes that are named there, what they extend, and those that their fields name. */
-    private void addValues(@Nullable String signature) {
-        NAME.matcher(signature != null ? signature : "")
-                .results()
-                .map(each -> each.group(1))
-                .forEach(name -> {
-                    boolean isNew = !isOwn(name) && !framework.contains(name) && values.add(name);
-                    ClassNode value = isNew ? find(name) : null;
-                    if (value != null) {
-                        addValues("L" + value.superName + ";" + value.signature);
-                        addValuesIn(value, field -> (field.access & (Opcodes.ACC_STATIC | Opcodes.ACC_TRANSIENT)) == 0);
-                    }
-                });
+    /** The classes of the bean's values, at any depth. The walk ends at a class that is not new. */
+    List<ClassNode> values(Predicate<String> isNew) {
+        List<ClassNode> found = new ArrayList<>();
+        Deque<String> pending = namedValues();
+        while (!pending.isEmpty()) {
+            Stream.ofNullable(visitValue(pending, isNew)).forEach(found::add);
+        }
+        return found;
     }
 
-    private void addValuesIn(ClassNode type, Predicate<FieldNode> written) {
-        type.fields.stream()
-                .filter(written)
-                .forEach(each -> addValues(each.signature != null ? each.signature : each.desc));
+    /** Walks no further than needed, since a bean mostly calls the values that it names itself. */
+    boolean isValue(String name) {
+        if (isOwn(name) || name.startsWith("java/") || application.isLibrary(name)) {
+            return false;
+        }
+        while (!visited.contains(name) && !unvisited.isEmpty()) {
+            visitValue(unvisited, visited::add);
+        }
+        return visited.contains(name);
+    }
+
+    private @Nullable ClassNode visitValue(Deque<String> pending, Predicate<String> isNew) {
+        String name = pending.remove();
+        ClassNode value = !isOwn(name) && isNew.test(name) && !application.isLibrary(name) ? read(name) : null;
+        if (value != null) {
+            pending.addAll(files.partsOf(value));
+        }
+        return value;
     }
 
     private static String packageOf(String name) {
@@ -117,25 +135,15 @@ final class BeanClasses {
 
     /** Null if the class is not one to be looked into, or has no file, as one that was made at run time. */
     @Nullable ClassNode find(@Nullable String name) {
-        boolean known = name != null && (packages.contains(packageOf(name)) || values.contains(name));
-        return known ? files.computeIfAbsent(name, this::read).orElse(null) : null;
+        return name != null && (packages.contains(packageOf(name)) || isValue(name)) ? read(name) : null;
     }
 
-    private Optional<ClassNode> read(String name) {
-        ClassLoader loader = Objects.requireNonNull(bean.getClassLoader());
-        try (InputStream in = loader.getResourceAsStream(name + ".class")) {
-            if (in == null) {
-                if (load(name) != null) {
-                    withoutFile.add(name.replace('/', '.'));
-                }
-                return Optional.empty();
-            }
-            ClassNode node = new ClassNode();
-            new ClassReader(in.readAllBytes()).accept(node, ClassReader.SKIP_FRAMES);
-            return Optional.of(node);
-        } catch (IOException unreadable) {
-            throw new UncheckedIOException(unreadable);
+    private @Nullable ClassNode read(String name) {
+        ClassNode node = files.find(name, bean);
+        if (node == null && load(name) != null) {
+            withoutFile.add(name.replace('/', '.'));
         }
+        return node;
     }
 
     /** Why some of the classes that were looked for so far are not inspected; null if all are. */
@@ -149,11 +157,6 @@ final class BeanClasses {
                 .map(each -> Optional.ofNullable(find(each))
                         .orElseThrow(() -> new IllegalStateException(each.replace('/', '.') + " has no class file")))
                 .toList();
-    }
-
-    /** Those whose objects are read from bytes: what commands and their results have, and the state. */
-    List<ClassNode> values() {
-        return values.stream().map(this::find).filter(Objects::nonNull).toList();
     }
 
     /** The field that an instruction means, which may be declared above the class that it names. */

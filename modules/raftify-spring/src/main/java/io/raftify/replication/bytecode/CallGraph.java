@@ -1,13 +1,14 @@
 package io.raftify.replication.bytecode;
 
-import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +24,6 @@ import org.objectweb.asm.Handle;
 import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
 import org.objectweb.asm.tree.AbstractInsnNode;
-import org.objectweb.asm.tree.ClassNode;
 import org.objectweb.asm.tree.FieldInsnNode;
 import org.objectweb.asm.tree.InvokeDynamicInsnNode;
 import org.objectweb.asm.tree.LdcInsnNode;
@@ -32,14 +32,14 @@ import org.objectweb.asm.tree.MethodNode;
 import org.objectweb.asm.tree.TypeInsnNode;
 
 /**
- * All code that a method can run, by rapid type analysis: a virtual call leads to every class known to have an instance. Unlike
- * {@link Program}, it never skips a call; what it cannot follow throws {@link UnknownReachException}. It initializes no class.
+ * All code that some methods can run, by rapid type analysis: a virtual call leads to every class known to have an instance. It
+ * initializes no class. Not thread-safe.
  */
 @NullMarked
 public final class CallGraph {
 
-    private static final int MAX_METHODS = 2_000;
-
+    private static final int MAX_METHODS_OF_A_COMMAND = 2_000;
+    private static final int MAX_METHODS_OF_AN_APPLICATION = 200_000;
     private static final String LAMBDAS = "java/lang/invoke/LambdaMetafactory";
     private static final Set<String> BOOTSTRAPS = Set.of(
             LAMBDAS,
@@ -47,160 +47,244 @@ public final class CallGraph {
             "java/lang/runtime/ObjectMethods",
             "java/lang/runtime/SwitchBootstraps");
 
-    /** A field that the code reads or writes. */
-    public record Access(Field field, boolean write) {}
-
-    /** Parsed class files, which several graphs on one thread can share. */
-    public static final class ClassFiles {
-        private final Map<Class<?>, ClassNode> parsed = new HashMap<>();
-
-        private List<MethodNode> methodsOf(Class<?> type) {
-            return parsed.computeIfAbsent(type, ClassFiles::parse).methods;
+    /** The class, its superclasses from the nearest up, and then its interfaces. */
+    private static final ClassValue<List<Class<?>>> SUPERTYPES = new ClassValue<>() {
+        @Override
+        protected List<Class<?>> computeValue(Class<?> type) {
+            Set<Class<?>> all = new LinkedHashSet<>(List.of(type));
+            all.addAll(type.getSuperclass() != null ? get(type.getSuperclass()) : List.of(Object.class));
+            Stream.of(type.getInterfaces()).forEach(each -> all.addAll(get(each)));
+            return List.copyOf(all);
         }
+    };
 
-        private static ClassNode parse(Class<?> type) {
-            try {
-                return ClassFile.of(type);
-            } catch (IOException unreadable) {
-                throw new UnknownReachException(type.getName() + " has no readable class file");
-            }
-        }
-    }
+    /** Something that leads to code. */
+    sealed interface Node {}
 
-    private record Signature(Class<?> owner, String name, String descriptor) {}
+    /** A field that the code reads or writes. It leads to the callbacks that the field holds. */
+    public record Access(Field field, boolean write) implements Node {}
 
-    private record Body(Class<?> owner, MethodNode method) {}
+    /** A call, which leads to the methods that it can select. */
+    record Signature(Class<?> owner, String name, String descriptor, boolean virtual) implements Node {}
+
+    record Body(Class<?> owner, MethodNode method) implements Node {}
+
+    /** An object, which leads to the methods that libraries can call on it. */
+    record Instance(Class<?> type) implements Node {}
+
+    /** A lambda or method reference that was created earlier, by a method that need not be reachable. */
+    record Callback(Body creator, AbstractInsnNode instruction) implements Node {}
 
     private final ClassFiles files;
     private final Consumer<Access> listener;
     private final Predicate<Class<?>> isLibrary;
+    private final Consumer<Throwable> unknown;
 
     /** Whether a library method that may lead anywhere is an error. */
     private final boolean strict;
 
-    private final Set<Class<?>> held = new LinkedHashSet<>();
-    private final Set<Class<?>> instantiated = new LinkedHashSet<>();
-    private final Set<Signature> virtualCalls = new LinkedHashSet<>();
+    private final Set<Class<?>> held = new HashSet<>();
+    private final Set<Class<?>> instantiated = new HashSet<>();
+
+    /** Both by the type that a call names. */
+    private final Map<Class<?>, Set<Class<?>>> receivers = new HashMap<>();
+
+    private final Map<Class<?>, Set<Signature>> virtualCalls = new LinkedHashMap<>();
+
+    private final Map<Node, Set<Node>> edges = new HashMap<>();
+    private final Map<AbstractInsnNode, Node> meanings = new HashMap<>();
     private final Set<Body> found = new HashSet<>();
     private final Deque<Body> unread = new ArrayDeque<>();
     private boolean mayUseOrder;
 
-    /** @param listener must {@link #instantiate} the class of every existing object that a field can yield */
+    /**
+     * A graph that skips no call: what it cannot follow throws {@link UnknownReachException}.
+     *
+     * @param listener must {@link #instantiate} the class of every existing object that a field can yield
+     */
     public CallGraph(ClassFiles files, Consumer<Access> listener) {
-        this(files, listener, LibraryCode::isUnread, true);
+        this(files, listener, LibraryCode::isUnread, CallGraph::fail, true);
     }
 
-    private CallGraph(ClassFiles files, Consumer<Access> listener, Predicate<Class<?>> isLibrary, boolean strict) {
-        this.files = files;
+    private CallGraph(
+            ClassFiles files,
+            Consumer<Access> listener,
+            Predicate<Class<?>> isLibrary,
+            Consumer<Throwable> unknown,
+            boolean strict) {
+        this.files = files.open();
         this.listener = listener;
         this.isLibrary = isLibrary;
+        this.unknown = unknown;
         this.strict = strict;
     }
 
-    /** A graph that assumes that libraries call back only the objects that the code creates. */
-    public static CallGraph ofApplication(Predicate<Class<?>> isLibrary, Consumer<Access> listener) {
-        return new CallGraph(new ClassFiles(), listener, isLibrary, false);
+    /**
+     * A graph that assumes that libraries call back only the objects that the code creates.
+     *
+     * @param unknown receives the reason for each instruction that cannot be followed
+     */
+    static CallGraph ofApplication(
+            ClassFiles files, Predicate<Class<?>> application, Consumer<Access> listener, Consumer<Throwable> unknown) {
+        return new CallGraph(files, listener, application.negate(), unknown, false);
+    }
+
+    static void fail(Throwable reason) {
+        throw reason instanceof UnknownReachException known ? known : new UnknownReachException(reason.toString());
     }
 
     /** Like {@link #instantiate}, for an existing object that only the application's code calls. */
-    public void hold(Class<?> type) {
-        if (held.add(type)) {
-            virtualCalls.forEach(call -> dispatchToHeld(call, type));
+    void hold(Class<?> type) {
+        if (!isLibrary.test(type) && held.add(type)) {
+            // Any toString() would lead to those of all beans.
+            receive(type, named -> named != Object.class);
+            if (type.isSealed()) {
+                Stream.of(type.getPermittedSubclasses()).forEach(this::hold);
+            }
         }
     }
 
-    private void dispatchToHeld(Signature call, Class<?> type) {
-        // Any toString() would lead to those of all beans.
-        if (call.owner() != Object.class) {
-            dispatch(call, type);
+    /** Lets the calls that name one of the accepted supertypes reach the class. */
+    void receive(Class<?> type, Predicate<Class<?>> accepted) {
+        for (Class<?> named : SUPERTYPES.get(type)) {
+            if (accepted.test(named)
+                    && receivers
+                            .computeIfAbsent(named, none -> new LinkedHashSet<>())
+                            .add(type)) {
+                virtualCalls.getOrDefault(named, Set.of()).forEach(call -> dispatch(call, call, type));
+            }
         }
     }
 
-    /** Adds the lambdas that may be behind this hidden class: those of the same class that have its interface. */
-    public void holdLambda(Class<?> lambda) {
+    /**
+     * Adds the lambdas that may be behind this hidden class: those of the same class that have its interface.
+     *
+     * @param creators the names of the methods to prefer, if one of them creates such a lambda
+     */
+    void holdLambda(Node holder, Class<?> lambda, Set<String> creators) {
         Set<String> interfaces =
                 Stream.of(lambda.getInterfaces()).map(Type::getDescriptor).collect(Collectors.toSet());
+        List<Callback> candidates = new ArrayList<>();
         for (Class<?> owner : lambda.getNestHost().getNestMembers()) {
             if (!lambda.getName().startsWith(owner.getName() + "$$")) {
                 continue;
             }
-            for (MethodNode method : files.methodsOf(owner)) {
+            for (MethodNode method : files.of(owner).methods) {
                 for (AbstractInsnNode instruction : method.instructions) {
                     if (instruction instanceof InvokeDynamicInsnNode dynamic
                             && interfaces.contains(
                                     Type.getReturnType(dynamic.desc).getDescriptor())) {
-                        visit(owner, dynamic);
+                        candidates.add(new Callback(new Body(owner, method), dynamic));
                     }
                 }
             }
         }
+        List<Callback> preferred = candidates.stream()
+                .filter(each -> creators.contains(each.creator().method().name))
+                .toList();
+        (preferred.isEmpty() ? candidates : preferred).forEach(callback -> holdCallback(holder, callback));
     }
 
     /**
      * Adds the callbacks that are created where the field is assigned, or filled by a constructor. A library may hide them, as {@code
      * Comparator.comparing} does, and may be their only caller.
      */
-    public void holdCallbacksOf(Field field) {
+    void holdCallbacksOf(Field field) {
         Class<?> owner = field.getDeclaringClass();
-        for (MethodNode method : files.methodsOf(owner)) {
-            FieldStatements.filling(field, method).forEach(instruction -> holdCallback(owner, instruction));
+        for (MethodNode method : files.of(owner).methods) {
+            boolean createsConstants =
+                    owner.isEnum() && !Modifier.isStatic(field.getModifiers()) && method.name.equals("<clinit>");
+            for (AbstractInsnNode instruction :
+                    createsConstants ? method.instructions : FieldStatements.filling(field, method)) {
+                holdCallback(new Access(field, false), new Callback(new Body(owner, method), instruction));
+            }
         }
     }
 
-    private void holdCallback(Class<?> from, AbstractInsnNode instruction) {
-        if (instruction instanceof InvokeDynamicInsnNode) {
-            visit(from, instruction);
-        } else if (instruction instanceof TypeInsnNode created && instruction.getOpcode() == Opcodes.NEW) {
+    private void holdCallback(Node holder, Callback callback) {
+        Class<?> from = callback.creator().owner();
+        if (callback.instruction() instanceof InvokeDynamicInsnNode) {
+            link(holder, callback);
+            visit(callback, from, callback.instruction());
+        } else if (callback.instruction() instanceof TypeInsnNode created && created.getOpcode() == Opcodes.NEW) {
             Class<?> type = load(from, created.desc);
             hold(type);
-            supertypes(type)
+            SUPERTYPES.get(type).stream()
                     .filter(library -> library.isInterface() && isLibrary.test(library))
                     .flatMap(library -> Stream.of(library.getDeclaredMethods()))
                     .filter(method -> Modifier.isAbstract(method.getModifiers()))
-                    .forEach(method -> dispatch(signatureOf(method), type));
+                    .forEach(method -> dispatch(holder, signatureOf(method.getDeclaringClass(), method), type));
         }
     }
 
     /** Adds an instance method as an entry point. */
     public void call(Method method) {
-        callVirtual(signatureOf(method));
+        call(signatureOf(method.getDeclaringClass(), method));
     }
 
-    private static Signature signatureOf(Method method) {
-        return new Signature(method.getDeclaringClass(), method.getName(), Type.getMethodDescriptor(method));
+    void call(Signature call) {
+        if (!call.virtual()) {
+            dispatch(call, call, call.owner());
+        } else if (virtualCalls
+                .computeIfAbsent(call.owner(), none -> new LinkedHashSet<>())
+                .add(call)) {
+            receivers.getOrDefault(call.owner(), Set.of()).forEach(type -> dispatch(call, call, type));
+        }
+    }
+
+    static Signature signatureOf(Class<?> receiver, Method method) {
+        return new Signature(receiver, method.getName(), Type.getMethodDescriptor(method), true);
     }
 
     /** Records that the code can hold an instance of exactly this class, or any constant of this enum. */
     public void instantiate(Class<?> type) {
-        if (type.isPrimitive() || type.isArray() || isLibrary.test(type) || !instantiated.add(type)) {
+        if (instantiated.contains(type) || type.isPrimitive() || type.isArray() || isLibrary.test(type)) {
             return;
         }
-        virtualCalls.forEach(call -> dispatch(call, type));
+        instantiated.add(type);
+        receive(type, named -> true);
         // Library code can call whatever a library type declares.
-        supertypes(type)
+        Set<String> declared = new HashSet<>();
+        ownLevels(type).forEach(level -> files.of(level).methods.forEach(method -> declared.add(method.name)));
+        SUPERTYPES.get(type).stream()
                 .filter(isLibrary)
                 .flatMap(library -> Stream.of(library.getDeclaredMethods()))
-                .filter(method -> !Modifier.isStatic(method.getModifiers()))
-                .forEach(method -> dispatch(signatureOf(method), type));
+                .filter(method -> !Modifier.isStatic(method.getModifiers()) && declared.contains(method.getName()))
+                .forEach(method -> dispatch(new Instance(type), signatureOf(type, method), type));
         if (type.isEnum() && !Modifier.isFinal(type.getModifiers())) {
-            if (!type.isSealed()) {
+            if (type.isSealed()) {
+                Stream.of(type.getPermittedSubclasses()).forEach(this::instantiate);
+            } else if (strict) {
                 throw new UnknownReachException("the constants of " + type.getName() + " have unlisted classes");
+            } else {
+                files.of(type).innerClasses.stream()
+                        .filter(inner -> inner.innerName == null)
+                        .map(inner -> load(type, inner.name))
+                        .filter(type::isAssignableFrom)
+                        .forEach(this::instantiate);
             }
-            Stream.of(type.getPermittedSubclasses()).forEach(this::instantiate);
         }
     }
 
     /** Reads all methods that have become reachable. */
     public void complete() {
+        int limit = strict ? MAX_METHODS_OF_A_COMMAND : MAX_METHODS_OF_AN_APPLICATION;
         while (!unread.isEmpty()) {
             Body body = unread.remove();
-            if (found.size() > MAX_METHODS) {
-                throw new UnknownReachException("it can run more than " + MAX_METHODS + " methods");
+            if (found.size() > limit) {
+                throw new UnknownReachException("it can run more than " + limit + " methods");
             }
             if (Modifier.isNative(body.method().access)) {
-                throw new UnknownReachException(body.owner().getName() + "." + body.method().name + " is native");
+                unknown.accept(
+                        new UnknownReachException(body.owner().getName() + "." + body.method().name + " is native"));
             }
-            body.method().instructions.forEach(instruction -> visit(body.owner(), instruction));
+            for (AbstractInsnNode instruction : body.method().instructions) {
+                try {
+                    visit(body, body.owner(), instruction);
+                } catch (UnknownReachException | LinkageError | TypeNotPresentException reason) {
+                    unknown.accept(reason);
+                }
+            }
         }
     }
 
@@ -209,118 +293,158 @@ public final class CallGraph {
         return mayUseOrder;
     }
 
-    private void visit(Class<?> from, AbstractInsnNode instruction) {
+    Set<Node> successors(Node node) {
+        return edges.getOrDefault(node, Set.of());
+    }
+
+    /** The {@link Signature} or {@link Access} of an instruction that was read; null for any other. */
+    @Nullable Node meaningOf(AbstractInsnNode instruction) {
+        return meanings.get(instruction);
+    }
+
+    boolean isInstantiated(Class<?> type) {
+        return receivers.getOrDefault(type, Set.of()).stream().anyMatch(instantiated::contains);
+    }
+
+    /** The calls on types of the application of which no object is known. */
+    List<Signature> callsWithoutReceiver() {
+        return virtualCalls.entrySet().stream()
+                .filter(calls -> !receivers.containsKey(calls.getKey()) && !isLibrary.test(calls.getKey()))
+                .flatMap(calls -> calls.getValue().stream())
+                .toList();
+    }
+
+    private void link(Node from, Node to) {
+        if (!strict) {
+            edges.computeIfAbsent(from, none -> new LinkedHashSet<>()).add(to);
+        }
+    }
+
+    private void visit(Node node, Class<?> from, AbstractInsnNode instruction) {
         int opcode = instruction.getOpcode();
+        Consumer<Node> leadsTo = next -> {
+            link(node, next);
+            if (!(next instanceof Instance)) {
+                meanings.putIfAbsent(instruction, next);
+            }
+        };
         if (instruction instanceof MethodInsnNode call) {
-            invoke(
-                    from,
-                    new Signature(load(from, call.owner), call.name, call.desc),
-                    opcode == Opcodes.INVOKEVIRTUAL || opcode == Opcodes.INVOKEINTERFACE);
+            boolean virtual = opcode == Opcodes.INVOKEVIRTUAL || opcode == Opcodes.INVOKEINTERFACE;
+            invoke(from, new Signature(load(from, call.owner), call.name, call.desc, virtual), leadsTo);
         } else if (instruction instanceof FieldInsnNode field) {
-            access(load(from, field.owner), field.name, opcode == Opcodes.PUTFIELD || opcode == Opcodes.PUTSTATIC);
+            access(
+                    load(from, field.owner),
+                    field.name,
+                    opcode == Opcodes.PUTFIELD || opcode == Opcodes.PUTSTATIC,
+                    leadsTo);
         } else if (instruction instanceof TypeInsnNode type && opcode == Opcodes.NEW) {
-            instantiate(load(from, type.desc));
+            create(load(from, type.desc), leadsTo);
         } else if (instruction instanceof LdcInsnNode constant) {
-            visitConstant(from, constant.cst);
+            visitConstant(from, constant.cst, leadsTo);
         } else if (instruction instanceof InvokeDynamicInsnNode dynamic) {
             if (!BOOTSTRAPS.contains(dynamic.bsm.getOwner())) {
                 throw new UnknownReachException(from.getName() + " links calls at run time");
             }
             if (dynamic.bsm.getOwner().equals(LAMBDAS)) {
-                instantiate(load(from, Type.getReturnType(dynamic.desc).getInternalName()));
+                create(load(from, Type.getReturnType(dynamic.desc).getInternalName()), leadsTo);
             }
-            Stream.of(dynamic.bsmArgs).forEach(argument -> visitConstant(from, argument));
+            Stream.of(dynamic.bsmArgs).forEach(argument -> visitConstant(from, argument, leadsTo));
         }
     }
 
-    private void visitConstant(Class<?> from, Object constant) {
-        if (constant instanceof ConstantDynamic) {
+    private void create(Class<?> type, Consumer<Node> leadsTo) {
+        leadsTo.accept(new Instance(type));
+        instantiate(type);
+    }
+
+    private void visitConstant(Class<?> from, Object constant, Consumer<Node> leadsTo) {
+        if (constant instanceof ConstantDynamic && strict) {
             throw new UnknownReachException(from.getName() + " links constants at run time");
         } else if (constant instanceof Type type && type.getSort() == Type.OBJECT) {
             // An enum's class yields its constants, and an interface may be a further one of a lambda.
             Class<?> named = load(from, type.getInternalName());
-            if (named.isEnum() || named.isInterface()) {
-                instantiate(named);
+            if (named.isEnum() || (strict && named.isInterface())) {
+                create(named, leadsTo);
             }
         } else if (constant instanceof Handle handle) {
             Class<?> owner = load(from, handle.getOwner());
             int tag = handle.getTag();
             if (tag <= Opcodes.H_PUTSTATIC) {
-                access(owner, handle.getName(), tag >= Opcodes.H_PUTFIELD);
+                access(owner, handle.getName(), tag >= Opcodes.H_PUTFIELD, leadsTo);
                 return;
             }
             if (tag == Opcodes.H_NEWINVOKESPECIAL) {
-                instantiate(owner);
+                create(owner, leadsTo);
             }
-            invoke(
-                    from,
-                    new Signature(owner, handle.getName(), handle.getDesc()),
-                    tag == Opcodes.H_INVOKEVIRTUAL || tag == Opcodes.H_INVOKEINTERFACE);
+            boolean virtual = tag == Opcodes.H_INVOKEVIRTUAL || tag == Opcodes.H_INVOKEINTERFACE;
+            invoke(from, new Signature(owner, handle.getName(), handle.getDesc(), virtual), leadsTo);
         }
     }
 
-    private void access(Class<?> owner, String name, boolean write) {
-        supertypes(owner)
-                .filter(isLibrary.negate())
+    private void access(Class<?> owner, String name, boolean write, Consumer<Node> leadsTo) {
+        ownLevels(owner)
                 .flatMap(type -> Stream.of(type.getDeclaredFields()))
                 .filter(field -> field.getName().equals(name))
                 .forEach(field -> {
                     if (!write && KotlinCode.isSingleton(field)) {
-                        instantiate(field.getType());
+                        create(field.getType(), leadsTo);
                     } else {
-                        listener.accept(new Access(field, write));
+                        Access access = new Access(field, write);
+                        leadsTo.accept(access);
+                        listener.accept(access);
                     }
                 });
     }
 
-    private void invoke(Class<?> from, Signature call, boolean virtual) {
-        mayUseOrder |= OrderedAccess.isPossible(from, call.owner(), call.name(), call.descriptor());
-        Class<?> library = call.owner();
-        while (library != null && !LibraryCode.isUnread(library)) {
-            library = library.getSuperclass();
+    private void invoke(Class<?> from, Signature call, Consumer<Node> leadsTo) {
+        if (strict) {
+            mayUseOrder |= OrderedAccess.isPossible(from, call.owner(), call.name(), call.descriptor());
+            Class<?> library = call.owner();
+            while (library != null && !LibraryCode.isUnread(library)) {
+                library = library.getSuperclass();
+            }
+            if (library != null && !LibraryCode.isConfined(library, call.name())) {
+                throw new UnknownReachException("it calls " + call.owner().getName() + "." + call.name());
+            }
         }
-        if (strict && library != null && !LibraryCode.isConfined(library, call.name())) {
-            throw new UnknownReachException("it calls " + call.owner().getName() + "." + call.name());
-        }
-        if (virtual) {
-            callVirtual(call);
-        } else {
-            dispatch(call, call.owner());
-        }
+        leadsTo.accept(call);
+        call(call);
     }
 
-    private void callVirtual(Signature call) {
-        if (virtualCalls.add(call)) {
-            instantiated.forEach(type -> dispatch(call, type));
-            held.forEach(type -> dispatchToHeld(call, type));
-        }
-    }
-
-    /** Takes overridden methods too, which is simpler than the JVM's rules for selecting one. */
-    private void dispatch(Signature call, Class<?> receiver) {
-        if (!call.owner().isAssignableFrom(receiver)) {
-            return;
-        }
-        supertypes(receiver).filter(isLibrary.negate()).forEach(type -> {
-            for (MethodNode method : files.methodsOf(type)) {
-                if (method.name.equals(call.name())
-                        && method.desc.equals(call.descriptor())
-                        && found.add(new Body(type, method))) {
-                    unread.add(new Body(type, method));
+    /** A strict graph takes overridden methods too. */
+    private void dispatch(Node from, Signature call, Class<?> receiver) {
+        List<Body> declared = ownLevels(receiver)
+                .flatMap(type -> files.of(type).methods.stream()
+                        .filter(method -> method.name.equals(call.name()) && method.desc.equals(call.descriptor()))
+                        .map(method -> new Body(type, method)))
+                .toList();
+        for (Body body : declared) {
+            if (!Modifier.isAbstract(body.method().access)
+                    && (strict || declared.stream().noneMatch(other -> overrides(other, body)))) {
+                link(from, body);
+                if (found.add(body)) {
+                    unread.add(body);
                 }
             }
-        });
+        }
     }
 
-    private static Stream<Class<?>> supertypes(@Nullable Class<?> type) {
-        return type == null
-                ? Stream.empty()
-                : Stream.concat(
-                        Stream.concat(Stream.of(type), supertypes(type.getSuperclass())),
-                        Stream.of(type.getInterfaces()).flatMap(CallGraph::supertypes));
+    private static boolean overrides(Body lower, Body upper) {
+        boolean inherited = (upper.method().access & (Opcodes.ACC_PUBLIC | Opcodes.ACC_PROTECTED)) != 0
+                || (!Modifier.isPrivate(upper.method().access)
+                        && upper.owner().getPackageName().equals(lower.owner().getPackageName()));
+        return inherited
+                && lower.owner() != upper.owner()
+                && !Modifier.isPrivate(lower.method().access)
+                && (upper.owner().isAssignableFrom(lower.owner())
+                        || (upper.owner().isInterface() && !lower.owner().isInterface()));
     }
 
-    private static Class<?> load(Class<?> from, String internalName) {
+    private Stream<Class<?>> ownLevels(Class<?> type) {
+        return SUPERTYPES.get(type).stream().filter(level -> !isLibrary.test(level));
+    }
+
+    static Class<?> load(Class<?> from, String internalName) {
         try {
             return Class.forName(internalName.replace('/', '.'), false, from.getClassLoader());
         } catch (ClassNotFoundException absent) {

@@ -110,6 +110,24 @@ enum Cause {
             "changes a field that is not replicated (%s): it is in no snapshot, so a member that was restored "
                     + "from one has another value. Mark the field @ReplicatedState; if no command depends on it, "
                     + "mark the method @Deterministic(\"why\")."),
+    UNREPLICATED_OBJECT(
+            "changes an object that is not replicated (%s): it is in no snapshot, so it has another value after a restart. Keep it in a @ReplicatedState field, and change it in a @ReplicatedCommand; if no command depends on it, mark the method @Deterministic(\"why\")."),
+
+    QUERY_WRITE(
+            "changes the replicated state in a query (%s): only the member that answers changes, and the members diverge. Change a copy; or, if the field only caches a value, mark it @Derived."),
+
+    QUERY_INPUT(
+            "changes a field in a query that a command reads (%s): it depends on the queries that each member has answered. Let the command compute the value itself."),
+
+    DERIVED_EMPTY(
+            "reads a @Derived field without computing it (%s): it is empty in a restored object. Read it through a method that fills it when it is empty."),
+
+    DERIVED_STALE(
+            "changes an input of a @Derived field, which no command resets (%s): each member keeps the value of its own first use. Set the field to null or zero here."),
+
+    GENERATED(
+            "calls an interface whose implementation is generated (%s): it usually does I/O, on every member and again after a restart. Call it before the command and pass the result as an argument, or in a @LeaderEffect."),
+
     LOCAL_CHANGE("changes the replicated state outside a command (%s): this member alone changes. Change the state in "
             + "a @ReplicatedCommand; helpers of commands may be private or protected."),
     LOCAL_READ(

@@ -120,6 +120,23 @@ final class Code {
         return is(Opcodes.ACC_STATIC);
     }
 
+    /** Whether a value in this method can only be its receiver. */
+    boolean isThis(SourceValue value) {
+        return !isStatic()
+                && value.insns.size() == 1
+                && value.insns.iterator().next() instanceof VarInsnNode argument
+                && argument.var == 0;
+    }
+
+    /** The receiver counts as the first argument. */
+    boolean isArgumentAnnotated(int argument, String descriptor) {
+        int parameter = isStatic() ? argument : argument - 1;
+        return parameter >= 0
+                && (BeanClasses.isAnnotated(annotations(), descriptor)
+                        || (method.visibleParameterAnnotations != null
+                                && BeanClasses.isAnnotated(method.visibleParameterAnnotations[parameter], descriptor)));
+    }
+
     String name() {
         return method.name;
     }

@@ -30,7 +30,7 @@ public final class DefensiveCopies {
         Class<?> type = component.getDeclaringClass();
         ClassNode node;
         try {
-            node = ClassFile.of(type);
+            node = ClassFiles.withoutLines(type);
         } catch (IOException | IllegalArgumentException unreadable) {
             log.warn(
                     "{} is not checked for immutability, because its class file cannot be read: {}. Make sure that its constructor copies '{}' with copyOf.",

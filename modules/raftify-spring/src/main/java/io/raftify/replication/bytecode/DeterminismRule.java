@@ -16,9 +16,8 @@ final class DeterminismRule {
      * What a clock or generator says. One that the command has made, or got from its context, is as good as what it was made
      * of; one in a field goes on from where it was, which after a restart is somewhere else.
      */
-    private static final Pattern OF_SOURCE =
-            Pattern.compile("java/time/(\\S+ now\\(Ljava/time/Clock;|\\S+ (instant|millis))"
-                    + "|java/(util|security)/\\S*Random\\S* (next|ints|longs|doubles)");
+    static final Pattern OF_SOURCE = Pattern.compile("java/time/(\\S+ now\\(Ljava/time/Clock;|\\S+ (instant|millis))"
+            + "|java/(util|security)/\\S*Random\\S* (next|ints|longs|doubles)");
 
     private final Program program;
     private final Report report;
@@ -37,7 +36,7 @@ final class DeterminismRule {
                     .filter(cause ->
                             !call.is(OF_SOURCE) || call.arguments().stream().anyMatch(this::isFromField))
                     .ifPresent(cause -> find(cause, call, call.describe()));
-            HashOrder.seenBy(call, program).forEach(seen -> ordered(call, seen));
+            HashOrder.seenBy(call, program::sources).forEach(seen -> ordered(call, seen));
         } else if (site.opcode() == Opcodes.GETFIELD) {
             FieldNode field = program.ownField(site);
             if (field != null && BeanClasses.isAnnotated(field.visibleAnnotations, VALUE)) {

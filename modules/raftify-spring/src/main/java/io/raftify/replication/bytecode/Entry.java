@@ -105,6 +105,10 @@ final class Entry {
         return code;
     }
 
+    Set<Code> reached() {
+        return callers.keySet();
+    }
+
     boolean reaches(Code other) {
         return callers.containsKey(other);
     }

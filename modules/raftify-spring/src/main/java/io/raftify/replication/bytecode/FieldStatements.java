@@ -15,7 +15,7 @@ import org.objectweb.asm.tree.analysis.AnalyzerException;
 import org.objectweb.asm.tree.analysis.BasicInterpreter;
 import org.objectweb.asm.tree.analysis.Frame;
 
-/** Finds the statements that give an instance field its content. A statement begins where the operand stack is empty. */
+/** Finds the statements that give a field its content. A statement begins where the operand stack is empty. */
 @NullMarked
 final class FieldStatements {
 
@@ -30,7 +30,7 @@ final class FieldStatements {
             if (!(all.get(at) instanceof FieldInsnNode access) || !access.name.equals(field.getName())) {
                 continue;
             }
-            boolean assigns = access.getOpcode() == Opcodes.PUTFIELD;
+            boolean assigns = access.getOpcode() == Opcodes.PUTFIELD || access.getOpcode() == Opcodes.PUTSTATIC;
             if (!assigns && !method.name.equals("<init>")) {
                 continue;
             }

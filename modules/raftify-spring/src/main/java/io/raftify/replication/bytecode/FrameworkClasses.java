@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -38,8 +40,14 @@ public final class FrameworkClasses {
 
     /** For the application that owns the bean's class and those of its supertypes that have raftify's annotations. */
     public static FrameworkClasses forBean(Class<?> bean) {
-        return new FrameworkClasses(BeanClasses.withSupertypes(bean)
-                .filter(type -> type == bean || (namespace(type.getName()) != null && hasRaftifyAnnotations(type)))
+        return forBeans(List.of(bean));
+    }
+
+    static FrameworkClasses forBeans(Collection<Class<?>> beans) {
+        return new FrameworkClasses(beans.stream()
+                .flatMap(bean -> BeanClasses.withSupertypes(bean)
+                        .filter(type ->
+                                type == bean || (namespace(type.getName()) != null && hasRaftifyAnnotations(type))))
                 .map(Class::getName));
     }
 

@@ -20,7 +20,7 @@ public final class GeneratedEquals {
     public static boolean isIn(Class<?> record) {
         ClassNode node;
         try {
-            node = ClassFile.of(record);
+            node = ClassFiles.withoutLines(record);
         } catch (IOException | IllegalArgumentException unreadable) {
             return false;
         }

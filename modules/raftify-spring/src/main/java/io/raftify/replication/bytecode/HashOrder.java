@@ -1,6 +1,7 @@
 package io.raftify.replication.bytecode;
 
 import java.util.List;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -101,7 +102,7 @@ final class HashOrder {
     }
 
     /** The operands whose order a call makes visible, if they have one. */
-    static List<SourceValue> seenBy(Call call, Program program) {
+    static List<SourceValue> seenBy(Call call, Function<SourceValue, Stream<Site>> sources) {
         if (call.is(KOTLIN_FILTER)) {
             return call.passed().subList(0, 1);
         }
@@ -115,8 +116,7 @@ final class HashOrder {
             return isInlinedAggregate(call) ? List.of() : List.of(call.receiver());
         }
         boolean collects = call.name().equals("collect")
-                && program.sources(call.passed().get(0))
-                        .anyMatch(each -> each instanceof Call made && made.is(IN_ORDER));
+                && sources.apply(call.passed().get(0)).anyMatch(each -> each instanceof Call made && made.is(IN_ORDER));
         return !call.isStatic() && (collects || call.is(SHOWS_RECEIVER)) ? List.of(call.receiver()) : List.of();
     }
 

@@ -75,7 +75,7 @@ final class InitializerCode {
 
     private ClassNode read(String name) {
         try {
-            return ClassFile.named(name, type);
+            return ClassFiles.withoutLines(name, type);
         } catch (IOException | IllegalArgumentException unreadable) {
             throw new UnknownReachException(name.replace('/', '.') + " has no readable class file");
         }

@@ -1,23 +1,25 @@
 package io.raftify.replication.bytecode;
 
 import java.lang.reflect.Method;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What was found in the class files of one bean.
  *
  * @param refusals what would surely run on one member alone
- * @param findings what could make members differ, each with its place and what to write instead
+ * @param findingsByKey what could make members differ, each with its place and what to write instead
  * @param doubtfulCommands the commands that run code with such a finding
  * @param tasks the constant names that are passed to {@code schedule} or {@code cancel}, each with one such place
  * @param unread why the bean or some of the classes that it uses were not inspected; null if all were
  */
 public record Inspection(
         List<Refusal> refusals,
-        List<String> findings,
+        Map<String, String> findingsByKey,
         Set<Method> doubtfulCommands,
         Map<String, String> tasks,
         @Nullable String unread) {
@@ -42,10 +44,15 @@ public record Inspection(
      *     nothing else runs, and the fields of a bean that has it are its state, marked or not
      */
     public static Inspection of(Class<?> beanClass, Class<?> ownForm) {
+        return of(new ClassFiles(), beanClass, ownForm, new HashSet<String>()::add);
+    }
+
+    static Inspection of(ClassFiles files, Class<?> beanClass, Class<?> ownForm, Predicate<String> isNewValue) {
         try {
-            return of(new Program(new BeanClasses(beanClass, ownForm)));
+            BeanClasses classes = new BeanClasses(files, beanClass, ownForm);
+            return of(new Program(classes, classes.values(isNewValue)));
         } catch (RuntimeException | LinkageError unreadable) {
-            return new Inspection(List.of(), List.of(), Set.of(), Map.of(), String.valueOf(unreadable.getMessage()));
+            return new Inspection(List.of(), Map.of(), Set.of(), Map.of(), String.valueOf(unreadable.getMessage()));
         }
     }
 
@@ -60,5 +67,9 @@ public record Inspection(
             code.sites().forEach(kotlin::look);
         }
         return report.inspection(TaskNames.in(program));
+    }
+
+    public List<String> findings() {
+        return List.copyOf(findingsByKey.values());
     }
 }

@@ -25,9 +25,9 @@ public final class LocalReads {
      *
      * @param ownForm the interface of beans that write their state themselves. Fields that both it and the commands use are state
      */
-    public static Optional<Refusal> first(Class<?> beanClass, Class<?> ownForm) {
+    public static Optional<Refusal> first(ClassFiles files, Class<?> beanClass, Class<?> ownForm) {
         try {
-            return first(new Program(new BeanClasses(beanClass, ownForm)));
+            return first(new Program(new BeanClasses(files, beanClass, ownForm)));
         } catch (RuntimeException | LinkageError unreadable) {
             return Optional.empty();
         }

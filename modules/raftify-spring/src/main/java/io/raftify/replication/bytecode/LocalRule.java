@@ -20,16 +20,15 @@ import org.objectweb.asm.tree.analysis.SourceValue;
  */
 final class LocalRule {
 
-    private static final Pattern CHANGE = Pattern.compile(
+    static final Pattern CHANGE = Pattern.compile(
             "(java/(util/(?!stream/)|lang/StringBu)\\S+|io/raftify/replication/StoredMap) (accumulate|add|append"
                     + "|clear|compareAndSet|compute|decrement|delete|drainTo|flip|getAnd|increment|insert|lazySet|merge|offer|poll|pop"
                     + "|push|put|remove|replace|retain|set|sort|update)");
 
     /** Kotlin's extension functions change their first argument, and its other mutators their receiver. */
-    private static final Pattern KOTLIN_CHANGE =
-            Pattern.compile("kotlin/collections/\\w+Kt (addAll|fill|putAll|remove\\w+"
-                    + "|retainAll|reverse|shuffle|sort|sortDescending|sortWith)[($]"
-                    + "|kotlin/collections/ArrayDeque (add|clear|remove|retain|set)|kotlin/properties/\\w+ setValue");
+    static final Pattern KOTLIN_CHANGE = Pattern.compile("kotlin/collections/\\w+Kt (addAll|fill|putAll|remove\\w+"
+            + "|retainAll|reverse|shuffle|sort|sortDescending|sortWith)[($]"
+            + "|kotlin/collections/ArrayDeque (add|clear|remove|retain|set)|kotlin/properties/\\w+ setValue");
 
     /** Kotlin inlines these calls. */
     private static final Pattern JDK_REORDER = Pattern.compile("java/util/Collections (fill|shuffle)");

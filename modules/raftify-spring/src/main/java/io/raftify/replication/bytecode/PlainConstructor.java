@@ -68,7 +68,7 @@ public final class PlainConstructor {
     private static MethodNode canonical(Class<?> record, List<Field> fields) throws IOException {
         ClassNode node;
         try {
-            node = ClassFile.of(record);
+            node = ClassFiles.withoutLines(record);
         } catch (IllegalArgumentException unreadable) {
             throw new IOException(unreadable);
         }

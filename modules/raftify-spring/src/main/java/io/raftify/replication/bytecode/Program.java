@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -48,12 +49,20 @@ final class Program {
     private final Map<Site, Code> targets = new HashMap<>();
     private final Map<Code, List<Call>> callers = new HashMap<>();
     private final Map<FieldNode, List<Site>> assignments = new HashMap<>();
+    private final Set<ClassNode> initialized = new HashSet<>();
     private final List<Code> readingValues;
+    private final int mostMethods;
 
     Program(BeanClasses classes) {
+        this(classes, List.of());
+    }
+
+    /** @param values the classes whose deserialization counts as a command */
+    Program(BeanClasses classes, List<ClassNode> values) {
         this.classes = classes;
+        this.mostMethods = MOST_METHODS + 4 * values.size();
         classes.own().forEach(each -> each.methods.forEach(method -> code(each, method)));
-        readingValues = classes.values().stream().flatMap(this::reading).toList();
+        readingValues = values.stream().flatMap(this::reading).toList();
         for (Code next = waiting.poll(); next != null; next = waiting.poll()) {
             next.analyze(sites);
             next.sites().forEach(this::look);
@@ -62,6 +71,10 @@ final class Program {
 
     /** What runs when an object is read from bytes; what else a class has is for those who make objects in other ways. */
     private Stream<Code> reading(ClassNode value) {
+        return deserializing(value).map(each -> code(value, each)).filter(Objects::nonNull);
+    }
+
+    static Stream<MethodNode> deserializing(ClassNode value) {
         String constructor = value.recordComponents == null
                 ? "()V"
                 : value.recordComponents.stream()
@@ -71,9 +84,7 @@ final class Program {
                 ? each -> isPrimaryConstructor(value, each)
                 : each -> each.desc.equals(constructor);
         return value.methods.stream()
-                .filter(each -> each.name.equals("<clinit>") || each.name.equals("<init>") && deserializes.test(each))
-                .map(each -> code(value, each))
-                .filter(Objects::nonNull);
+                .filter(each -> each.name.equals("<clinit>") || each.name.equals("<init>") && deserializes.test(each));
     }
 
     /** Kotlin's other constructors, such as those for default arguments, delegate to it. */
@@ -85,6 +96,14 @@ final class Program {
     }
 
     private void look(Site site) {
+        if (site.instruction() instanceof FieldInsnNode field && classes.isValue(field.owner)) {
+            // The initializers tell what the field holds.
+            for (ClassNode value = classes.find(field.owner);
+                    value != null && initialized.add(value);
+                    value = classes.find(value.superName)) {
+                var unused = reading(value).toList();
+            }
+        }
         if (site instanceof Call call) {
             Code target = resolve(call);
             if (target != null) {
@@ -158,8 +177,8 @@ final class Program {
         if (known != null || method.instructions.size() == 0) {
             return known;
         }
-        if (codes.size() == MOST_METHODS) {
-            throw new IllegalStateException("it reaches more than " + MOST_METHODS + " methods");
+        if (codes.size() == mostMethods) {
+            throw new IllegalStateException("it reaches more than " + mostMethods + " methods");
         }
         Code code = new Code(owner, method, classes.isOwn(owner.name));
         codes.put(method, code);

@@ -3,6 +3,8 @@ package io.raftify.replication.bytecode;
 import io.raftify.replication.bytecode.Entry.Kind;
 import io.raftify.replication.bytecode.Inspection.Refusal;
 import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -14,25 +16,29 @@ import java.util.stream.Stream;
 final class Report {
 
     private final Program program;
-    private final List<Entry> entries;
+    private final Map<Code, List<Entry>> entries = new HashMap<>();
     private final Set<Refusal> refusals = new LinkedHashSet<>();
     private final Map<String, String> findings = new LinkedHashMap<>();
     private final Set<Method> doubtfulCommands = new LinkedHashSet<>();
 
     Report(Program program) {
         this.program = program;
-        this.entries = Entry.of(program);
+        for (Entry entry : Entry.of(program)) {
+            entry.reached()
+                    .forEach(code -> entries.computeIfAbsent(code, none -> new ArrayList<>())
+                            .add(entry));
+        }
     }
 
     /** The ways by which calls from outside get there. */
     Stream<Entry> entriesTo(Site site) {
-        return entries.stream().filter(each -> each.reaches(site.code()));
+        return entries.getOrDefault(site.code(), List.of()).stream();
     }
 
     /** @param when what the method must be a part of for it to matter */
     void find(Set<Kind> when, Cause cause, Site site, String detail) {
         Code code = site.code();
-        for (Entry entry : entries) {
+        for (Entry entry : entries.getOrDefault(code, List.of())) {
             if (when.contains(entry.kind()) && entry.reachesUnreviewed(code)) {
                 add(cause, site, detail);
                 Method method = program.classes().method(entry.code());
@@ -46,7 +52,8 @@ final class Report {
     /** Adds a finding that holds whoever calls the method. */
     void add(Cause cause, Site site, String detail) {
         findings.putIfAbsent(
-                cause + site.place(), site.place() + ", " + site.code().describe() + " " + cause.describe(detail));
+                Findings.keyOf(cause, site),
+                site.place() + ", " + site.code().describe() + " " + cause.describe(detail));
     }
 
     /** @param what the method does there, by itself or through others */
@@ -64,7 +71,7 @@ final class Report {
     Inspection inspection(Map<String, String> tasks) {
         return new Inspection(
                 List.copyOf(refusals),
-                List.copyOf(findings.values()),
+                findings,
                 Set.copyOf(doubtfulCommands),
                 tasks,
                 program.classes().unread());

@@ -30,7 +30,7 @@ public final class SelfInvocations {
      * @throws RuntimeException if the class files cannot be read
      */
     public static List<String> find(Class<?> beanClass, Predicate<Method> guarded) {
-        Program program = new Program(new BeanClasses(beanClass, Void.class));
+        Program program = new Program(new BeanClasses(new ClassFiles(), beanClass, Void.class));
         SelfInvocations search = new SelfInvocations(program, guarded);
         Entry.of(program).forEach(search::follow);
         return List.copyOf(search.found);

@@ -26,18 +26,18 @@ public final class StateAccessors {
      *
      * @param ownForm the interface of beans that write their state themselves. The fields that its methods use are state
      */
-    public static Set<Method> find(Class<?> beanClass, Class<?> ownForm) {
+    public static Set<Method> find(ClassFiles files, Class<?> beanClass, Class<?> ownForm) {
         try {
-            return find(new Program(new BeanClasses(beanClass, ownForm)));
+            return find(new Program(new BeanClasses(files, beanClass, ownForm)));
         } catch (RuntimeException | LinkageError unreadable) {
             return Set.of();
         }
     }
 
     /** The names of the fields that can hold mutable state or a view of it; none if the class files cannot be read. */
-    public static Set<String> stateFields(Class<?> beanClass, Class<?> ownForm) {
+    public static Set<String> stateFields(ClassFiles files, Class<?> beanClass, Class<?> ownForm) {
         try {
-            Program program = new Program(new BeanClasses(beanClass, ownForm));
+            Program program = new Program(new BeanClasses(files, beanClass, ownForm));
             return stateFields(Entry.of(program), program).stream()
                     .map(field -> field.name)
                     .collect(Collectors.toSet());
@@ -101,6 +101,6 @@ public final class StateAccessors {
     }
 
     private static Stream<FieldNode> fieldsUsedBy(Entry entry, Program program) {
-        return program.codes().stream().filter(entry::reaches).flatMap(code -> program.ownFields(code.sites()));
+        return entry.reached().stream().flatMap(code -> program.ownFields(code.sites()));
     }
 }

@@ -7,6 +7,7 @@ import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.UnknownFields;
 import io.raftify.replication.graph.Shape.Kind;
 import io.raftify.replication.kotlin.KotlinTypes;
+import io.raftify.replication.types.ClassModel;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Array;
@@ -448,8 +449,18 @@ public final class GraphReader {
         }
     }
 
-    /** Skips the value of a field that the class no longer has, and reports it unless it is empty. */
+    /** Skips the value of a field that the class no longer has, and reports it unless it is empty or derived. */
     private void skipField(Written owner, int field) {
+        if (ClassModel.of(owner.now().raw()).derives(owner.names[field])) {
+            try (UnknownFields unreported = UnknownFields.collect()) {
+                skipAndReport(owner, field);
+            }
+        } else {
+            skipAndReport(owner, field);
+        }
+    }
+
+    private void skipAndReport(Written owner, int field) {
         JsonToken token = in.nextToken();
         if (table[owner.parts[field]].kind == Kind.VALUE) {
             UnknownFields.skip(owner.now().raw(), owner.names[field], in);

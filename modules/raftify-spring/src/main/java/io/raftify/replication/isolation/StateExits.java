@@ -10,16 +10,13 @@ import io.raftify.replication.model.Freshness;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.model.ResultForm;
 import io.raftify.replication.model.StateGate;
-import io.raftify.replication.state.StreamedPart;
 import io.raftify.replication.support.Compatibility;
 import io.raftify.replication.support.Declarations;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.IdentityHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -80,20 +77,8 @@ public final class StateExits {
     }
 
     private static StateTypes stateTypes(Collection<ReplicatedBean> beans) {
-        Set<Class<?>> types = new HashSet<>();
-        boolean open = false;
-        for (ReplicatedBean bean : beans) {
-            StreamedPart streamed = bean.state().streamed();
-            // The timer table has no queries, and its rows are immutable.
-            if (streamed == null || !streamed.isBounded()) {
-                BeanFootprint footprint = BeanFootprint.of(bean);
-                for (Footprint part : List.of(footprint.marked(), footprint.streamed())) {
-                    types.addAll(part.types());
-                    open |= part.isOpen();
-                }
-            }
-        }
-        return new StateTypes(types, open);
+        Footprint all = BeanFootprint.ofAll(beans, true);
+        return new StateTypes(all.types(), all.isOpen());
     }
 
     public MethodIsolation ofQuery(ReplicatedBean bean, Method query) {

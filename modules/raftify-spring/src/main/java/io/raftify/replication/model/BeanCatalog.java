@@ -127,11 +127,15 @@ public final class BeanCatalog {
                                     + earlier.beanClass().getName() + "."
                                     + Declarations.describe(earlier.method()) + " (bean '"
                                     + earlier.beanName() + "').",
-                    sameClass
-                            ? "Make one of them of a class of its own that extends "
-                                    + bean.type().getSimpleName() + " and overrides " + signature
-                                    + " and every other command with @ReplicatedCommand and another name."
-                            : "Give one of the two another name.");
+                    (sameClass
+                                    ? "Make one of them of a class of its own that extends "
+                                            + bean.type().getSimpleName() + " and overrides " + signature
+                                            + " and every other command with @ReplicatedCommand and another name."
+                                    : "Give one of the two another name.")
+                            + (earlier.method().equals(method.method())
+                                    ? " In a class that several beans share, name the command \"{bean}."
+                                            + method.method().getName() + "\": each bean then has its own."
+                                    : ""));
         }
     }
 }

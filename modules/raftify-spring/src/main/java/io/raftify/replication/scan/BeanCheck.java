@@ -1,5 +1,7 @@
 package io.raftify.replication.scan;
 
+import io.raftify.annotation.CommandContext;
+import io.raftify.replication.ReplicatedBeanException;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.StreamedState;
 import io.raftify.replication.codec.Codecs;
@@ -10,12 +12,16 @@ import io.raftify.replication.model.RollbackPolicy;
 import io.raftify.replication.state.ApplicationState;
 import io.raftify.replication.state.BeanState;
 import io.raftify.replication.state.UnfitStateException;
+import io.raftify.replication.support.Declarations;
 import io.raftify.replication.support.Proxies;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.BeanUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.util.StringValueResolver;
 
@@ -77,13 +83,8 @@ final class BeanCheck {
                     "Mark the methods that change it @ReplicatedCommand, or remove @ReplicatedState.");
         }
         boolean streamed = StreamedState.class.isAssignableFrom(bean.type());
-        if (!scan.commands().isEmpty() && scan.state().isEmpty() && !streamed) {
-            throw bean.refused(
-                    firstMarked(),
-                    "The bean has commands but no field marked @ReplicatedState, so what they change would be in no"
-                            + " snapshot and be lost at a restart.",
-                    "Mark the fields that the commands change @ReplicatedState, or let the class write its state itself"
-                            + " as a StreamedState.");
+        if (!scan.commands().isEmpty() && scan.state().isEmpty() && !streamed && !canDelegate()) {
+            throw withoutState(bean, firstMarked(), "");
         }
         if (scan.commands().isEmpty() && streamed) {
             throw bean.refused(
@@ -91,6 +92,24 @@ final class BeanCheck {
                     "The class is a StreamedState, but the bean has no @ReplicatedCommand that could change its state.",
                     "Mark the methods that change it @ReplicatedCommand, or do not implement StreamedState.");
         }
+    }
+
+    /** Whether commands can have an effect without state of their own: through another bean, a timer or an event. */
+    private boolean canDelegate() {
+        return Declarations.levels(bean.type()).stream()
+                        .flatMap(level -> Stream.of(Declarations.fields(level)))
+                        .anyMatch(field -> !Modifier.isStatic(field.getModifiers())
+                                && !BeanUtils.isSimpleProperty(field.getType()))
+                || scan.commands().keySet().stream()
+                        .anyMatch(method -> List.of(method.getParameterTypes()).contains(CommandContext.class));
+    }
+
+    static ReplicatedBeanException withoutState(CheckedBean bean, @Nullable Method command, String detail) {
+        return bean.refused(
+                command,
+                "The bean has commands but no field marked @ReplicatedState, so what they change would be in no snapshot and be lost at a restart."
+                        + detail,
+                "Mark the fields that the commands change @ReplicatedState, or let the class write its state itself as a StreamedState. A bean without state may call the commands of other beans.");
     }
 
     /** What can be said of the bean itself. */

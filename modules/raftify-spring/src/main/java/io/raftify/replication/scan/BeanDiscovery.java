@@ -6,6 +6,10 @@ import io.raftify.replication.DeterminismCheck;
 import io.raftify.replication.ReplicatedBeanException;
 import io.raftify.replication.ReplicationSettings;
 import io.raftify.replication.StreamedState;
+import io.raftify.replication.advice.NestedAdvice;
+import io.raftify.replication.bytecode.ApplicationAnalysis;
+import io.raftify.replication.bytecode.ClassFiles;
+import io.raftify.replication.bytecode.Finding;
 import io.raftify.replication.codec.Codecs;
 import io.raftify.replication.model.BeanCatalog;
 import io.raftify.replication.model.CheckedBean;
@@ -18,14 +22,18 @@ import io.raftify.replication.support.Proxies;
 import io.raftify.replication.timers.TaskHandlers;
 import io.raftify.replication.types.FinalFields;
 import java.lang.reflect.Method;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -46,7 +54,10 @@ public final class BeanDiscovery {
     private final RollbackPolicy rollback;
     private final TaskHandlers tasks;
     private final ProxiedBeans proxied;
+    private final ClassFiles files;
+    private final NestedAdvice advice;
     private final Class<? extends StateMachine> stateMachineType;
+    private Set<Method> doubtfulCommands = Set.of();
 
     /** @param stateMachineType applies the commands of the beans; a state machine of another type would replace it */
     public BeanDiscovery(
@@ -56,6 +67,8 @@ public final class BeanDiscovery {
             RollbackPolicy rollback,
             TaskHandlers tasks,
             ProxiedBeans proxied,
+            ClassFiles files,
+            NestedAdvice advice,
             Class<? extends StateMachine> stateMachineType) {
         this.beanFactory = beanFactory;
         this.codecs = codecs;
@@ -63,6 +76,8 @@ public final class BeanDiscovery {
         this.rollback = rollback;
         this.tasks = tasks;
         this.proxied = proxied;
+        this.files = files;
+        this.advice = advice;
         this.stateMachineType = stateMachineType;
     }
 
@@ -85,7 +100,8 @@ public final class BeanDiscovery {
 
     private BeanCatalog.Contents find() {
         BeanCatalog.Contents found = new BeanCatalog.Contents();
-        BytecodeCheck bytecode = bytecodeCheck();
+        ApplicationAnalysis analysis = new ApplicationAnalysis(files, StreamedState.class);
+        BytecodeCheck bytecode = new BytecodeCheck(analysis, this::checkSkipped);
         for (String name : beanFactory.getBeanNamesForType(Object.class, true, false)) {
             Class<?> type = classOf(name);
             if (type == null || isMock(name, type)) {
@@ -112,7 +128,7 @@ public final class BeanDiscovery {
         tasks.finish(found.beans(), codecs.primary(), beanFactory::resolveEmbeddedValue)
                 .ifPresent(found::add);
         bytecode.checkTasks(tasks.names());
-        HeapReads.check(found.beans(), this::checkSkipped);
+        checkCode(found.beans(), analysis, bytecode);
         return found;
     }
 
@@ -124,11 +140,33 @@ public final class BeanDiscovery {
         }
     }
 
-    private BytecodeCheck bytecodeCheck() {
+    private void checkCode(Collection<ReplicatedBean> beans, ApplicationAnalysis analysis, BytecodeCheck bytecode) {
+        ContextObjects objects = new ContextObjects(beanFactory, beans, files);
+        bytecode.checkTogether(objects, beans);
+        doubtfulCommands = analysis.doubtfulCommands();
+        List<Finding> findings = new ArrayList<>(analysis.findings());
+        findings.addAll(HeapReads.check(beans, files, this::checkSkipped));
+
         ReplicationSettings settings =
                 beanFactory.getBeanProvider(ReplicationSettings.class).getIfAvailable();
-        return new BytecodeCheck(
-                settings != null ? settings.determinismCheck() : DeterminismCheck.WARN, this::checkSkipped);
+        FindingsReport report =
+                new FindingsReport(settings != null ? settings.determinismCheck() : DeterminismCheck.WARN, beans);
+        AdviceCheck proxies = new AdviceCheck(advice, objects, analysis.nestedCalls());
+        // A post-processor misses the proxies in a circular reference, and the context those that factories return.
+        Stream.concat(
+                        proxied.takeProxies(late -> report.warn(proxies.apply(late))).stream(),
+                        objects.beansOf(Advised.class).stream())
+                .forEach(proxy -> findings.addAll(proxies.apply(proxy)));
+        report.atStartup(findings);
+        beanFactory.getBeanProvider(RaftNode.class).ifAvailable(node -> {
+            node.addWarning("determinism", report::warning);
+            node.addWarning("nestedAdvice", () -> advice.warningAt(node.formatLevel()));
+        });
+    }
+
+    /** The commands that run code with a finding. Known after {@link #discover()}. */
+    public Set<Method> doubtfulCommands() {
+        return doubtfulCommands;
     }
 
     private void checkSkipped(String message) {
@@ -136,15 +174,14 @@ public final class BeanDiscovery {
         addWarning("checkSkipped", message);
     }
 
-    /** Only warns, because a cache is harmless if callers accept stale results and no command calls the method. */
+    /** Only warns, because a cache is harmless if callers accept stale results . */
     private void checkCaching(ReplicatedBean bean, Set<Method> methods) {
         CacheOperationSource caching = new AnnotationCacheOperationSource(false);
         for (Method method : methods) {
             Collection<CacheOperation> operations = caching.getCacheOperations(method, bean.type());
             if (operations != null && operations.stream().anyMatch(CacheableOperation.class::isInstance)) {
                 String message = Declarations.describe(method) + " of the replicated bean '" + bean.name()
-                        + "' is @Cacheable. Each instance has its own cache, so callers get stale results, and a command that calls it"
-                        + " makes replicas diverge. Move the annotation to a bean that commands do not call.";
+                        + "' is @Cacheable. Each instance has its own cache, so callers get stale results. Cache in another bean, and evict on events.";
                 log.warn("{}", message);
                 addWarning("cachedCall", message);
             }

@@ -1,12 +1,14 @@
 package io.raftify.replication.scan;
 
-import io.raftify.replication.DeterminismCheck;
 import io.raftify.replication.ReplicatedBeanException;
-import io.raftify.replication.StreamedState;
+import io.raftify.replication.bytecode.Application;
+import io.raftify.replication.bytecode.ApplicationAnalysis;
+import io.raftify.replication.bytecode.Finding;
 import io.raftify.replication.bytecode.Inspection;
 import io.raftify.replication.bytecode.Inspection.Refusal;
 import io.raftify.replication.model.CheckedBean;
-import java.util.ArrayList;
+import io.raftify.replication.model.ReplicatedBean;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,17 +27,18 @@ final class BytecodeCheck {
 
     private static final Logger log = LoggerFactory.getLogger(BytecodeCheck.class);
 
-    /** Of one bean. With more there is enough to read. */
+    /** With more there is enough to read. */
     private static final int MOST_LINES = 100;
 
-    private final DeterminismCheck severity;
     private final Consumer<String> skipped;
     private final Map<String, String> usedTasks = new TreeMap<>();
 
+    private final ApplicationAnalysis analysis;
+
     /** @param skipped receives the warning for each check that cannot be made */
-    BytecodeCheck(DeterminismCheck severity, Consumer<String> skipped) {
+    BytecodeCheck(ApplicationAnalysis analysis, Consumer<String> skipped) {
         this.skipped = skipped;
-        this.severity = severity;
+        this.analysis = analysis;
     }
 
     /** @throws ReplicatedBeanException if the bean is refused */
@@ -44,7 +47,7 @@ final class BytecodeCheck {
             skip(bean, "a native image has no class files", "Run the application on a JVM.");
             return;
         }
-        Inspection inspection = Inspection.of(bean.type(), StreamedState.class);
+        Inspection inspection = analysis.inspect(bean.type());
         if (inspection.unread() != null) {
             skip(
                     bean,
@@ -55,21 +58,41 @@ final class BytecodeCheck {
             throw refused(bean, inspection.refusals());
         }
         usedTasks.putAll(inspection.tasks());
-        List<String> findings = new ArrayList<>(inspection.findings());
-        if (findings.size() > MOST_LINES) {
-            findings.subList(MOST_LINES, findings.size()).clear();
-            findings.add("and more of the kind");
+    }
+
+    /** Follows the code of all beans together, after each has passed by itself. */
+    void checkTogether(Application application, Collection<ReplicatedBean> beans) {
+        if (NativeDetector.inNativeImage()) {
+            return;
         }
-        if (severity == DeterminismCheck.WARN) {
-            findings.forEach(each -> log.warn("Replicated bean '{}': {}", bean.name(), each));
-        } else if (severity == DeterminismCheck.FAIL && !findings.isEmpty()) {
-            String separator = System.lineSeparator() + "  - ";
-            throw bean.refused(
-                    null,
-                    "Its code could make members differ, and 'raftify.determinism.check' is 'fail':" + separator
-                            + String.join(separator, findings),
-                    "Change what is named, or mark a method that a person has found to be the same on every member"
-                            + " @Deterministic(\"why\").");
+        analysis.follow(application);
+        if (!analysis.unread().isEmpty()) {
+            skipped.accept("Some code that commands or queries run is not checked for what could make members differ: "
+                    + analysis.unread().stream().limit(5).collect(Collectors.joining("; "))
+                    + ". Review that code, or make its class files readable as resources.");
+        }
+        for (ReplicatedBean bean : beans) {
+            List<String> unfit = analysis.unfitDerivedFields(bean.type());
+            if (!unfit.isEmpty()) {
+                throw new CheckedBean(bean.name(), bean.type())
+                        .refused(
+                                null,
+                                "A field cannot be @Derived: " + String.join("; ", unfit) + ".",
+                                "Mark a field of an entity that starts as null or zero, and compute it on first use.");
+            }
+        }
+        for (Finding write : analysis.unreplicatedWrites()) {
+            for (ReplicatedBean bean : beans) {
+                if (bean.type() == write.bean()
+                        && !bean.commands().isEmpty()
+                        && bean.state().schemas().isEmpty()
+                        && bean.state().streamed() == null) {
+                    throw BeanCheck.withoutState(
+                            new CheckedBean(bean.name(), bean.type()),
+                            bean.commands().keySet().iterator().next(),
+                            " " + write.text());
+                }
+            }
         }
     }
 

@@ -4,6 +4,7 @@ import io.raftify.node.RaftNode;
 import io.raftify.replication.ReplicatedBeanException;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.StreamedState;
+import io.raftify.replication.bytecode.ClassFiles;
 import io.raftify.replication.bytecode.LocalReads;
 import io.raftify.replication.codec.Codecs;
 import io.raftify.replication.model.CheckedBean;
@@ -34,8 +35,10 @@ public final class ClientCheck {
     private final Codecs codecs;
     private final StringValueResolver placeholders;
     private final RollbackPolicy rollback;
+    private final ClassFiles files;
 
-    public ClientCheck(Codecs codecs, StringValueResolver placeholders, RollbackPolicy rollback) {
+    public ClientCheck(Codecs codecs, StringValueResolver placeholders, RollbackPolicy rollback, ClassFiles files) {
+        this.files = files;
         this.codecs = codecs;
         this.placeholders = placeholders;
         this.rollback = rollback;
@@ -45,7 +48,7 @@ public final class ClientCheck {
     public Calls ofBean(ReplicatedBean bean) {
         CheckedBean checked = new CheckedBean(bean.name(), bean.type());
         if (!ReplicatedBean.isLibrary(bean.type()) && bean.type() != TimerTable.class) {
-            LocalReads.first(bean.type(), StreamedState.class).ifPresent(read -> {
+            LocalReads.first(files, bean.type(), StreamedState.class).ifPresent(read -> {
                 throw checked.refused(read.method(), read.problem(), read.remedy());
             });
             checkQueries(checked, bean.queries().keySet());

@@ -3,9 +3,10 @@ package io.raftify.replication.scan;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.replication.ReplicatedBeanException;
 import io.raftify.replication.StreamedState;
-import io.raftify.replication.bytecode.CallGraph;
-import io.raftify.replication.bytecode.FrameworkClasses;
-import io.raftify.replication.bytecode.LibraryCode;
+import io.raftify.replication.bytecode.ApplicationCode;
+import io.raftify.replication.bytecode.ClassFiles;
+import io.raftify.replication.bytecode.Finding;
+import io.raftify.replication.bytecode.HeldObjects;
 import io.raftify.replication.bytecode.StateAccessors;
 import io.raftify.replication.bytecode.UnknownReachException;
 import io.raftify.replication.encoding.ImmutableTypes;
@@ -16,48 +17,46 @@ import io.raftify.replication.support.Declarations;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.Advised;
-import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.ReflectionUtils;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Finds out whether a method can read replicated state in the heap, which a snapshot query must not do because commands change it
  * meanwhile. It follows the application's code, and the objects in the fields that this code reads.
  */
-public final class HeapReads {
+public final class HeapReads implements HeldObjects.Guide {
 
     private final Collection<ReplicatedBean> beans;
-    private final List<FrameworkClasses> frameworks;
-    private final CallGraph code;
+    private final ClassFiles files;
+    private final ApplicationCode application;
 
     /** The names of the fields and objects that hold heap state, as {@code Class.field}. */
     private final Map<Field, String> stateFields = new HashMap<>();
 
     private final IdentityHashMap<Object, String> stateObjects = new IdentityHashMap<>();
-    private final Set<Object> objects = Collections.newSetFromMap(new IdentityHashMap<>());
-    private final Set<Field> used = new LinkedHashSet<>();
+
     private final SortedSet<String> found = new TreeSet<>();
 
-    private HeapReads(Collection<ReplicatedBean> beans) {
+    private HeapReads(Collection<ReplicatedBean> beans, ClassFiles files) {
         this.beans = beans.stream().filter(HeapReads::isOfApplication).toList();
-        this.frameworks = this.beans.stream()
-                .map(bean -> FrameworkClasses.forBean(bean.type()))
-                .toList();
-        this.code = CallGraph.ofApplication(this::isLibrary, access -> use(access.field()));
+        this.files = files;
+        this.application = new ApplicationCode(
+                this.beans.stream().<Class<?>>map(ReplicatedBean::type).toList());
         this.beans.forEach(this::addStateOf);
     }
 
@@ -67,36 +66,53 @@ public final class HeapReads {
      * @throws UnknownReachException if the code cannot be followed
      */
     public static SortedSet<String> of(Method method, Collection<ReplicatedBean> beans) {
-        HeapReads reads = new HeapReads(beans);
-        if (!reads.stateFields.isEmpty()) {
-            reads.beans.forEach(bean -> reads.hold(bean.target()));
-            reads.code.call(method);
-            reads.code.complete();
+        HeapReads reads = new HeapReads(beans, new ClassFiles());
+        return reads.by(method, reads.application::isNearABean);
+    }
+
+    private SortedSet<String> by(Method method, Predicate<Class<?>> followed) {
+        found.clear();
+        if (!stateFields.isEmpty()) {
+            HeldObjects objects = new HeldObjects(files, followed, this);
+            beans.forEach(bean -> objects.hold(bean.target()));
+            objects.graph().call(method);
+            objects.complete();
         }
-        return reads.found;
+        return new TreeSet<>(found);
     }
 
     /**
      * Checks every snapshot query.
      *
      * @param skipped receives the warning for each query that cannot be checked
+     * @return the reads that pass through a jar with other package names, which do not fail the start
      * @throws ReplicatedBeanException if one can read heap state
      */
-    static void check(Collection<ReplicatedBean> beans, Consumer<String> skipped) {
+    static List<Finding> check(Collection<ReplicatedBean> beans, ClassFiles files, Consumer<String> skipped) {
+        SingletonSupplier<HeapReads> reads = SingletonSupplier.of(() -> new HeapReads(beans, files));
+        List<Finding> findings = new ArrayList<>();
         for (ReplicatedBean bean : beans) {
             bean.queries().forEach((method, freshness) -> {
                 if (freshness.snapshotTimeout() != null) {
-                    check(bean, method, beans, skipped);
+                    reads.obtain().check(bean, method, findings, skipped);
                 }
             });
         }
+        return findings;
     }
 
-    private static void check(
-            ReplicatedBean bean, Method method, Collection<ReplicatedBean> beans, Consumer<String> skipped) {
+    private void check(ReplicatedBean bean, Method method, List<Finding> findings, Consumer<String> skipped) {
         SortedSet<String> fields;
         try {
-            fields = of(method, beans);
+            fields = by(method, application::isNearABean);
+            if (fields.isEmpty()) {
+                by(method, application::contains)
+                        .forEach(field -> findings.add(new Finding(
+                                bean.type(),
+                                "The snapshot query " + Declarations.describe(method) + " can read " + field
+                                        + ", which commands change while it runs. Keep that state in a StoredMap.",
+                                false)));
+            }
         } catch (UnknownReachException | LinkageError unknown) {
             skipped.accept("The snapshot query " + Declarations.describe(method) + " of bean '" + bean.name()
                     + "' is not checked for reads of heap state: " + unknown.getMessage()
@@ -121,7 +137,7 @@ public final class HeapReads {
     }
 
     private void addStateOf(ReplicatedBean bean) {
-        Set<String> mutable = StateAccessors.stateFields(bean.type(), StreamedState.class);
+        Set<String> mutable = StateAccessors.stateFields(files, bean.type(), StreamedState.class);
         boolean streamed = bean.state().streamed() != null;
         ReflectionUtils.doWithFields(bean.type(), field -> {
             boolean isState = field.isAnnotationPresent(ReplicatedState.class)
@@ -134,7 +150,7 @@ public final class HeapReads {
             if (!isStored(value) && !(value instanceof Advised)) {
                 String name = field.getDeclaringClass().getSimpleName() + "." + field.getName();
                 stateFields.put(field, name);
-                if (value != null && !isValue(field) && !isShared(value)) {
+                if (value != null && !isValue(field) && !HeldObjects.isShared(value)) {
                     stateObjects.put(value, name);
                 }
             }
@@ -153,85 +169,30 @@ public final class HeapReads {
                 || (container && Stream.of(type.getGenerics()).allMatch(HeapReads::isData));
     }
 
-    /** Such as {@code List.of()}, which unrelated fields hold too. */
-    private static boolean isShared(Object value) {
-        return value.getClass()
-                .getName()
-                .matches("java\\.util\\.(ImmutableCollections|Collections\\$Empty|Optional).*");
-    }
-
     private static boolean isStored(@Nullable Object value) {
         return RangeMap.isView(value);
     }
 
-    private void hold(Object object) {
-        if (objects.add(object)) {
-            code.hold(object.getClass());
-            List.copyOf(used).forEach(field -> follow(field, object));
-        }
+    @Override
+    public boolean entersField(Field field) {
+        return !isFound(stateFields.get(field)) && !Modifier.isStatic(field.getModifiers());
     }
 
-    private void use(Field field) {
-        String state = stateFields.get(field);
+    @Override
+    public boolean entersObject(Object value) {
+        return !isStored(value) && !isFound(stateObjects.get(value));
+    }
+
+    @Override
+    public boolean mayHoldCallbacks(Field field) {
+        return !isData(ResolvableType.forField(field));
+    }
+
+    private boolean isFound(@Nullable String state) {
         if (state != null) {
             found.add(state);
-        } else if (!Modifier.isStatic(field.getModifiers()) && used.add(field)) {
-            if (!isData(ResolvableType.forField(field))) {
-                code.holdCallbacksOf(field);
-            }
-            List.copyOf(objects).forEach(object -> follow(field, object));
         }
-    }
-
-    private void follow(Field field, Object owner) {
-        if (field.getDeclaringClass().isInstance(owner)) {
-            follow(valueOf(field, owner));
-        }
-    }
-
-    private void follow(@Nullable Object value) {
-        if (value == null || isStored(value)) {
-            return;
-        }
-        String state = stateObjects.get(value);
-        if (state != null) {
-            found.add(state);
-        } else if (value instanceof Advised proxy) {
-            follow(AopProxyUtils.getSingletonTarget(proxy));
-        } else if (value.getClass().isHidden()) {
-            followLambda(value);
-        } else if (!isLibrary(value.getClass())) {
-            hold(value);
-        } else if (value.getClass().getName().matches("kotlin\\.\\w+LazyImpl") && objects.add(value)) {
-            // Kotlin's 'by lazy' holds its initializer, and later its value.
-            ReflectionUtils.doWithLocalFields(value.getClass(), held -> follow(valueOf(held, value)));
-        }
-    }
-
-    /** A lambda in a field has no class file, so it counts as any of the lambdas of its class with that interface. */
-    private void followLambda(Object lambda) {
-        if (!isLibrary(lambda.getClass().getNestHost()) && objects.add(lambda)) {
-            code.holdLambda(lambda.getClass());
-            ReflectionUtils.doWithLocalFields(lambda.getClass(), captured -> follow(valueOf(captured, lambda)));
-        }
-    }
-
-    /** The application's classes are those near a replicated bean: in its jar, or below the same two package names. */
-    private boolean isLibrary(Class<?> type) {
-        return LibraryCode.contains(type)
-                || frameworks.stream().allMatch(framework -> framework.contains(type.getName()))
-                || beans.stream()
-                        .flatMap(bean -> Declarations.levels(bean.type()).stream())
-                        .noneMatch(own -> rootOf(own).equals(rootOf(type))
-                                || sourceOf(own).equals(sourceOf(type)));
-    }
-
-    private static String rootOf(Class<?> type) {
-        return type.getPackageName().replaceFirst("^([^.]*\\.[^.]*)\\..*", "$1");
-    }
-
-    private static String sourceOf(Class<?> type) {
-        return String.valueOf(type.getProtectionDomain().getCodeSource());
+        return state != null;
     }
 
     private static @Nullable Object valueOf(Field field, Object owner) {

@@ -1,6 +1,7 @@
 package io.raftify.replication.scan;
 
 import io.raftify.leadership.LeaderOnlyAdvisor;
+import io.raftify.replication.advice.CommandAwareAdvisor;
 import io.raftify.replication.bytecode.FrameworkClasses;
 import io.raftify.replication.bytecode.SelfInvocations;
 import io.raftify.replication.support.Declarations;
@@ -195,7 +196,9 @@ final class LeaderOnlyBean {
 
     private static boolean hasGuard(@Nullable Object bean) {
         return bean instanceof Advised proxy
-                && (Stream.of(proxy.getAdvisors()).anyMatch(LeaderOnlyAdvisor.class::isInstance)
+                && (Stream.of(proxy.getAdvisors())
+                                .map(CommandAwareAdvisor::unwrap)
+                                .anyMatch(LeaderOnlyAdvisor.class::isInstance)
                         || hasGuard(AopProxyUtils.getSingletonTarget(bean)));
     }
 

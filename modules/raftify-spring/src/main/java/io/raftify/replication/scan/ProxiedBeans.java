@@ -2,12 +2,16 @@ package io.raftify.replication.scan;
 
 import io.raftify.replication.ReplicatedBeanException;
 import io.raftify.replication.support.Proxies;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
+import org.springframework.aop.framework.Advised;
 import org.springframework.aop.scope.ScopedObject;
 import org.springframework.beans.factory.config.InstantiationAwareBeanPostProcessor;
 import org.springframework.util.ClassUtils;
@@ -22,7 +26,18 @@ public final class ProxiedBeans implements InstantiationAwareBeanPostProcessor {
     private final Map<Object, String> nameByTarget = new IdentityHashMap<>();
     private final Map<String, Class<?>> instantiated = new HashMap<>();
     private final Map<Class<?>, Boolean> annotated = new ConcurrentReferenceHashMap<>();
+
+    private final List<Object> proxies = new ArrayList<>();
+    private Consumer<Object> proxyListener = proxies::add;
     private boolean started;
+
+    /** Returns the proxies of any kind that were created so far, and passes later ones to the listener. */
+    synchronized List<Object> takeProxies(Consumer<Object> later) {
+        List<Object> earlier = List.copyOf(proxies);
+        proxies.clear();
+        proxyListener = later;
+        return earlier;
+    }
 
     /** Sees the object before another post-processor can hide it in a wrapper. */
     @Override
@@ -48,6 +63,9 @@ public final class ProxiedBeans implements InstantiationAwareBeanPostProcessor {
     /** A mock is handed out without its proxies: it is to be told what to answer, which must not go through the log. */
     @Override
     public synchronized Object postProcessAfterInitialization(Object bean, String beanName) {
+        if (bean instanceof Advised) {
+            proxyListener.accept(bean);
+        }
         if (ProxyCheck.layer(bean) == null) {
             if (!isAnnotated(bean)) {
                 return bean;

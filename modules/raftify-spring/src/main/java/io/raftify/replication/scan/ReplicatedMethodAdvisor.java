@@ -1,6 +1,7 @@
 package io.raftify.replication.scan;
 
 import io.raftify.replication.StreamedState;
+import io.raftify.replication.bytecode.ClassFiles;
 import io.raftify.replication.bytecode.StateAccessors;
 import io.raftify.replication.encoding.ImmutableTypes;
 import io.raftify.replication.support.Declarations;
@@ -26,10 +27,11 @@ import org.springframework.util.ConcurrentReferenceHashMap;
  */
 public final class ReplicatedMethodAdvisor extends AbstractPointcutAdvisor {
 
-    private final transient Pointcut pointcut = new MarkedMethods();
+    private final transient Pointcut pointcut;
     private final transient Advice advice;
 
-    public ReplicatedMethodAdvisor(Advice advice) {
+    public ReplicatedMethodAdvisor(Advice advice, ClassFiles files) {
+        this.pointcut = new MarkedMethods(files);
         this.advice = advice;
         setOrder(Ordered.LOWEST_PRECEDENCE);
     }
@@ -48,7 +50,10 @@ public final class ReplicatedMethodAdvisor extends AbstractPointcutAdvisor {
 
         private final Map<Class<?>, Set<Method>> marked = new ConcurrentReferenceHashMap<>();
 
-        MarkedMethods() {
+        private final ClassFiles files;
+
+        MarkedMethods(ClassFiles files) {
+            this.files = files;
             setClassFilter(this::isProxyable);
         }
 
@@ -64,14 +69,14 @@ public final class ReplicatedMethodAdvisor extends AbstractPointcutAdvisor {
         }
 
         private Set<Method> marked(Class<?> type) {
-            return marked.computeIfAbsent(ClassUtils.getUserClass(type), MarkedMethods::intercepted);
+            return marked.computeIfAbsent(ClassUtils.getUserClass(type), this::intercepted);
         }
 
         /** The commands and queries, and the other methods whose results may have to be copied. */
-        private static Set<Method> intercepted(Class<?> type) {
+        private Set<Method> intercepted(Class<?> type) {
             Set<Method> methods = new HashSet<>(BeanScan.marked(type));
             if (!methods.isEmpty()) {
-                StateAccessors.find(type, StreamedState.class).stream()
+                StateAccessors.find(files, type, StreamedState.class).stream()
                         .filter(method -> !ImmutableTypes.contains(ResolvableType.forMethodReturnType(method, type)))
                         .forEach(methods::add);
             }

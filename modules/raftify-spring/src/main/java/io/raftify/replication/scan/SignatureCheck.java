@@ -47,7 +47,7 @@ final class SignatureCheck {
         }
         checkForm(method);
         ReplicatedMethod command = Signatures.of(
-                declared.value(),
+                declared.value().replace("{bean}", bean.name()),
                 declared.version(),
                 timeout(declared, method),
                 ReplicatedBean.isLibrary(bean.type()) ? declared.atomic() : rollback.isAtomic(declared),

@@ -144,11 +144,22 @@ public final class Declarations {
         return type instanceof ParameterizedType generic
                 ? Arrays.stream(generic.getActualTypeArguments())
                         .anyMatch(each -> hasVariableInWildcard(each, inWildcard))
-                : inWildcard && type instanceof TypeVariable<?>;
+                : (inWildcard && type instanceof TypeVariable<?>) || narrowsClassVariable(type);
+    }
+
+    /** As {@code S} in {@code <S extends T> S save(S entity)}. With a sealed bound, released entries hold the form of that bound. */
+    private static boolean narrowsClassVariable(Type type) {
+        return type instanceof TypeVariable<?> variable
+                && variable.getGenericDeclaration() instanceof Method
+                && variable.getBounds()[0] instanceof TypeVariable<?>
+                && !ResolvableType.forType(type).toClass().isSealed();
     }
 
     /** Spring resolves no variable within a wildcard, and Kotlin compiles {@code List<T>} to {@code List<? extends T>}. */
     private static ResolvableType withoutWildcards(Type type, Class<?> beanClass) {
+        if (narrowsClassVariable(type)) {
+            return withoutWildcards(((TypeVariable<?>) type).getBounds()[0], beanClass);
+        }
         if (type instanceof WildcardType wildcard && wildcard.getUpperBounds()[0] != Object.class) {
             return withoutWildcards(wildcard.getUpperBounds()[0], beanClass);
         }

@@ -1,5 +1,6 @@
 package io.raftify.replication.types;
 
+import io.raftify.annotation.Derived;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -65,7 +66,18 @@ public final class ClassModel {
 
     /** Whether an instance field is part of its object's value. Every serialization and comparison follows this one rule. */
     public static boolean isState(Field field) {
-        return !holdsDomainEvents(field);
+        return !holdsDomainEvents(field) && !isDerived(field);
+    }
+
+    /** A final field could not be computed again, so it stays; the startup check refuses its annotation. */
+    private static boolean isDerived(Field field) {
+        return field.isAnnotationPresent(Derived.class) && !Modifier.isFinal(field.getModifiers());
+    }
+
+    /** Whether the field with this serialized name is derived, so that dropping a stored value of it loses nothing. */
+    public boolean derives(String name) {
+        return instanceFields.stream()
+                .anyMatch(field -> isDerived(field) && SerializedNames.of(field).equals(name));
     }
 
     /** Whether it is the list in which Spring Data collects events until a repository publishes them. */

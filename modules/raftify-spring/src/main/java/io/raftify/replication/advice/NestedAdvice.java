@@ -1,0 +1,158 @@
+package io.raftify.replication.advice;
+
+import io.raftify.internal.FormatFeature;
+import io.raftify.replication.bytecode.ApplicationAnalysis.NestedCall;
+import io.raftify.replication.model.CommandAwareClock;
+import io.raftify.replication.model.StateGate;
+import io.raftify.replication.support.Declarations;
+import java.lang.reflect.Method;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.IntSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.Advisor;
+import org.springframework.aop.PointcutAdvisor;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.cache.interceptor.CacheInterceptor;
+
+/**
+ * Gives the advice in the application's proxies its rule inside commands, and reports the advice that no rule makes safe. The rules
+ * change how an entry is applied, so they hold from a format level on. Thread-safe.
+ */
+public final class NestedAdvice {
+
+    private final StateGate gate;
+    private final Map<MethodInterceptor, Optional<MethodInterceptor>> validations = new ConcurrentHashMap<>();
+
+    /** For the methods that commands are known to call: whether they use a database or anything else outside the member. */
+    private final Map<Method, Boolean> external = new ConcurrentHashMap<>();
+
+    private final Set<String> needingRules = new ConcurrentSkipListSet<>();
+    private volatile IntSupplier formatLevel = () -> 1;
+
+    public NestedAdvice(StateGate gate) {
+        this.gate = gate;
+    }
+
+    /** Takes the level of the entry that is being applied. */
+    public void useFormatLevel(IntSupplier level) {
+        formatLevel = level;
+    }
+
+    /** Applies the rules to a bean's proxies. The methods are its commands and queries. */
+    public void install(Object bean, Class<?> type, Set<Method> replicated) {
+        for (Advised proxy : layers(bean)) {
+            for (Advisor advisor : proxy.getAdvisors()) {
+                if (!proxy.isFrozen()
+                        && advisor instanceof PointcutAdvisor pointed
+                        && advisor.getAdvice() instanceof MethodInterceptor advice) {
+                    MethodInterceptor inside = ruleFor(AdviceKind.of(advisor), advice, type, replicated);
+                    if (inside != null) {
+                        proxy.replaceAdvisor(advisor, new CommandAwareAdvisor(pointed, this::appliesNow, inside));
+                    }
+                }
+            }
+        }
+    }
+
+    private boolean appliesNow() {
+        return gate.isExclusive() && gate.context() != null && FormatFeature.NESTED_ADVICE.isOn(formatLevel.getAsInt());
+    }
+
+    /** Null if the advice runs as it does outside commands. */
+    private @Nullable MethodInterceptor ruleFor(
+            AdviceKind kind, MethodInterceptor advice, Class<?> type, Set<Method> replicated) {
+        return switch (kind) {
+            case ASYNC, LEADER_ONLY -> replicated.isEmpty() ? null : skipping(advice, type, replicated::contains);
+            case TRANSACTION, RESILIENCE ->
+                skipping(advice, type, method -> !external.getOrDefault(method, !replicated.contains(method)));
+            case CACHE -> new CacheUpdates((CacheInterceptor) advice, type);
+            case VALIDATION ->
+                validations
+                        .computeIfAbsent(
+                                advice,
+                                unused -> Optional.ofNullable(CommandValidation.of(
+                                        advice, new CommandAwareClock(InstantSource.system(), gate))))
+                        .orElse(null);
+            case SECURITY, HARMLESS, UNKNOWN -> null;
+        };
+    }
+
+    private static MethodInterceptor skipping(MethodInterceptor advice, Class<?> type, Predicate<Method> skipped) {
+        Map<Method, Boolean> decided = new ConcurrentHashMap<>();
+        return call -> decided.computeIfAbsent(call.getMethod(), called -> skipped.test(Declarations.own(called, type)))
+                ? call.proceed()
+                : advice.invoke(call);
+    }
+
+    /** Records a call that a command can make on a bean whose rules are installed, and returns its problems. */
+    public List<String> check(NestedCall call, Object bean, Class<?> type, Set<Method> replicated) {
+        Method method = Declarations.own(call.method(), type);
+        String name = type.getSimpleName() + "." + Declarations.describe(method);
+        external.merge(method, call.external(), Boolean::logicalOr);
+        List<String> problems = new ArrayList<>();
+        for (Advised proxy : layers(bean)) {
+            for (Advisor installed : proxy.getAdvisors()) {
+                Advisor advisor = CommandAwareAdvisor.unwrap(installed);
+                if (!(advisor instanceof PointcutAdvisor pointed)
+                        || !pointed.getPointcut().getClassFilter().matches(type)
+                        || !pointed.getPointcut().getMethodMatcher().matches(method, type)) {
+                    continue;
+                }
+                AdviceKind kind = AdviceKind.of(advisor);
+                if (installed instanceof CommandAwareAdvisor
+                        && (replicated.contains(method)
+                                || (kind != AdviceKind.ASYNC && kind != AdviceKind.LEADER_ONLY))) {
+                    needingRules.add(name);
+                } else if (kind != AdviceKind.HARMLESS) {
+                    problems.add("calls " + name + ", " + problemWith(kind, advisor));
+                }
+            }
+        }
+        return problems;
+    }
+
+    private static String problemWith(AdviceKind kind, Advisor advisor) {
+        return switch (kind) {
+            case ASYNC ->
+                "which is @Async: every member starts the task, again after a restart, and each command that the task calls is applied that often. Make the method a @ReplicatedCommand, or schedule a @LeaderEffect.";
+            case LEADER_ONLY ->
+                "which is @LeaderOnly: only one member runs it, so whatever state it changes differs. Schedule a @LeaderEffect.";
+            case SECURITY ->
+                "which has method security: a command has no authenticated user, so a rule that needs one denies the call. Move the rule to the outermost command, where it sees the caller.";
+            case VALIDATION ->
+                "whose validator reads this member's clock for @Future and @Past. Use Spring Boot's MethodValidationPostProcessor, or give yours a LocalValidatorFactoryBean.";
+            default ->
+                "whose advice " + AdviceKind.classOf(advisor).getName()
+                        + " is unknown: it runs inside the command, on every member and again after a restart. Exclude the method from it; or, if it cannot change the outcome, mark the advice method or the caller @Deterministic(\"why\").";
+        };
+    }
+
+    /** The status warning for a cluster at that level; null if there is nothing to warn of. */
+    public @Nullable String warningAt(int level) {
+        return needingRules.isEmpty() || level < 1 || FormatFeature.NESTED_ADVICE.isOn(level)
+                ? null
+                : "Commands call methods with advice such as @Async, @Transactional, @Cacheable or @Validated: "
+                        + needingRules.stream().limit(5).collect(Collectors.joining(", ")) + ". Below format level "
+                        + FormatFeature.NESTED_ADVICE.level()
+                        + ", it can repeat their work or make members differ. Run 'raftify upgrade'.";
+    }
+
+    private static List<Advised> layers(Object bean) {
+        List<Advised> layers = new ArrayList<>();
+        for (Object layer = bean; layer instanceof Advised proxy; layer = AopProxyUtils.getSingletonTarget(layer)) {
+            layers.add(proxy);
+        }
+        return layers;
+    }
+}

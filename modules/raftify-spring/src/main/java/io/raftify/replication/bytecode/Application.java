@@ -1,0 +1,34 @@
+package io.raftify.replication.bytecode;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The objects of an application context, as the analysis of its code needs them. */
+@NullMarked
+public interface Application {
+
+    /**
+     * A replicated bean of the application.
+     *
+     * @param target the object behind its proxies
+     * @param state the fields that hold its replicated state
+     */
+    record Bean(Class<?> type, Object target, Set<Method> commands, Set<Method> queries, Set<Field> state) {}
+
+    List<Bean> replicatedBeans();
+
+    /** The existing beans of a type, and the {@link Class} of each one that does not exist yet. */
+    List<Object> beansOf(Class<?> type);
+
+    /** The name of the {@code @Bean} method that returned the object; null if there is none. */
+    @Nullable String factoryMethodOf(Object bean);
+
+    boolean isMock(Object object);
+
+    /** Whether the clock returns the command's time inside a command. */
+    boolean isClusterTime(Object clock);
+}

@@ -1,0 +1,187 @@
+package io.raftify.replication.bytecode;
+
+import io.raftify.annotation.Derived;
+import io.raftify.replication.bytecode.CallGraph.Body;
+import io.raftify.replication.bytecode.CallGraph.Node;
+import io.raftify.replication.bytecode.CallGraph.Signature;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.objectweb.asm.Type;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * The startup analysis of an application's code. It inspects each replicated bean by itself, and then follows all commands and all
+ * queries together, so that shared code is read once. Not thread-safe.
+ */
+@NullMarked
+public final class ApplicationAnalysis {
+
+    /**
+     * A call that a command makes on another bean, and so through its proxy if it has one.
+     *
+     * @param receiver the type that the call names
+     * @param method the method that runs
+     * @param external whether that method can do I/O, publish Spring events or run unknown code
+     * @param place null if only {@code @Deterministic} methods make the call
+     */
+    public record NestedCall(Class<?> receiver, Method method, boolean external, Finding.@Nullable Place place) {}
+
+    private final ClassFiles files;
+    private final Class<?> ownForm;
+    private final Findings findings = new Findings();
+    private final Set<String> inspectedValues = new HashSet<>();
+    private final Set<Method> doubtfulCommands = new HashSet<>();
+    private final Set<String> unread = new LinkedHashSet<>();
+    private final Map<Class<?>, List<String>> unfitDerivedFields = new HashMap<>();
+    private final List<NestedCall> nestedCalls = new ArrayList<>();
+
+    /** @param ownForm the interface of beans that serialize themselves */
+    public ApplicationAnalysis(ClassFiles files, Class<?> ownForm) {
+        this.files = files.open();
+        this.ownForm = ownForm;
+    }
+
+    /** Inspects the bean's own packages, and those of its values that no earlier bean has. */
+    public Inspection inspect(Class<?> bean) {
+        Inspection inspection = Inspection.of(files, bean, ownForm, inspectedValues::add);
+        findings.addBasic(bean, inspection.findingsByKey());
+        doubtfulCommands.addAll(inspection.doubtfulCommands());
+        return inspection;
+    }
+
+    /** Follows the commands and queries through the whole application. */
+    public void follow(Application application) {
+        try {
+            ApplicationCode code = new ApplicationCode(application.replicatedBeans().stream()
+                    .<Class<?>>map(Application.Bean::type)
+                    .toList());
+            StateFields state = new StateFields(application.replicatedBeans(), code, ownForm);
+            findings.attribute(state.users());
+            Collaborators collaborators = new Collaborators(files, application, code, state, unread::add);
+            Map<Signature, Method> entries = entries(application, Application.Bean::commands);
+            Reach commands = collaborators.reachOf(Stream.concat(entries.keySet().stream(), constructors(state))
+                    .toList());
+            InputRule inputs = new InputRule(commands, application, code, state, findings);
+            commands.sites().forEach(inputs::check);
+            commands.sites().forEach(new WriteRule(commands, state, findings)::checkInCommand);
+            commands.leadingTo(findings.sites())
+                    .forEach(node -> Stream.ofNullable(entries.get(node)).forEach(doubtfulCommands::add));
+            Set<Node> external = commands.leadingTo(inputs.externalCalls());
+            commands.sites()
+                    .filter(Call.class::isInstance)
+                    .forEach(call -> addNestedCalls(commands, (Call) call, application, external));
+
+            Reach queries = collaborators.reachOf(
+                    entries(application, Application.Bean::queries).keySet());
+            WriteRule writes = new WriteRule(queries, state, findings);
+            queries.sites().forEach(site -> writes.checkInQuery(site, commands));
+            checkDerivedFields(state, commands, queries);
+        } catch (RuntimeException | LinkageError unreadable) {
+            unread.add(Collaborators.describe(unreadable));
+        }
+    }
+
+    private void checkDerivedFields(StateFields state, Reach commands, Reach queries) {
+        DerivedRule rule = new DerivedRule(commands, findings);
+        Stream.of(commands, queries).forEach(reach -> reach.sites().forEach(site -> rule.check(reach, site)));
+        state.users().forEach((value, bean) -> {
+            for (Field field : value.getDeclaredFields()) {
+                String problem = rule.problemWith(field);
+                if (problem != null) {
+                    unfitDerivedFields
+                            .computeIfAbsent(bean, none -> new ArrayList<>())
+                            .add(WriteRule.nameOf(field) + " " + problem);
+                }
+            }
+        });
+    }
+
+    /** Describes the fields of a bean and of its values that are marked {@link Derived}, but cannot be. */
+    public List<String> unfitDerivedFields(Class<?> bean) {
+        List<String> unfit = new ArrayList<>(unfitDerivedFields.getOrDefault(bean, List.of()));
+        ReflectionUtils.doWithFields(
+                bean,
+                field -> unfit.add(
+                        WriteRule.nameOf(field) + " belongs to the bean, which outlives a rollback or a restore"),
+                field -> field.isAnnotationPresent(Derived.class));
+        return unfit;
+    }
+
+    private static Map<Signature, Method> entries(
+            Application application, Function<Application.Bean, Set<Method>> methods) {
+        Map<Signature, Method> entries = new LinkedHashMap<>();
+        for (Application.Bean bean : application.replicatedBeans()) {
+            methods.apply(bean).stream()
+                    .sorted(Comparator.comparing(Method::getName))
+                    .forEach(method -> entries.put(CallGraph.signatureOf(bean.type(), method), method));
+        }
+        return entries;
+    }
+
+    private Stream<Signature> constructors(StateFields state) {
+        return state.constructedClasses()
+                .flatMap(type -> Stream.ofNullable(files.find(Type.getInternalName(type), type))
+                        .flatMap(Program::deserializing)
+                        .filter(method -> method.name.equals("<init>"))
+                        .map(method -> new Signature(type, method.name, method.desc, false)));
+    }
+
+    private void addNestedCalls(Reach commands, Call call, Application application, Set<Node> external) {
+        Signature named = commands.signature(call);
+        if (named == null
+                || !call.isVirtual()
+                || call.code().isThis(call.receiver())
+                || application.beansOf(named.owner()).isEmpty()) {
+            return;
+        }
+        Signature entry = commands.entryTo(call);
+        for (Body body : commands.bodies(call)) {
+            for (Method method : body.owner().getDeclaredMethods()) {
+                if (method.getName().equals(call.name())
+                        && Type.getMethodDescriptor(method).equals(call.descriptor())) {
+                    nestedCalls.add(new NestedCall(
+                            named.owner(),
+                            method,
+                            external.contains(body),
+                            entry == null ? null : findings.placeOf(entry, call)));
+                }
+            }
+        }
+    }
+
+    public List<Finding> findings() {
+        return findings.all();
+    }
+
+    /** The findings about changes that a restart loses. */
+    public List<Finding> unreplicatedWrites() {
+        return findings.unreplicatedWrites();
+    }
+
+    /** The commands that run code with a finding. */
+    public Set<Method> doubtfulCommands() {
+        return Set.copyOf(doubtfulCommands);
+    }
+
+    public List<NestedCall> nestedCalls() {
+        return nestedCalls;
+    }
+
+    /** Why some code was not followed. */
+    public Set<String> unread() {
+        return unread;
+    }
+}

@@ -1,0 +1,118 @@
+package io.raftify.replication.bytecode;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.objectweb.asm.ClassReader;
+import org.objectweb.asm.Opcodes;
+import org.objectweb.asm.Type;
+import org.objectweb.asm.tree.ClassNode;
+import org.objectweb.asm.tree.FieldNode;
+
+/** The parsed class files that the analyses of one application context share while it starts. Thread-safe. */
+@NullMarked
+public final class ClassFiles {
+
+    private static final Pattern CLASS_NAME = Pattern.compile("L([^;<]+)");
+
+    private record Key(@Nullable ClassLoader loader, String name) {}
+
+    private final Map<Key, Optional<ClassNode>> parsed = new ConcurrentHashMap<>();
+    private final Map<ClassNode, List<String>> parts = new ConcurrentHashMap<>();
+    private volatile boolean released;
+
+    /** Frees the memory, at the end of the start. */
+    public void release() {
+        released = true;
+        parsed.clear();
+        parts.clear();
+    }
+
+    /** The cache for one analysis: this one during the start, and a temporary one later. */
+    ClassFiles open() {
+        return released ? new ClassFiles() : this;
+    }
+
+    /** The class as the loader of {@code user} finds it; null if it has no file. */
+    @Nullable ClassNode find(String internalName, Class<?> user) {
+        return parsed.computeIfAbsent(new Key(user.getClassLoader(), internalName), key -> {
+                    try {
+                        return read(internalName, user, ClassReader.SKIP_FRAMES);
+                    } catch (IOException unreadable) {
+                        throw new UncheckedIOException(unreadable);
+                    }
+                })
+                .orElse(null);
+    }
+
+    /** Throws {@link UnknownReachException} if the class has no readable file. */
+    ClassNode of(Class<?> type) {
+        String problem = "";
+        try {
+            ClassNode node = find(Type.getInternalName(type), type);
+            if (node != null) {
+                return node;
+            }
+        } catch (UncheckedIOException | IllegalArgumentException unreadable) {
+            problem = " (" + unreadable.getMessage() + ")";
+        }
+        throw new UnknownReachException(type.getName() + " has no readable class file" + problem);
+    }
+
+    /** The classes that a value's supertypes and serialized fields name. */
+    List<String> partsOf(ClassNode value) {
+        return parts.computeIfAbsent(
+                value,
+                unused -> Stream.concat(
+                                namesIn("L" + value.superName + ";" + value.signature),
+                                namesInFields(
+                                        value,
+                                        field -> (field.access & (Opcodes.ACC_STATIC | Opcodes.ACC_TRANSIENT)) == 0))
+                        .filter(name -> !name.startsWith("java/"))
+                        .distinct()
+                        .toList());
+    }
+
+    static Stream<String> namesInFields(ClassNode type, Predicate<FieldNode> wanted) {
+        return type.fields.stream()
+                .filter(wanted)
+                .flatMap(field -> namesIn(field.signature != null ? field.signature : field.desc));
+    }
+
+    static Stream<String> namesIn(@Nullable String signature) {
+        return CLASS_NAME.matcher(signature != null ? signature : "").results().map(name -> name.group(1));
+    }
+
+    /** Parses a file without caching it, for a check that matches exact sequences of instructions. */
+    static ClassNode withoutLines(Class<?> type) throws IOException {
+        return withoutLines(Type.getInternalName(type), type);
+    }
+
+    static ClassNode withoutLines(String internalName, Class<?> user) throws IOException {
+        return read(internalName, user, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES)
+                .orElseThrow(() -> new IOException("Class not found"));
+    }
+
+    private static Optional<ClassNode> read(String internalName, Class<?> user, int options) throws IOException {
+        ClassLoader loader = user.getClassLoader();
+        String file = internalName + ".class";
+        try (InputStream in =
+                loader != null ? loader.getResourceAsStream(file) : user.getResourceAsStream("/" + file)) {
+            if (in == null) {
+                return Optional.empty();
+            }
+            ClassNode node = new ClassNode();
+            new ClassReader(in.readAllBytes()).accept(node, options);
+            return Optional.of(node);
+        }
+    }
+}

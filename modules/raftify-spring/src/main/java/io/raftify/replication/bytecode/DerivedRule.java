@@ -1,0 +1,121 @@
+package io.raftify.replication.bytecode;
+
+import io.raftify.annotation.Derived;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.objectweb.asm.Opcodes;
+import org.objectweb.asm.tree.AbstractInsnNode;
+
+/** A {@link Derived} field is empty in a restored object, and members do not compare it, so nothing else would notice its misuse. */
+@NullMarked
+final class DerivedRule {
+
+    private static final Set<Integer> EMPTY =
+            Set.of(Opcodes.ACONST_NULL, Opcodes.ICONST_0, Opcodes.LCONST_0, Opcodes.FCONST_0, Opcodes.DCONST_0);
+    private static final int MAX_METHODS = 200;
+
+    private final Reach commands;
+    private final Findings findings;
+
+    /** What commands do to each field outside of constructors. */
+    private final Map<Field, List<Site>> changes = new HashMap<>();
+
+    DerivedRule(Reach commands, Findings findings) {
+        this.commands = commands;
+        this.findings = findings;
+        commands.sites().filter(site -> !site.code().name().equals("<init>")).forEach(site -> {
+            Stream<Site> changed = site instanceof Call call && call.is(LocalRule.CHANGE)
+                    ? commands.sources(call.receiver())
+                    : Stream.of(site).filter(DerivedRule::isAssignment);
+            changed.flatMap(each -> Stream.ofNullable(commands.field(each)))
+                    .forEach(field -> changes.computeIfAbsent(field, none -> new ArrayList<>())
+                            .add(site));
+        });
+    }
+
+    /** Why a field of a value cannot be derived; null if it can, or is not marked. */
+    @Nullable String problemWith(Field field) {
+        if (!field.isAnnotationPresent(Derived.class)) {
+            return null;
+        }
+        if ((field.getModifiers() & (Modifier.FINAL | Modifier.STATIC)) != 0) {
+            return "is final or static";
+        }
+        return commands.assignments(field).stream()
+                        .filter(site -> site.code().name().equals("<init>"))
+                        .flatMap(site -> commands.sources(site.operand(0)))
+                        .allMatch(value -> EMPTY.contains(value.opcode()))
+                ? null
+                : "has an initial value, which a restored object would lack";
+    }
+
+    void check(Reach reach, Site read) {
+        Field field = reach.field(read);
+        if (field == null || read.opcode() != Opcodes.GETFIELD || !field.isAnnotationPresent(Derived.class)) {
+            return;
+        }
+        List<Site> computation = sitesRunBy(reach, read.code());
+        if (computation.stream()
+                .noneMatch(
+                        site -> isAssignment(site) && field.equals(reach.field(site)) && !isIncrement(reach, site))) {
+            findings.add(reach, Cause.DERIVED_EMPTY, read, WriteRule.nameOf(field));
+            return;
+        }
+        Set<AbstractInsnNode> own = computation.stream().map(Site::instruction).collect(Collectors.toSet());
+        List<Field> used = computation.stream()
+                .flatMap(site -> Stream.ofNullable(reach.field(site)))
+                .distinct()
+                .toList();
+        // A second derived field may be the flag that says whether the first is current.
+        boolean reset = used.stream()
+                .filter(each -> each.isAnnotationPresent(Derived.class))
+                .flatMap(this::changesOf)
+                .anyMatch(site -> !own.contains(site.instruction()));
+        if (!reset) {
+            used.stream()
+                    .filter(each -> !each.isAnnotationPresent(Derived.class))
+                    .flatMap(this::changesOf)
+                    .findFirst()
+                    .ifPresent(change -> findings.add(commands, Cause.DERIVED_STALE, change, WriteRule.nameOf(field)));
+        }
+    }
+
+    private static boolean isIncrement(Reach reach, Site assignment) {
+        return reach.sources(assignment.operand(0))
+                .filter(value -> value.opcode() >= Opcodes.IADD && value.opcode() <= Opcodes.DSUB)
+                .flatMap(sum -> reach.sources(sum.operand(1)))
+                .anyMatch(term -> Objects.equals(reach.field(term), reach.field(assignment)));
+    }
+
+    private Stream<Site> changesOf(Field field) {
+        return changes.getOrDefault(field, List.of()).stream();
+    }
+
+    private static boolean isAssignment(Site site) {
+        return site.opcode() == Opcodes.PUTFIELD;
+    }
+
+    private static List<Site> sitesRunBy(Reach reach, Code method) {
+        Set<Code> found = new LinkedHashSet<>();
+        Deque<Code> pending = new ArrayDeque<>(List.of(method));
+        for (Code next = pending.poll(); next != null && found.size() < MAX_METHODS; next = pending.poll()) {
+            if (found.add(next)) {
+                next.calls().forEach(call -> pending.addAll(reach.targets(call)));
+            }
+        }
+        return found.stream().flatMap(code -> code.sites().stream()).toList();
+    }
+}

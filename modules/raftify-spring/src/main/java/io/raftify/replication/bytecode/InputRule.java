@@ -1,0 +1,266 @@
+package io.raftify.replication.bytecode;
+
+import io.raftify.replication.bytecode.CallGraph.Signature;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.objectweb.asm.Opcodes;
+import org.objectweb.asm.Type;
+import org.objectweb.asm.tree.AbstractInsnNode;
+import org.objectweb.asm.tree.LdcInsnNode;
+import org.objectweb.asm.tree.MethodInsnNode;
+import org.objectweb.asm.tree.VarInsnNode;
+import org.objectweb.asm.tree.analysis.SourceValue;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.beans.BeanUtils;
+import org.springframework.core.annotation.MergedAnnotations;
+
+/** A command may depend only on the state, its arguments and its context. */
+@NullMarked
+final class InputRule {
+
+    /** Calls of libraries that {@link Cause} does not list. They never fail a start with {@code check=fail}. */
+    private static final Map<Cause, Pattern> FURTHER_CALLS = new EnumMap<>(
+            Map.of(
+                    Cause.CLOCK,
+                            Pattern.compile(
+                                    "org/joda/time/(\\S+ (now|currentTimeMillis|is\\w+Now)|(\\w*Date\\w*|LocalTime|Instant|YearMonth) <init>\\((Lorg/joda/time/DateTimeZone;)?\\))"),
+                    Cause.RANDOM,
+                            Pattern.compile(
+                                    "org/apache/commons/\\S+/Random(String)?Utils (random|next)(?!\\S*/Random;)|org/springframework/security/crypto/\\S+ (encode\\(Ljava/lang/CharSequence|generateKey|gensalt)"),
+                    Cause.UUID, Pattern.compile("com/fasterxml/uuid/\\S+ generate\\(\\)"),
+                    Cause.IO,
+                            Pattern.compile(
+                                    "(?!\\S+Exception )(org/(jooq|jdbi|mybatis|apache/ibatis|springframework/(transaction|messaging/(core|simp)))|com/querydsl/(jpa|sql))/"),
+                    Cause.ENVIRONMENT,
+                            Pattern.compile(
+                                    "org/springframework/\\S+ContextHolder (get|current)|org/slf4j/MDC get"
+                                            + "|(org/springframework|com/google/common|com/github/benmanes/caffeine)/cache/\\w*Cache (get|asMap)")));
+
+    private static final Pattern READS_TIME =
+            Pattern.compile("java/time/\\S+ now\\(Ljava/time/Clock;|\\S+ (instant|millis)\\(");
+    private static final Pattern FORMATS = Pattern.compile("java/lang/String format");
+    private static final Pattern WITHOUT_LOCALE = Pattern.compile("%(\\d+\\$)?-?\\d*[sbcx%]");
+    private static final Pattern TAKES_A_MESSAGE = Pattern.compile("\\S+(Exception|Error) <init>|\\S+/(Log|Logger) ");
+    private static final String VALUE = "org.springframework.beans.factory.annotation.Value";
+    private static final String PROPERTIES = "org.springframework.boot.context.properties.ConfigurationProperties";
+
+    private final Reach reach;
+    private final Application application;
+    private final ApplicationCode code;
+    private final StateFields state;
+    private final Findings findings;
+    private final Map<Signature, Optional<Cause>> causes = new HashMap<>();
+    private final List<Site> external = new ArrayList<>();
+
+    InputRule(Reach reach, Application application, ApplicationCode code, StateFields state, Findings findings) {
+        this.reach = reach;
+        this.application = application;
+        this.code = code;
+        this.state = state;
+        this.findings = findings;
+    }
+
+    /** The checked calls that do I/O or run unknown code, also those in {@code @Deterministic} methods. */
+    List<Site> externalCalls() {
+        return external;
+    }
+
+    void check(Site site) {
+        Field field = reach.field(site);
+        if (site instanceof Call call) {
+            checkCall(call);
+            HashOrder.seenBy(call, reach::sources).forEach(seen -> checkOrder(call, seen));
+        } else if (field != null
+                && !state.contains(field)
+                && (site.opcode() == Opcodes.GETFIELD || site.opcode() == Opcodes.GETSTATIC)) {
+            checkRead(site, field);
+        }
+    }
+
+    private void checkCall(Call call) {
+        Signature signature = reach.signature(call);
+        Cause cause = signature == null
+                ? null
+                : causes.computeIfAbsent(signature, this::causeOf).orElse(null);
+        if (cause == null) {
+            return;
+        }
+        if (isHarmless(cause, call)) {
+            findings.clear(cause, call);
+            return;
+        }
+        findings.add(reach, cause, call, call.describe());
+        if (cause == Cause.IO || cause == Cause.EVENT || cause == Cause.GENERATED) {
+            external.add(call);
+        }
+    }
+
+    private Optional<Cause> causeOf(Signature call) {
+        Class<?> owner = call.owner();
+        return Stream.concat(
+                        Stream.of(owner),
+                        call.name().equals("<init>") ? Stream.empty() : BeanClasses.withSupertypes(owner))
+                .distinct()
+                .filter(type -> !code.contains(type))
+                .flatMap(type -> causesOf(Type.getInternalName(type) + " " + call.name() + call.descriptor()))
+                .findFirst()
+                .or(() -> Optional.of(Cause.GENERATED)
+                        .filter(unused -> owner.isInterface()
+                                && code.contains(owner)
+                                && reach.objects().graph().successors(call).isEmpty()
+                                && application.beansOf(owner).stream()
+                                        .anyMatch(bean -> bean instanceof Class<?> product
+                                                ? product.isInterface()
+                                                : Proxy.isProxyClass(bean.getClass()))));
+    }
+
+    private static Stream<Cause> causesOf(String key) {
+        return Stream.of(Cause.values())
+                .filter(cause -> cause.has(key)
+                        || (FURTHER_CALLS.containsKey(cause)
+                                && FURTHER_CALLS.get(cause).matcher(key).lookingAt()));
+    }
+
+    private boolean isHarmless(Cause cause, Call call) {
+        if (call.owner().equals("io/raftify/node/ClusterClock")
+                || (cause == Cause.IO && isImplemented(call))
+                || (code.contains(Objects.requireNonNull(reach.signature(call)).owner())
+                        && !reach.bodies(call).isEmpty())) {
+            return true;
+        }
+        if (call.is(DeterminismRule.OF_SOURCE)) {
+            return fieldsBehind(call.arguments().get(0))
+                    .allMatch(field ->
+                            !isLongLived(field) || (call.is(READS_TIME) && holdsOnly(field, this::isReplicatedClock)));
+        }
+        if (cause == Cause.IDENTITY) {
+            // A generated hashCode calls that of each field. The order of hash tables has its own rule.
+            return call.code().name().equals("hashCode") && call.owner().equals("java/lang/Object") && call.isVirtual();
+        }
+        return call.is(FORMATS)
+                && (isOnlyAMessage(call)
+                        || reach.sources(call.arguments().get(0))
+                                .allMatch(format -> format.instruction() instanceof LdcInsnNode constant
+                                        && !WITHOUT_LOCALE
+                                                .matcher(constant.cst.toString())
+                                                .replaceAll("")
+                                                .contains("%")));
+    }
+
+    /** Whether the application itself implements a library's interface, as a replicated repository may. */
+    private boolean isImplemented(Call call) {
+        return !reach.bodies(call).isEmpty()
+                && fieldsBehind(call.receiver())
+                        .allMatch(field ->
+                                holdsOnly(field, bean -> code.contains(AopProxyUtils.ultimateTargetClass(bean))));
+    }
+
+    /** The code of the application's own clock is checked like any other. */
+    private boolean isReplicatedClock(Object clock) {
+        return application.isClusterTime(clock) || code.contains(clock.getClass());
+    }
+
+    private Stream<Field> fieldsBehind(SourceValue value) {
+        return Trace.origins(
+                        reach,
+                        value,
+                        site -> site instanceof Call call && call.name().matches("withZone|offset|tick")
+                                ? call.arguments().stream().limit(1).toList()
+                                : null)
+                .stream()
+                .flatMap(origin -> Stream.ofNullable(reach.field(origin)));
+    }
+
+    private boolean holdsOnly(Field field, Predicate<Object> accepted) {
+        List<Object> values = reach.objects().valuesOf(field);
+        return !values.isEmpty() && values.stream().allMatch(accepted);
+    }
+
+    private boolean isLongLived(Field field) {
+        return Modifier.isStatic(field.getModifiers()) || reach.objects().hasObjectsOf(field.getDeclaringClass());
+    }
+
+    /** Members do not compare log lines or the messages of exceptions. */
+    private static boolean isOnlyAMessage(Call text) {
+        AbstractInsnNode next = text.instruction().getNext();
+        while (next != null && next.getOpcode() < 0) {
+            next = next.getNext();
+        }
+        return next instanceof MethodInsnNode user
+                && TAKES_A_MESSAGE.matcher(user.owner + " " + user.name).lookingAt();
+    }
+
+    private void checkOrder(Call call, SourceValue seen) {
+        if (isOnlyAMessage(call) || isSortedNext(call)) {
+            findings.clear(Cause.ORDER, call);
+            return;
+        }
+        List<Site> origins = Trace.origins(reach, seen, HashOrder::handedOn);
+        origins.stream().flatMap(HashOrder::madeBy).findFirst().ifPresent(table -> {
+            String field = origins.stream()
+                    .flatMap(origin -> Stream.ofNullable(reach.field(origin)))
+                    .map(each -> "'" + each.getName() + "', ")
+                    .findFirst()
+                    .orElse("");
+            findings.add(reach, Cause.ORDER, call, field + table + ", by " + call.describe());
+        });
+    }
+
+    /** Whether the first use of a copy sorts it in natural order. A comparator often has ties, which keep the order of the table. */
+    private static boolean isSortedNext(Call copy) {
+        Set<AbstractInsnNode> list = copy.name().equals("<init>") ? copy.receiver().insns : Set.of(copy.instruction());
+        return copy.code()
+                .calls()
+                .filter(user ->
+                        !user.equals(copy) && user.arguments().stream().anyMatch(value -> value.insns.equals(list)))
+                .findFirst()
+                .filter(user -> user.key().equals("java/util/Collections sort(Ljava/util/List;)V"))
+                .isPresent();
+    }
+
+    /** A field of a bean, or a constant, may have got its value from this member's settings or clock. */
+    private void checkRead(Site read, Field field) {
+        if (!isLongLived(field) || field.isSynthetic()) {
+            return;
+        }
+        if (isProperty(field)) {
+            findings.add(reach, Cause.ENVIRONMENT, read, "the property in the field '" + field.getName() + "'");
+        } else if (BeanUtils.isSimpleValueType(field.getType()) && !state.isStreamed(field)) {
+            reach.assignments(field).stream()
+                    .filter(reach::isOutside)
+                    .flatMap(assignment -> Trace.origins(
+                            reach, assignment.operand(0), site -> site instanceof Call call ? call.arguments() : null)
+                            .stream())
+                    .filter(Call.class::isInstance)
+                    .map(Call.class::cast)
+                    .filter(call -> !call.is(FORMATS) && !call.is(DeterminismRule.OF_SOURCE))
+                    .forEach(call -> causesOf(call.key())
+                            .forEach(cause -> findings.add(
+                                    reach, cause, read, call.describe() + ", kept in " + WriteRule.nameOf(field))));
+        }
+    }
+
+    private boolean isProperty(Field field) {
+        return MergedAnnotations.from(field).isPresent(VALUE)
+                || (!Modifier.isStatic(field.getModifiers())
+                        && MergedAnnotations.from(field.getDeclaringClass()).isPresent(PROPERTIES))
+                || reach.assignments(field).stream()
+                        .flatMap(assignment -> reach.sources(assignment.operand(0)))
+                        .anyMatch(source -> source.instruction() instanceof VarInsnNode argument
+                                && source.code()
+                                        .isArgumentAnnotated(argument.var, "L" + VALUE.replace('.', '/') + ";"));
+    }
+}

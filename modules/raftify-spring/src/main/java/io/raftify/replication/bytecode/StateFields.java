@@ -1,0 +1,130 @@
+package io.raftify.replication.bytecode;
+
+import io.raftify.annotation.Derived;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.springframework.beans.BeanUtils;
+import org.springframework.core.ResolvableType;
+
+/** The fields, objects and classes that make up the replicated state of an application. */
+@NullMarked
+final class StateFields {
+
+    private final ApplicationCode code;
+    private final Map<Class<?>, Class<?>> users = new HashMap<>();
+    private final Set<Field> fields = new HashSet<>();
+    private final Set<Class<?>> beanClasses = new HashSet<>();
+    private final Set<Class<?>> streamedClasses = new HashSet<>();
+    private final Set<Object> objects = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final Set<Class<?>> inState = new LinkedHashSet<>();
+    private final Set<Class<?>> inCommands = new LinkedHashSet<>();
+    private final Set<Class<?>> inQueries = new LinkedHashSet<>();
+
+    /** @param ownForm the interface of beans that serialize themselves */
+    StateFields(List<Application.Bean> beans, ApplicationCode code, Class<?> ownForm) {
+        this.code = code;
+        for (Application.Bean bean : beans) {
+            BeanClasses.withSupertypes(bean.type()).forEach(beanClasses::add);
+            if (ownForm.isInstance(bean.target())) {
+                BeanClasses.withSupertypes(bean.type()).forEach(streamedClasses::add);
+            }
+            for (Field field : bean.state()) {
+                fields.add(field);
+                Stream.ofNullable(HeldObjects.valueOf(field, bean.target()))
+                        .filter(StateFields::hasIdentity)
+                        .forEach(objects::add);
+                addClasses(ResolvableType.forField(field, bean.type()), bean.type(), inState);
+            }
+            bean.commands().forEach(method -> addParameters(method, bean.type(), inCommands));
+            bean.queries().forEach(method -> addParameters(method, bean.type(), inQueries));
+        }
+    }
+
+    /** Unrelated fields share small numbers, constants and empty collections. */
+    private static boolean hasIdentity(Object value) {
+        return !BeanUtils.isSimpleValueType(value.getClass()) && !HeldObjects.isShared(value);
+    }
+
+    private void addParameters(Method method, Class<?> bean, Set<Class<?>> found) {
+        for (int i = 0; i < method.getParameterCount(); i++) {
+            addClasses(ResolvableType.forMethodParameter(method, i, bean), bean, found);
+        }
+    }
+
+    private void addClasses(ResolvableType root, Class<?> bean, Set<Class<?>> found) {
+        Set<java.lang.reflect.Type> expanded = new HashSet<>();
+        Deque<ResolvableType> pending = new ArrayDeque<>(List.of(root));
+        for (ResolvableType type = pending.poll(); type != null; type = pending.poll()) {
+            Class<?> raw = type.toClass();
+            if (expanded.add(type.getType())) {
+                pending.addAll(type.isArray() ? List.of(type.getComponentType()) : List.of(type.getGenerics()));
+            }
+            if (code.contains(raw) && found.add(raw)) {
+                users.putIfAbsent(raw, bean);
+                pending.add(type.getSuperType());
+                Stream.of(raw.getDeclaredFields())
+                        .filter(field ->
+                                !Modifier.isStatic(field.getModifiers()) && !field.isAnnotationPresent(Derived.class))
+                        .map(ResolvableType::forField)
+                        .forEach(pending::add);
+                Stream.ofNullable(raw.getPermittedSubclasses())
+                        .flatMap(Stream::of)
+                        .map(ResolvableType::forClass)
+                        .forEach(pending::add);
+            }
+        }
+    }
+
+    /** For each class of a value, the first bean that has it. */
+    Map<Class<?>, Class<?>> users() {
+        return users;
+    }
+
+    boolean contains(Field field) {
+        return fields.contains(field);
+    }
+
+    /** Whether a replicated field holds this very object. */
+    boolean holds(Object object) {
+        return objects.contains(object);
+    }
+
+    boolean isOfABean(Field field) {
+        return beanClasses.contains(field.getDeclaringClass());
+    }
+
+    /** Whether the field's bean serializes itself, and so may include it. */
+    boolean isStreamed(Field field) {
+        return streamedClasses.contains(field.getDeclaringClass());
+    }
+
+    /** Whether the state has objects of the class, and queries neither receive nor clone any. */
+    boolean isOnlyInState(Class<?> type) {
+        return inState.contains(type) && !inQueries.contains(type) && !Cloneable.class.isAssignableFrom(type);
+    }
+
+    /** The classes in the state and in the arguments of commands. */
+    Stream<Class<?>> valueClasses() {
+        return Stream.concat(inState.stream(), inCommands.stream());
+    }
+
+    /** Those whose constructors deserialization runs. */
+    Stream<Class<?>> constructedClasses() {
+        return valueClasses()
+                .filter(type -> !type.isEnum() && (type.isRecord() || inCommands.contains(type)))
+                .distinct();
+    }
+}

@@ -1,0 +1,114 @@
+package io.raftify.replication.bytecode;
+
+import java.lang.reflect.Field;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.objectweb.asm.Opcodes;
+import org.objectweb.asm.tree.VarInsnNode;
+import org.objectweb.asm.tree.analysis.SourceValue;
+
+/**
+ * Follows a value backwards through arguments and results. An argument of a method that was entered through its result leads back
+ * to that call alone, so a shared getter or helper does not mix up the values of its callers.
+ */
+@NullMarked
+final class Trace {
+
+    /** The bounds keep the analysis linear. A trace that exceeds one ends there. */
+    private static final int MAX_STEPS = 2_000;
+
+    private static final int MAX_CALLS = 8;
+
+    /**
+     * A place that the value may come from.
+     *
+     * @param path the fields and elements that lead from the value of the site to the traced one
+     * @param calls those whose results were entered, the innermost first
+     */
+    record Step(Site site, List<String> path, List<Call> calls) {}
+
+    private final Reach reach;
+    private final Set<Step> seen = new HashSet<>();
+    private final Deque<Step> pending = new ArrayDeque<>();
+
+    Trace(Reach reach, SourceValue value) {
+        this.reach = reach;
+        add(value, List.of(), List.of());
+    }
+
+    /**
+     * All that a value may come from, also through fields.
+     *
+     * @param operands the values that a call of a library passes on
+     */
+    static List<Site> origins(Reach reach, SourceValue value, Function<Site, @Nullable List<SourceValue>> operands) {
+        List<Site> found = new ArrayList<>();
+        Trace trace = new Trace(reach, value);
+        for (Step step = trace.next(); step != null; step = trace.next()) {
+            found.add(step.site());
+            Field field = reach.field(step.site());
+            if (field != null) {
+                reach.assignments(field).forEach(assignment -> trace.add(assignment.operand(0), List.of(), List.of()));
+            } else {
+                for (SourceValue operand :
+                        Objects.requireNonNullElse(operands.apply(step.site()), List.<SourceValue>of())) {
+                    trace.add(operand, List.of(), step.calls());
+                }
+            }
+        }
+        return found;
+    }
+
+    void add(SourceValue value, List<String> path, List<Call> calls) {
+        reach.sources(value).map(site -> new Step(site, path, calls)).forEach(step -> {
+            if (seen.size() < MAX_STEPS && calls.size() <= MAX_CALLS && seen.add(step)) {
+                pending.add(step);
+            }
+        });
+    }
+
+    /** Null at the end. The caller continues from fields and from calls of libraries. */
+    @Nullable Step next() {
+        Step step = pending.poll();
+        if (step == null) {
+            return null;
+        }
+        if (step.site().instruction() instanceof VarInsnNode argument) {
+            callsOf(step).forEach(call -> add(call.arguments().get(argument.var), step.path(), rest(step.calls())));
+        } else if (step.site() instanceof Call call && !call.isLater()) {
+            addResults(call, step.path(), step.calls());
+        }
+        return step;
+    }
+
+    void addResults(Call call, List<String> path, List<Call> calls) {
+        reach.targets(call).stream()
+                .flatMap(target -> target.sites().stream())
+                .filter(site -> site.opcode() == Opcodes.ARETURN)
+                .forEach(result -> add(result.operand(0), path, prepend(call, calls)));
+    }
+
+    /** The calls that may have passed the argument at this step. */
+    List<Call> callsOf(Step argument) {
+        return argument.calls().isEmpty()
+                ? reach.callers(argument.site().code())
+                : argument.calls().subList(0, 1);
+    }
+
+    static <T> List<T> prepend(T first, List<T> rest) {
+        return Stream.concat(Stream.of(first), rest.stream()).toList();
+    }
+
+    static <T> List<T> rest(List<T> list) {
+        return list.isEmpty() ? list : list.subList(1, list.size());
+    }
+}

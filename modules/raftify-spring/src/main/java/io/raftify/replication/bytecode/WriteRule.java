@@ -1,0 +1,119 @@
+package io.raftify.replication.bytecode;
+
+import io.raftify.annotation.Derived;
+import java.lang.reflect.Field;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.objectweb.asm.Opcodes;
+import org.objectweb.asm.tree.analysis.SourceValue;
+
+/** A command may change only replicated state, and a query nothing that a command depends on. */
+@NullMarked
+final class WriteRule {
+
+    private static final Pattern CHANGES_ARGUMENT =
+            Pattern.compile("java/util/(Collections|Arrays) (addAll|fill|rotate|reverse|shuffle|sort|swap)\\(");
+
+    private final Reach reach;
+    private final StateFields state;
+    private final Findings findings;
+
+    WriteRule(Reach reach, StateFields state, Findings findings) {
+        this.reach = reach;
+        this.state = state;
+        this.findings = findings;
+    }
+
+    void checkInCommand(Site site) {
+        Write write = writeAt(site);
+        if (write == null) {
+            return;
+        }
+        write.roots().stream()
+                .filter(root -> !isState(root) && !state.isStreamed(root))
+                .findFirst()
+                .ifPresent(root -> findings.add(reach, Cause.UNREPLICATED_OBJECT, site, write.describe(root)));
+        if (write.captured()) {
+            findings.add(reach, Cause.UNREPLICATED_OBJECT, site, "a variable of a lambda, " + write.how());
+        }
+    }
+
+    void checkInQuery(Site site, Reach commands) {
+        Write write = writeAt(site);
+        if (write == null) {
+            return;
+        }
+        Field assigned = reach.field(site);
+        for (Field root : write.roots()) {
+            if (isState(root)) {
+                findings.add(reach, Cause.QUERY_WRITE, site, write.describe(root));
+            } else if (root.equals(assigned) && commands.reads(root)) {
+                findings.add(reach, Cause.QUERY_INPUT, site, write.describe(root));
+            }
+        }
+        // Where the trace is lost, as in a callback: an entity that no query creates or receives must be from the
+        // state.
+        if (assigned != null
+                && write.roots().isEmpty()
+                && state.isOnlyInState(assigned.getDeclaringClass())
+                && !reach.objects().graph().isInstantiated(assigned.getDeclaringClass())
+                && site.code().isThis(site.operand(1))
+                && !site.code().name().startsWith("set")) {
+            findings.add(reach, Cause.QUERY_WRITE, site, nameOf(assigned));
+        }
+    }
+
+    private record Write(Set<Field> roots, boolean captured, String how) {
+
+        String describe(Field root) {
+            return nameOf(root) + (how.isEmpty() ? "" : ", " + how);
+        }
+    }
+
+    private @Nullable Write writeAt(Site site) {
+        Field field = reach.field(site);
+        if (field != null && (site.opcode() == Opcodes.PUTFIELD || site.opcode() == Opcodes.PUTSTATIC)) {
+            if (field.isAnnotationPresent(Derived.class)) {
+                findings.clear(Cause.LOCAL_CHANGE, site);
+                return null;
+            }
+            if (field.isSynthetic()
+                    || (site.opcode() == Opcodes.PUTFIELD
+                            && site.code().name().equals("<init>")
+                            && site.code().isThis(site.operand(1)))) {
+                return null;
+            }
+            return site.opcode() == Opcodes.PUTSTATIC || state.isOfABean(field)
+                    ? new Write(Set.of(field), false, "")
+                    : into(site.operand(1), "by assigning " + nameOf(field));
+        }
+        if (site.opcode() >= Opcodes.IASTORE && site.opcode() <= Opcodes.SASTORE) {
+            return into(site.operand(2), "by assigning an element");
+        }
+        return site instanceof Call call
+                        && ((!call.isStatic() && call.is(LocalRule.CHANGE))
+                                || call.is(LocalRule.KOTLIN_CHANGE)
+                                || call.is(CHANGES_ARGUMENT))
+                ? into(call.arguments().get(0), "by " + call.name() + "()")
+                : null;
+    }
+
+    private Write into(SourceValue object, String how) {
+        Ownership ownership = new Ownership(reach, object, field -> state.isOfABean(field) || isState(field));
+        Set<Field> roots = new LinkedHashSet<>(ownership.roots());
+        // Coverage tools keep their probes in such a field.
+        roots.removeIf(Field::isSynthetic);
+        return new Write(roots, ownership.isCaptured(), how);
+    }
+
+    private boolean isState(Field field) {
+        return state.contains(field) || reach.objects().valuesOf(field).stream().anyMatch(state::holds);
+    }
+
+    static String nameOf(Field field) {
+        return field.getDeclaringClass().getSimpleName() + "." + field.getName();
+    }
+}

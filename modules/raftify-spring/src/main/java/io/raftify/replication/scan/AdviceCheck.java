@@ -1,0 +1,53 @@
+package io.raftify.replication.scan;
+
+import io.raftify.replication.advice.NestedAdvice;
+import io.raftify.replication.bytecode.Application;
+import io.raftify.replication.bytecode.ApplicationAnalysis.NestedCall;
+import io.raftify.replication.bytecode.ApplicationCode;
+import io.raftify.replication.bytecode.Finding;
+import io.raftify.replication.support.Declarations;
+import io.raftify.replication.support.Proxies;
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.springframework.util.ClassUtils;
+
+/** Connects the proxies of the application's beans with the calls that commands make on them. Thread-safe. */
+@NullMarked
+final class AdviceCheck {
+
+    private final NestedAdvice advice;
+    private final ApplicationCode code;
+
+    /** By the class that declares the method. A lazy bean may need them after the start. */
+    private final Map<Class<?>, List<NestedCall>> calls;
+
+    AdviceCheck(NestedAdvice advice, Application application, List<NestedCall> calls) {
+        this.advice = advice;
+        this.code = new ApplicationCode(application.replicatedBeans().stream()
+                .<Class<?>>map(Application.Bean::type)
+                .toList());
+        this.calls = calls.stream()
+                .collect(Collectors.groupingBy(call -> call.method().getDeclaringClass()));
+    }
+
+    /** Installs the rules in the bean's proxies, and returns what they leave open. */
+    synchronized List<Finding> apply(Object bean) {
+        Class<?> type = ClassUtils.getUserClass(Proxies.target(bean));
+        if (!code.contains(type)) {
+            return List.of();
+        }
+        Set<Method> replicated = BeanScan.marked(type);
+        advice.install(bean, type, replicated);
+        return Declarations.levels(type).stream()
+                .flatMap(level -> calls.getOrDefault(level, List.of()).stream())
+                .filter(call -> call.receiver().isAssignableFrom(type))
+                .flatMap(call -> advice.check(call, bean, type, replicated).stream()
+                        .flatMap(problem -> Stream.ofNullable(call.place()).map(place -> place.finding(problem))))
+                .toList();
+    }
+}

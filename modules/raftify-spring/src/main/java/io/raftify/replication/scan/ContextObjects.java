@@ -1,0 +1,125 @@
+package io.raftify.replication.scan;
+
+import io.raftify.annotation.ReplicatedState;
+import io.raftify.node.ClusterClock;
+import io.raftify.replication.StreamedState;
+import io.raftify.replication.bytecode.Application;
+import io.raftify.replication.bytecode.ClassFiles;
+import io.raftify.replication.bytecode.StateAccessors;
+import io.raftify.replication.model.CommandAwareClock;
+import io.raftify.replication.model.ReplicatedBean;
+import io.raftify.replication.support.Declarations;
+import io.raftify.replication.support.Proxies;
+import io.raftify.replication.timers.TimerTable;
+import java.lang.reflect.Field;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.FactoryBean;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.context.annotation.Bean;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/** Shows the beans of a context to the analysis, without creating any. */
+@NullMarked
+final class ContextObjects implements Application {
+
+    private final ConfigurableListableBeanFactory beanFactory;
+    private final List<Bean> replicated;
+    private final Map<Class<?>, List<Object>> byType = new HashMap<>();
+    private final IdentityHashMap<Object, String> names = new IdentityHashMap<>();
+
+    ContextObjects(ConfigurableListableBeanFactory beanFactory, Collection<ReplicatedBean> beans, ClassFiles files) {
+        this.beanFactory = beanFactory;
+        this.replicated = beans.stream()
+                .filter(ContextObjects::isOfApplication)
+                .map(bean -> new Bean(
+                        bean.type(),
+                        bean.target(),
+                        bean.commands().keySet(),
+                        bean.queries().keySet(),
+                        stateOf(bean, files)))
+                .toList();
+        for (String name : beanFactory.getBeanNamesForType(Object.class, true, false)) {
+            Object bean = beanFactory.getSingleton(name);
+            if (bean != null && !(bean instanceof FactoryBean<?>)) {
+                names.put(bean, name);
+                add(bean, bean.getClass());
+                add(bean, Proxies.target(bean).getClass());
+            } else if (!name.startsWith(BeanFactory.FACTORY_BEAN_PREFIX)) {
+                Stream.ofNullable(beanFactory.getType(name, false))
+                        .map(ClassUtils::getUserClass)
+                        .forEach(type -> add(type, type));
+            }
+        }
+    }
+
+    private static boolean isOfApplication(ReplicatedBean bean) {
+        return bean.type() != TimerTable.class && !ReplicatedBean.isLibrary(bean.type());
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    private void add(Object bean, Class<?> type) {
+        for (Class<?> level : Declarations.levels(type)) {
+            List<Object> known = byType.computeIfAbsent(level, none -> new ArrayList<>());
+            if (known.isEmpty() || known.get(known.size() - 1) != bean) {
+                known.add(bean);
+            }
+        }
+    }
+
+    /** Includes views of the state, but not the other beans that a streamed state uses. */
+    private static Set<Field> stateOf(ReplicatedBean bean, ClassFiles files) {
+        Set<String> mutable = StateAccessors.stateFields(files, bean.type(), StreamedState.class);
+        Set<Field> state = new LinkedHashSet<>();
+        ReflectionUtils.doWithFields(
+                bean.type(),
+                state::add,
+                field -> field.isAnnotationPresent(ReplicatedState.class)
+                        || (mutable.contains(field.getName())
+                                && (Collection.class.isAssignableFrom(field.getType())
+                                        || Map.class.isAssignableFrom(field.getType()))));
+        return state;
+    }
+
+    @Override
+    public List<Bean> replicatedBeans() {
+        return replicated;
+    }
+
+    @Override
+    public List<Object> beansOf(Class<?> type) {
+        return byType.getOrDefault(type, List.of());
+    }
+
+    @Override
+    public @Nullable String factoryMethodOf(Object bean) {
+        String name = names.get(bean);
+        return name != null && beanFactory.containsBeanDefinition(name)
+                ? beanFactory.getBeanDefinition(name).getFactoryMethodName()
+                : null;
+    }
+
+    @Override
+    public boolean isMock(Object object) {
+        return Mocks.isMock(object);
+    }
+
+    /** The JDK's views of a clock, such as {@code withZone}, reveal their source only in their text. */
+    @Override
+    public boolean isClusterTime(Object clock) {
+        return clock instanceof ClusterClock
+                || (clock instanceof InstantSource && clock.toString().contains(CommandAwareClock.class.getName()));
+    }
+}

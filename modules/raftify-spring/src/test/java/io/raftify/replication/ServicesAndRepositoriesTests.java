@@ -1,0 +1,222 @@
+package io.raftify.replication;
+
+import static io.raftify.replication.ReplicationTestSupport.commands;
+import static io.raftify.replication.ReplicationTestSupport.context;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftify.annotation.ReplicatedCommand;
+import io.raftify.annotation.ReplicatedQuery;
+import io.raftify.annotation.ReplicatedState;
+import io.raftify.replication.wire.CommandEnvelope;
+import io.raftify.testnode.SingleMemberNode;
+import java.util.List;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.example.domain.Domain;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.stereotype.Repository;
+import org.springframework.stereotype.Service;
+
+/** A service without state, over repositories that share a generic base class. */
+@NullMarked
+class ServicesAndRepositoriesTests {
+
+    private final ApplicationContextRunner bank = context(Accounts.class, Payments.class, Transfers.class);
+
+    @Test
+    void concurrentTransfersKeepTheTotalThroughASnapshotAndAReplay() {
+        bank.run(context -> {
+            context.getBean(Accounts.class).saveAll(List.of(new Account(100), new Account(0)));
+            Transfers transfers = context.getBean(Transfers.class);
+            IntStream.range(0, 40)
+                    .mapToObj(i -> CompletableFuture.runAsync(
+                            () -> transfers.transfer(1, 2, 1), task -> new Thread(task).start()))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+            assertThat(transfers.balances()).containsExactly(60L, 40L);
+
+            SingleMemberNode node = context.getBean(SingleMemberNode.class);
+            assertThat(node.warnings()).isEmpty();
+            bank.run(restored -> {
+                restored.getBean(SingleMemberNode.class).restore(node.writeSnapshot());
+                assertThat(restored.getBean(Transfers.class).balances()).containsExactly(60L, 40L);
+                assertThat(restored.getBean(Payments.class).save(new Payment(1)).id)
+                        .isEqualTo(41);
+            });
+            bank.run(replayed -> {
+                node.committed()
+                        .forEach(entry -> replayed.getBean(SingleMemberNode.class)
+                                .arrives(entry)
+                                .join());
+                assertThat(replayed.getBean(Transfers.class).balances()).containsExactly(60L, 40L);
+            });
+        });
+    }
+
+    @Test
+    void aFailedTransferRollsAllRepositoriesBack() {
+        bank.run(context -> {
+            context.getBean(Accounts.class).saveAll(List.of(new Account(100), new Account(0)));
+            Transfers transfers = context.getBean(Transfers.class);
+
+            assertThatThrownBy(() -> transfers.transfer(1, 3, 5)).isInstanceOf(NoSuchElementException.class);
+
+            assertThat(transfers.balances()).containsExactly(100L, 0L);
+            assertThat(context.getBean(Payments.class).findById(1)).isEmpty();
+        });
+    }
+
+    @Test
+    void eachRepositoryHasItsOwnCommandsAndTypes() {
+        bank.run(context -> {
+            assertThat(context.getBean(Accounts.class).save(new Account(7)).cents)
+                    .isEqualTo(7);
+            assertThat(context.getBean(Payments.class).save(new Payment(3)).amount)
+                    .isEqualTo(3);
+
+            assertThat(commands(context.getBean(SingleMemberNode.class)))
+                    .extracting(CommandEnvelope::getCommand)
+                    .containsExactly("accounts.save", "payments.save");
+        });
+    }
+
+    @Test
+    void aClientCallsThemByTheSameNames() {
+        LoopbackMember.client(Accounts.class, Payments.class, Transfers.class).run(client -> {
+            client.getBean(Accounts.class).saveAll(List.of(new Account(100), new Account(0)));
+            client.getBean(Transfers.class).transfer(1, 2, 30);
+
+            assertThat(client.getBean(Accounts.class).findById(2).orElseThrow().cents)
+                    .isEqualTo(30);
+        });
+    }
+
+    @Test
+    void aSharedFixedNameIsRefusedWithThePlaceholder() {
+        context(FixedName.class, Subclass.class)
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("\"{bean}.add\""));
+    }
+
+    @Test
+    void aServiceThatChangesUnreplicatedObjectsIsRefused() {
+        context(Forgetful.class)
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasMessageContainingAll("no field marked @ReplicatedState", "Counter.last"));
+    }
+
+    abstract static class Entity {
+        long id;
+    }
+
+    static class Account extends Entity {
+        long cents;
+
+        Account() {}
+
+        Account(long cents) {
+            this.cents = cents;
+        }
+
+        void add(long amount) {
+            cents += amount;
+        }
+    }
+
+    static class Payment extends Entity {
+        long amount;
+
+        Payment() {}
+
+        Payment(long amount) {
+            this.amount = amount;
+        }
+    }
+
+    abstract static class ReplicatedRepository<T extends Entity> {
+        @ReplicatedState
+        private final Map<Long, T> rows = new TreeMap<>();
+
+        @ReplicatedState
+        private long lastId;
+
+        @ReplicatedCommand("{bean}.save")
+        public <S extends T> S save(S entity) {
+            if (entity.id == 0) {
+                entity.id = ++lastId;
+            }
+            rows.put(entity.id, entity);
+            return entity;
+        }
+
+        @ReplicatedCommand("{bean}.save-all")
+        public <S extends T> List<S> saveAll(List<S> entities) {
+            return entities.stream().map(this::save).toList();
+        }
+
+        @ReplicatedQuery
+        public Optional<T> findById(long id) {
+            return Optional.ofNullable(rows.get(id));
+        }
+    }
+
+    @Repository("accounts")
+    static class Accounts extends ReplicatedRepository<Account> {}
+
+    @Repository("payments")
+    static class Payments extends ReplicatedRepository<Payment> {}
+
+    @Service
+    static class Transfers {
+        private final Accounts accounts;
+        private final Payments payments;
+
+        Transfers(Accounts accounts, Payments payments) {
+            this.accounts = accounts;
+            this.payments = payments;
+        }
+
+        @ReplicatedCommand(value = "transfers.transfer", atomic = true)
+        public void transfer(long from, long to, long cents) {
+            payments.save(new Payment(cents));
+            accounts.findById(from).orElseThrow().add(-cents);
+            accounts.findById(to).orElseThrow().add(cents);
+        }
+
+        @ReplicatedQuery
+        public List<Long> balances() {
+            return Stream.of(1, 2)
+                    .map(id -> accounts.findById(id).orElseThrow().cents)
+                    .toList();
+        }
+    }
+
+    static class FixedName {
+        @ReplicatedState
+        int count;
+
+        @ReplicatedCommand("add")
+        public void add() {
+            count++;
+        }
+    }
+
+    static class Subclass extends FixedName {}
+
+    static class Forgetful {
+        private final Domain.Ids ids = new Domain.Counter();
+
+        @ReplicatedCommand("next")
+        public long next() {
+            return ids.next();
+        }
+    }
+}
