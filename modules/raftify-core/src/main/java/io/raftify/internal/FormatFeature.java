@@ -33,6 +33,9 @@ public enum FormatFeature {
     /** Advice such as {@code @Async} and {@code @Cacheable} follows its rule for calls inside a command. */
     NESTED_ADVICE(4),
 
+    /** Arguments and results may be object graphs, snapshots name comparators, and rows name constants. */
+    EXACT_OBJECTS(4),
+
     /** The proposer of a command can widen or lift the limit of its writes. */
     WIDER_WRITE_LIMIT(4);
 

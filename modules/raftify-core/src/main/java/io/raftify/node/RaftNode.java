@@ -98,7 +98,7 @@ public interface RaftNode extends AutoCloseable {
     void announce(String part, byte[] content);
 
     /** What a member may announce, in bytes, in all parts together and with their names. */
-    int MAX_ANNOUNCEMENT_BYTES = 64 << 10;
+    int MAX_ANNOUNCEMENT_BYTES = 896 << 10;
 
     /**
      * What another member last announced under a name. It is remembered while that member is down, but only as long as

@@ -34,6 +34,11 @@ final class BatchSender<T> {
     /** Of the sequence before the pending items, and after each of them. */
     private final List<Long> checksums = new ArrayList<>(List.of(0L));
 
+    /** The same as preview 4 computes them, for a job that it began. */
+    private final List<Long> formerChecksums = new ArrayList<>(List.of(0L));
+
+    private boolean former;
+
     /** Adapts, because only the member knows the serialized size of a batch and its limit. */
     private int maxItems = 16;
 
@@ -58,6 +63,14 @@ final class BatchSender<T> {
                             + tooLarge.getMessage());
                 }
                 maxItems = batch.items().size() / 2;
+                continue;
+            } catch (IllegalStateException rejected) {
+                if (former
+                        || checksums.equals(formerChecksums)
+                        || !String.valueOf(rejected.getMessage()).contains(BulkImport.OTHER_SOURCE)) {
+                    throw rejected;
+                }
+                former = true;
                 continue;
             }
             if (progress.entries() <= offset && progress.state() == State.RUNNING) {
@@ -88,12 +101,18 @@ final class BatchSender<T> {
             count++;
         }
         boolean last = count == pending.size() && !source.hasNext();
-        return new Batch<>(job, offset, pending.subList(0, count), last, checksums.subList(0, count + 1));
+        return new Batch<>(
+                job,
+                offset,
+                pending.subList(0, count),
+                last,
+                (former ? formerChecksums : checksums).subList(0, count + 1));
     }
 
     private void read() {
         T item = source.next();
-        checksums.add(ValueChecksum.append(checksums.get(pending.size()), item));
+        formerChecksums.add(ValueChecksum.append(formerChecksums.get(pending.size()), item));
+        checksums.add(ValueChecksum.appendExactly(checksums.get(pending.size()), item));
         pending.add(item);
     }
 
@@ -113,6 +132,7 @@ final class BatchSender<T> {
     private void drop(int items) {
         pending.subList(0, items).clear();
         checksums.subList(0, items).clear();
+        formerChecksums.subList(0, items).clear();
         offset += items;
     }
 

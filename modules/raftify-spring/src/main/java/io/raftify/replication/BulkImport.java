@@ -59,6 +59,8 @@ public final class BulkImport {
         }
     }
 
+    static final String OTHER_SOURCE = "its source does not begin with the ";
+
     private final BulkJob job = new BulkJob();
 
     /** Of the items that were imported; null if their sender gave none. */
@@ -117,7 +119,7 @@ public final class BulkImport {
         Long claimed = batch.checksumAfter(now.entries());
         if (claimed != null && checksum != null && !claimed.equals(checksum)) {
             throw new IllegalStateException(
-                    rejected + "its source does not begin with the " + now.entries()
+                    rejected + OTHER_SOURCE + now.entries()
                             + " items that were imported. Send the same items in the same order, or call stop() in a command and use a new name.");
         }
     }

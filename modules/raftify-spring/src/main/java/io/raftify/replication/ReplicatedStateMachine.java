@@ -158,6 +158,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
     @Override
     public synchronized void useFormatLevel(int level) {
         formatLevel = level;
+        applicationState.useFormatLevel(level);
     }
 
     /**
@@ -336,7 +337,8 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
             return;
         }
         try {
-            StateImage.Replacement state = new StateImage(applicationState, List.of()).read(beginning::newInput);
+            StateImage.Replacement state =
+                    new StateImage(applicationState, List.of()).read(ApplicationState.imageOf(beginning.toByteArray()));
             dataLoss.values("Entry " + index, state);
             gate.alone(() -> replace(state));
             applicationState.begun(state.added());

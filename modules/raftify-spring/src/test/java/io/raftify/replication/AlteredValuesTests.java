@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
+import io.raftify.internal.FormatFeature;
 import io.raftify.node.OutcomeUnknownException;
 import io.raftify.replication.admission.CommandAdmission;
 import io.raftify.replication.encoding.Waiver;
@@ -339,8 +340,10 @@ class AlteredValuesTests {
 
     @Test
     void anExceptionIsNotRebuiltWithAChangedField() {
-        assertThat(ExceptionFields.write(new Refused(new Html("ab")))).containsOnlyKeys("reason");
-        assertThat(ExceptionFields.write(new Refused(new Html("a&b")))).isEmpty();
+        assertThat(ExceptionFields.write(new Refused(new Html("ab")), FormatFeature.highestLevel()))
+                .containsOnlyKeys("reason");
+        assertThat(ExceptionFields.write(new Refused(new Html("a&b")), FormatFeature.highestLevel()))
+                .isEmpty();
     }
 
     @ParameterizedTest

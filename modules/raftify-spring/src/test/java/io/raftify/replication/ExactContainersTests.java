@@ -157,9 +157,9 @@ class ExactContainersTests {
 
     static Stream<Object> notToBeCreatedAgain() {
         return Stream.of(
-                new TreeSet<>(Comparator.<String>reverseOrder()),
-                new TreeMap<>(Comparator.<String>reverseOrder()),
-                new PriorityQueue<>(Comparator.<String>reverseOrder()),
+                new TreeSet<>(Comparator.comparing(String::length)),
+                new TreeMap<>(Comparator.comparing(String::length)),
+                new PriorityQueue<>(Comparator.comparing(String::length)),
                 new ArrayBlockingQueue<String>(3),
                 new LinkedBlockingQueue<String>(3),
                 Collections.synchronizedList(new ArrayList<String>()),

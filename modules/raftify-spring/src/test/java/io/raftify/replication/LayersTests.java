@@ -29,8 +29,9 @@ class LayersTests {
     /** From the bottom up. A package may use those of the layers below it. */
     private static final List<Set<String>> LAYERS = List.of(
             Set.of("kotlin"),
-            Set.of("types"),
             Set.of("support", "wire", "bytecode"),
+            Set.of("types"),
+            Set.of("types.kotlin"),
             Set.of("encoding"),
             Set.of("stored.keys"),
             Set.of("stored.index"),

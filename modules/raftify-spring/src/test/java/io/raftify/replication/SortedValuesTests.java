@@ -159,7 +159,7 @@ class SortedValuesTests {
         @ReplicatedCommand("tags.ranking")
         public SortedMap<String, Integer> ranking(boolean ignoringCase) {
             SortedMap<String, Integer> ranking =
-                    new TreeMap<>(ignoringCase ? String.CASE_INSENSITIVE_ORDER : LONGEST_FIRST);
+                    new TreeMap<>(ignoringCase ? String::compareToIgnoreCase : LONGEST_FIRST);
             ranking.putAll(Map.of("a", 1, "bb", 2, "ccc", 3));
             return ranking;
         }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import com.google.protobuf.ByteString;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedState;
+import io.raftify.internal.FormatFeature;
 import io.raftify.node.UnsupportedEntryException;
 import io.raftify.replication.TypePositions.Box;
 import io.raftify.replication.TypePositions.Cell;
@@ -288,7 +289,7 @@ class StructureChangeTests {
 
     @Test
     void recordedExceptionIsNotRebuiltWithAChangedField() {
-        Map<String, ByteString> recorded = ExceptionFields.write(new UnknownUuid());
+        Map<String, ByteString> recorded = ExceptionFields.write(new UnknownUuid(), FormatFeature.highestLevel());
 
         assertThat(ExceptionFields.create(UnknownUuid.class, null, null, recorded))
                 .hasFieldOrPropertyWithValue("id", ID);

@@ -19,6 +19,7 @@ import io.raftify.replication.state.LibraryState;
 import io.raftify.replication.state.StateImage;
 import io.raftify.replication.state.UnfitStateException;
 import io.raftify.replication.state.UnwritableStateException;
+import io.raftify.replication.types.ValueType;
 import io.raftify.replication.wire.CommandEnvelope;
 import io.raftify.replication.wire.CommandOutcome;
 import java.io.ByteArrayInputStream;
@@ -30,6 +31,7 @@ import java.io.InputStream;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.net.URLClassLoader;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -287,6 +289,11 @@ final class TypePositions {
 
         State(ResolvableType type, boolean stored) {
             this.stored = stored;
+            ClassLoader loader = ValueType.reach(List.of(ValueType.of(type)), ValueType::arguments)
+                    .map(each -> each.raw().getClassLoader())
+                    .filter(URLClassLoader.class::isInstance)
+                    .findFirst()
+                    .orElse(TypePositions.class.getClassLoader());
             Class<?> beanClass = new ByteBuddy()
                     .subclass(Object.class)
                     .name(TypePositions.class.getName() + "$Bean" + BEANS.incrementAndGet())
@@ -295,8 +302,10 @@ final class TypePositions {
                             .build())
                     .make()
                     .load(
-                            TypePositions.class.getClassLoader(),
-                            ClassLoadingStrategy.UsingLookup.of(MethodHandles.lookup()))
+                            loader,
+                            loader.equals(TypePositions.class.getClassLoader())
+                                    ? ClassLoadingStrategy.UsingLookup.of(MethodHandles.lookup())
+                                    : ClassLoadingStrategy.Default.WRAPPER)
                     .getLoaded();
             bean = BeanUtils.instantiateClass(beanClass);
             field = field(beanClass, NAME);

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.google.protobuf.ByteString;
+import io.raftify.internal.FormatFeature;
 import io.raftify.replication.encoding.SupportedValues;
 import io.raftify.replication.encoding.SupportedValues.Supported;
 import io.raftify.replication.outcome.BusinessExceptions;
@@ -234,6 +235,11 @@ class ValuePositionsTests {
             runner.withClassLoader(bean.getClassLoader()).run(context -> {
                 Throwable failure = context.getStartupFailure();
                 if (failure == null) {
+                    if (hasCompositeKeys()) {
+                        CallSuite.member(context)
+                                .getBean(SingleMemberNode.class)
+                                .setFormatLevel(FormatFeature.EXACT_OBJECTS.level());
+                    }
                     scenario.run(context, context.getBean(bean));
                 } else if (!mayFailToStart(bean.getSimpleName()) || !namesTheType(failure)) {
                     wrong.add(bean.getSimpleName() + " does not start: " + messages(failure));
@@ -241,11 +247,15 @@ class ValuePositionsTests {
             });
         }
 
+        private boolean hasCompositeKeys() {
+            return type.raw() == Map.class
+                    && type.type().getGeneric(0).toString().matches(".*(Optional|OffsetTime).*");
+        }
+
         private boolean mayFailToStart(String position) {
             Class<?> raw = type.raw();
-            String key = raw == Map.class ? type.type().getGeneric(0).toString() : "";
-            if (key.matches(".*(Optional|OffsetTime).*")) {
-                return true;
+            if (hasCompositeKeys()) {
+                return !position.matches("(Calls|Heap).*");
             }
             if (position.matches("(Stored|Index)Key.*")) {
                 return !type.toString()
@@ -366,7 +376,8 @@ class ValuePositionsTests {
                     }
                 } catch (Exception rejected) {
                     boolean named = position.equals("exception field") || namesTheType(rejected);
-                    if (!named || !mayBeRejected(position, value)) {
+                    boolean needsTree = hasCompositeKeys() && position.matches("exception field|JSON.*");
+                    if (!named || !(needsTree || mayBeRejected(position, value))) {
                         wrong.add(cell + " was rejected: " + messages(rejected));
                     }
                 }

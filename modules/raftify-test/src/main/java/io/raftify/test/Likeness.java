@@ -1,5 +1,7 @@
 package io.raftify.test;
 
+import io.raftify.replication.encoding.ConvertedValues;
+import io.raftify.replication.encoding.Differences;
 import io.raftify.replication.types.ClassModel;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
@@ -64,6 +66,9 @@ final class Likeness {
         }
         if (one == null || other == null) {
             return false;
+        }
+        if (ConvertedValues.isConverted(one) && ConvertedValues.isConverted(other)) {
+            return Differences.between(one, other) == null;
         }
         if (isSimple(one)) {
             return one.getClass() == other.getClass() && simple(one).equals(simple(other));

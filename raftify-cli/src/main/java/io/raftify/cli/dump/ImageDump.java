@@ -1,7 +1,6 @@
 package io.raftify.cli.dump;
 
 import io.raftify.internal.DataLayout;
-import io.raftify.replication.encoding.SchemaType;
 import io.raftify.replication.graph.PlainGraph;
 import io.raftify.replication.state.PlainImage;
 import io.raftify.replication.state.PlainImage.Section;
@@ -16,6 +15,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -129,7 +129,7 @@ final class ImageDump implements PlainImage.Visitor, Closeable {
         } else if (section.isStream()) {
             printStream(owner, content);
         } else if (graph == null) {
-            PlainImage.readFormerField(content, SchemaType.parse(section.schema()), new FieldLines(section));
+            PlainImage.readFormerField(content, Objects.requireNonNull(image).typeOf(section), new FieldLines(section));
         } else {
             printField(section, graph, root, content);
         }
@@ -141,7 +141,7 @@ final class ImageDump implements PlainImage.Visitor, Closeable {
             maps.put(section, map);
             report.print(fieldLine(section).with("entries", map.size()), certain);
         } else if (root < from.roots()) {
-            from.read(root, SchemaType.parse(section.schema()), new FieldLines(section));
+            from.read(root, Objects.requireNonNull(image).typeOf(section), new FieldLines(section));
         } else if (certain) {
             report.gap(new Line("gap", Owner.of(section)), "the snapshot's heap state is malformed");
         }

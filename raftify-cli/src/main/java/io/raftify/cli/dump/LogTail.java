@@ -10,7 +10,9 @@ import io.raftify.member.dedup.ExactlyOnce;
 import io.raftify.node.CommittedCommand;
 import io.raftify.node.RaftException;
 import io.raftify.node.UnsupportedEntryException;
+import io.raftify.replication.codec.CallPayload;
 import io.raftify.replication.codec.CborCommandCodec;
+import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.encoding.PlainValues;
 import io.raftify.replication.encoding.SchemaType;
 import io.raftify.replication.wire.CommandEnvelope;
@@ -106,7 +108,10 @@ final class LogTail {
         byte[] payload = envelope.getPayload().toByteArray();
         try {
             if (envelope.getCodec().equals(CborCommandCodec.ID)) {
-                return line.with("arguments", PlainValues.read(payload, SchemaType.UNKNOWN));
+                line.with("arguments", PlainValues.read(payload, SchemaType.UNKNOWN));
+                return CallPayload.mayHaveGraphs(payload) && CallPayload.hasGraphs(new CborFormat(), payload)
+                        ? line.with("bytes", payload)
+                        : line;
             }
         } catch (RuntimeException malformed) {
             // Printed as the payload of any other codec is.

@@ -7,8 +7,9 @@ import io.raftify.member.wire.MemberQuery;
 import io.raftify.member.wire.MemberReport;
 import io.raftify.node.RaftNode;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
@@ -28,13 +29,16 @@ public final class Announcements {
     private static final Logger log = LoggerFactory.getLogger(Announcements.class);
     private static final Announcement EMPTY = Announcement.getDefaultInstance();
 
+    /** Release 85fef847 discards a larger announcement as a whole. */
+    private static final int MAX_COMPATIBLE_BYTES = 64 << 10;
+
     private final Consumer<String> changed;
     private final Map<String, Heard> heard = new ConcurrentHashMap<>();
 
     /** Which of this member's announcements each peer said to have. */
     private final Map<String, Long> confirmed = new ConcurrentHashMap<>();
 
-    private final TreeMap<String, ByteString> ownParts = new TreeMap<>();
+    private final Map<String, ByteString> ownParts = new LinkedHashMap<>();
     private volatile Announcement own = EMPTY;
 
     /** @param changed told who announced something else than before; must not block */
@@ -88,19 +92,19 @@ public final class Announcements {
         Announcement mine = own;
         query.setKnownAnnouncement(known(peer));
         if (confirmed.getOrDefault(peer, 0L) != mine.getRevision()) {
-            query.setAnnouncement(mine);
+            query.setAnnouncement(split(mine, query::addMoreParts));
         }
     }
 
     /** A peer has asked: takes in what it announces, and adds what the answer says of announcements. */
     public void asked(String peer, MemberQuery query, MemberReport.Builder report) {
         if (query.hasAnnouncement()) {
-            hear(peer, query.getAnnouncement());
+            hear(peer, join(query.getAnnouncement(), query.getMorePartsList()));
         }
         report.setKnownAnnouncement(known(peer));
         Announcement mine = own;
         if (query.getKnownAnnouncement() != mine.getRevision()) {
-            report.setAnnouncement(mine);
+            report.setAnnouncement(split(mine, report::addMoreParts));
         }
     }
 
@@ -108,8 +112,24 @@ public final class Announcements {
     void answered(String peer, MemberReport report) {
         confirmed.put(peer, report.getKnownAnnouncement());
         if (report.hasAnnouncement()) {
-            hear(peer, report.getAnnouncement());
+            hear(peer, join(report.getAnnouncement(), report.getMorePartsList()));
         }
+    }
+
+    /** Keeps the parts that fit for every release, in the order in which they were first announced, and passes on the rest. */
+    private static Announcement split(Announcement whole, Consumer<AnnouncedPart> rest) {
+        Announcement.Builder compatible = whole.toBuilder().clearParts();
+        for (AnnouncedPart part : whole.getPartsList()) {
+            if (compatible.addParts(part).build().getSerializedSize() > MAX_COMPATIBLE_BYTES) {
+                compatible.removeParts(compatible.getPartsCount() - 1);
+                rest.accept(part);
+            }
+        }
+        return compatible.build();
+    }
+
+    private static Announcement join(Announcement compatible, List<AnnouncedPart> rest) {
+        return compatible.toBuilder().addAllParts(rest).build();
     }
 
     private long known(String peer) {

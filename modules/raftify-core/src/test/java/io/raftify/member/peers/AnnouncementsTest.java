@@ -80,13 +80,29 @@ class AnnouncementsTest {
     }
 
     @Test
+    void partsBeyondTheReleasedLimitTravelBesideTheAnnouncement() {
+        n1.announce("build", new byte[40_000]);
+        n1.announce("a large one", new byte[400_000]);
+        n1.announce("digest", new byte[100]);
+        MemberQuery.Builder query = MemberQuery.newBuilder();
+        n1.ask("n2", query);
+        n2.announce("large", new byte[400_000]);
+
+        exchange();
+
+        assertThat(query.getAnnouncement().getPartsList()).extracting("name").containsExactly("build", "digest");
+        assertThat(n2.announced("n1", "a large one")).hasSize(400_000);
+        assertThat(n1.announced("n2", "large")).hasSize(400_000);
+    }
+
+    @Test
     void more_than_the_limit_is_refused_and_what_was_announced_before_stays() {
         n1.announce("commands", bytes("a"));
 
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> n1.announce("commands", new byte[RaftNode.MAX_ANNOUNCEMENT_BYTES]))
                 .withMessageContaining("'commands'")
-                .withMessageContaining("at most 65536");
+                .withMessageContaining("at most 917504");
         n1.announce("digest", new byte[RaftNode.MAX_ANNOUNCEMENT_BYTES / 2]);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> n1.announce("more", new byte[RaftNode.MAX_ANNOUNCEMENT_BYTES / 2]));

@@ -42,6 +42,8 @@ public record ApplicationBuild(
         methods.forEach(method -> commands.put(method.command(), method));
         Upcasters upcasters = Upcasters.of(beanFactory.getBeansOfType(CommandUpcaster.class), commands, format);
         upcasters.warnOfGaps(commands.values());
+        methods.forEach(upcasters::prepare);
+        methods.forEach(codecs::prepare);
         Set<String> retired = new TreeSet<>();
         beanFactory.getBeansOfType(RetiredCommand.class).forEach((name, declared) -> {
             ReplicatedMethod still = commands.get(declared.command());

@@ -6,6 +6,7 @@ import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeListener;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.UnsupportedCommandException;
+import io.raftify.replication.codec.CallPayload;
 import io.raftify.replication.codec.Codecs;
 import io.raftify.replication.divergence.DisabledCommands;
 import io.raftify.replication.encoding.JavaNames;
@@ -261,7 +262,7 @@ public final class CommandAdmission implements RaftNodeListener {
             if (peer.getValue().lacks().isEmpty()) {
                 continue;
             }
-            JsonNode arguments = state.format().readTree(written);
+            JsonNode arguments = CallPayload.withGraphs(state.format(), written);
             String name = JavaNames.find(peer.getValue().lacks(), method.argumentTypes(), arguments);
             if (name != null) {
                 throw refused(

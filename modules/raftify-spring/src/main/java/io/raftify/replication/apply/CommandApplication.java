@@ -96,7 +96,8 @@ public final class CommandApplication {
             });
             return outcome.setValue(UnsafeByteOperations.unsafeWrap(value))
                     .setResultForm(forms.of(method.resultType(), command.codec().id()))
-                    .setResultProblem(context.effects().resultProblem())
+                    .setResultProblem(context.effects().resultCheck().problem())
+                    .setResultGraph(context.effects().resultCheck().graph())
                     .build();
         } catch (ThrownException thrown) {
             return outcome.setException(BusinessExceptions.write(thrown.getCause(), formatLevel.getAsInt()))
@@ -231,10 +232,24 @@ public final class CommandApplication {
 
     private byte[] call(Prepared command, AppliedContext context, WriteBudget budget) throws ThrownException {
         Object result = invoke(command, context, budget);
-        byte[] value = encode(command, result);
-        if (command.codec() instanceof CborCommandCodec cbor) {
-            context.effects().resultProblem(cbor.problemWithResult(command.method(), result, value));
+        if (!(command.codec() instanceof CborCommandCodec cbor)) {
+            return encode(command, result);
         }
+        byte[] value;
+        CborCommandCodec.ResultCheck check;
+        try {
+            value = encode(command, result);
+            check = cbor.checkResult(command.method(), result, value);
+        } catch (ThrownException noTree) {
+            boolean allowed = noTree.getCause() instanceof UnencodableResultException
+                    && FormatFeature.EXACT_OBJECTS.isOn(formatLevel.getAsInt());
+            check = allowed ? cbor.asGraphOnly(command.method(), result) : null;
+            if (check == null) {
+                throw noTree;
+            }
+            value = cbor.noTree();
+        }
+        context.effects().resultCheck(check.within(LARGEST_RESULT - value.length));
         return value;
     }
 

@@ -1,6 +1,7 @@
 package io.raftify.replication.apply;
 
 import io.raftify.replication.ReplicatedMethod;
+import io.raftify.replication.codec.CborCommandCodec;
 import io.raftify.replication.events.EventQueue;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.timers.TimerAccess;
@@ -19,7 +20,7 @@ public final class CommandEffects {
 
     private @Nullable Running running;
     private @Nullable TimerChanges timers;
-    private String resultProblem = "";
+    private CborCommandCodec.ResultCheck resultCheck = CborCommandCodec.ResultCheck.EXACT;
 
     void begin(ReplicatedMethod command, TimerAccess access) {
         running = new Running(access, command);
@@ -60,13 +61,12 @@ public final class CommandEffects {
         return events;
     }
 
-    /** Why the result would reach its caller as another value; empty if it would not. */
-    String resultProblem() {
-        return resultProblem;
+    CborCommandCodec.ResultCheck resultCheck() {
+        return resultCheck;
     }
 
-    void resultProblem(String problem) {
-        resultProblem = problem;
+    void resultCheck(CborCommandCodec.ResultCheck check) {
+        resultCheck = check;
     }
 
     void rollBack() {

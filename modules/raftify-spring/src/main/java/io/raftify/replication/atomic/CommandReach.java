@@ -9,10 +9,10 @@ import io.raftify.replication.bytecode.ClassFiles;
 import io.raftify.replication.bytecode.FrameworkClasses;
 import io.raftify.replication.bytecode.LibraryCode;
 import io.raftify.replication.bytecode.UnknownReachException;
-import io.raftify.replication.encoding.ImmutableTypes;
 import io.raftify.replication.model.CommandAwareClock;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.scan.ReplicatedMethodAdvisor;
+import io.raftify.replication.types.ValueType;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
@@ -127,7 +127,7 @@ public final class CommandReach {
         for (Class<?> each : addValuesOf(type).classes()) {
             ReflectionUtils.doWithFields(each, field -> {
                 if (Modifier.isTransient(field.getModifiers())
-                        && !ImmutableTypes.contains(ResolvableType.forField(field))) {
+                        && !ValueType.of(ResolvableType.forField(field)).isImmutable()) {
                     throw unknown(field, "which is transient");
                 }
             });
@@ -216,8 +216,8 @@ public final class CommandReach {
         BeanFootprint bean = byTarget.get(owner);
         if (BeanFootprint.isMarked(field) && bean != null) {
             fields.add(bean.bean().name() + "." + field.getName());
-            usesMutableField |=
-                    !ImmutableTypes.contains(type) && !(BeanFootprint.valueOf(field, owner) instanceof StoredMap<?, ?>);
+            usesMutableField |= !ValueType.of(type).isImmutable()
+                    && !(BeanFootprint.valueOf(field, owner) instanceof StoredMap<?, ?>);
         } else if (access.write()) {
             mayChange(owner);
         } else if (isConstant(type)) {
@@ -233,7 +233,7 @@ public final class CommandReach {
     }
 
     private static boolean isConstant(ResolvableType type) {
-        return ImmutableTypes.contains(type) || Footprint.isInert(type.toClass());
+        return ValueType.of(type).isImmutable() || Footprint.isInert(type.toClass());
     }
 
     @SuppressWarnings("ReferenceEquality")

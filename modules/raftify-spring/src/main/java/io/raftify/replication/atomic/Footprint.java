@@ -3,14 +3,15 @@ package io.raftify.replication.atomic;
 import io.raftify.replication.StoredIndex;
 import io.raftify.replication.StoredMap;
 import io.raftify.replication.bytecode.LibraryCode;
-import io.raftify.replication.encoding.ImmutableTypes;
-import io.raftify.replication.encoding.SealedTypes;
-import io.raftify.replication.encoding.WrittenField;
 import io.raftify.replication.graph.AtomicHolder;
+import io.raftify.replication.types.SealedTypes;
+import io.raftify.replication.types.ValueType;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
@@ -134,6 +135,13 @@ public final class Footprint {
 
     /** Adds any object of the type, and all that it refers to. */
     void add(ResolvableType type) {
+        Deque<ResolvableType> pending = new ArrayDeque<>(List.of(type));
+        while (!pending.isEmpty()) {
+            visit(pending.remove(), pending);
+        }
+    }
+
+    private void visit(ResolvableType type, Deque<ResolvableType> pending) {
         Class<?> raw = type.toClass();
         types.add(raw);
         if (raw == StoredIndex.class) {
@@ -142,7 +150,7 @@ public final class Footprint {
         if (raw.isPrimitive() || isInert(raw) || !visited.add(raw.getName() + type)) {
             return;
         }
-        boolean immutable = ImmutableTypes.contains(type);
+        boolean immutable = ValueType.of(type).isImmutable();
         List<ResolvableType> elements = elementsOf(type);
         if (!immutable) {
             replaceable.add(kindOf(type));
@@ -150,20 +158,20 @@ public final class Footprint {
         if (visited.size() > MAX_TYPES) {
             open = true;
         } else if (!elements.isEmpty()) {
-            elements.forEach(this::add);
+            pending.addAll(elements);
         } else if (SealedTypes.isSealed(raw)) {
             for (SealedTypes.Subtype subtype : SealedTypes.subtypesOf(type)) {
                 open |= subtype.isOpen();
-                add(subtype.type());
+                pending.add(subtype.type());
             }
         } else if (!immutable && (raw == Object.class || Modifier.isAbstract(raw.getModifiers()))) {
             open = true;
         } else if (LibraryCode.contains(raw)) {
-            Stream.of(type.getGenerics()).forEach(this::add);
+            Stream.of(type.getGenerics()).forEach(pending::add);
         } else {
             classes.add(raw);
             if (!raw.isEnum()) {
-                WrittenField.all(type).forEach(part -> add(part.type()));
+                ValueType.of(type).partTypes().forEach(part -> pending.add(part.resolvable()));
             }
         }
     }

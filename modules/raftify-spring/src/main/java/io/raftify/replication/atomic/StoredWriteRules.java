@@ -3,12 +3,12 @@ package io.raftify.replication.atomic;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.bytecode.UnknownReachException;
-import io.raftify.replication.encoding.ImmutableTypes;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.stored.RangeMap;
 import io.raftify.replication.stored.ValueSize;
 import io.raftify.replication.stored.WriteBudget;
 import io.raftify.replication.support.Compatibility;
+import io.raftify.replication.types.ValueType;
 import io.raftify.replication.wire.CommandEnvelope;
 import io.raftify.replication.wire.StoredWrites;
 import java.lang.reflect.Field;
@@ -66,7 +66,7 @@ public final class StoredWriteRules {
             hasStoredMaps = true;
             indexes = Math.max(indexes, map.indexTypes().size());
             sizes = sizes.covering(type.asMap().getGeneric(1));
-        } else if (ImmutableTypes.contains(type) && !Modifier.isFinal(field.getModifiers())) {
+        } else if (ValueType.of(type).isImmutable() && !Modifier.isFinal(field.getModifiers())) {
             immutableFields.add(new ImmutableField(field, bean.target()));
         }
     }

@@ -96,7 +96,7 @@ public final class CommandWriter {
         byte[] payload;
         List<CallKey> keys;
         try {
-            payload = codecs.encodeExactly(method, written, sortedArguments);
+            payload = codecs.encodeExactly(method, written, sortedArguments, node.formatLevel());
             keys = keys(method, written, payload, node);
         } catch (IllegalArgumentException unwritable) {
             throw new UnsupportedArgumentException(unwritable);

@@ -1,6 +1,7 @@
 package io.raftify.replication.call;
 
 import io.raftify.replication.ReplicatedMethod;
+import io.raftify.replication.codec.CallPayload;
 import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.encoding.HashedOutput;
 import io.raftify.replication.encoding.Sha256;
@@ -73,6 +74,9 @@ final class KeyedCalls {
 
     /** Of all arguments: 32 bytes. */
     byte[] arguments(List<Type> types, @Nullable Object[] arguments, byte[] encoded) {
+        if (CallPayload.lacksTree(format, encoded)) {
+            return Sha256.begin().digest(encoded);
+        }
         HashedOutput out = new HashedOutput();
         try {
             for (int i = 0; i < types.size(); i++) {

@@ -4,6 +4,7 @@ import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.StoredMap;
 import io.raftify.replication.bytecode.ArgumentOrder;
 import io.raftify.replication.codec.Codecs;
+import io.raftify.replication.encoding.Comparators;
 import io.raftify.replication.encoding.Differences;
 import io.raftify.replication.model.BeanCatalog;
 import java.lang.reflect.Field;
@@ -57,7 +58,7 @@ final class SortedArguments implements Codecs.Tolerance {
 
     /** Any other comparator may find more elements, as one that ignores case does. A queue searches by {@code equals}. */
     private static boolean findsAsInNaturalOrder(Object given) {
-        return given instanceof PriorityQueue<?> || Comparator.reverseOrder().equals(comparatorOf(given));
+        return given instanceof PriorityQueue<?> || Comparator.reverseOrder().equals(Comparators.of(given));
     }
 
     private static @Nullable Object valueOf(Field field, Object bean) {
@@ -75,7 +76,7 @@ final class SortedArguments implements Codecs.Tolerance {
                 || receiver instanceof PriorityQueue<?>)) {
             return false;
         }
-        Comparator<?> comparator = comparatorOf(receiver);
+        Comparator<?> comparator = Comparators.of(receiver);
         // A collection may receive the values of a map, which are not checked for ties.
         boolean sameKind = (given instanceof Map<?, ?>) == (receiver instanceof Map<?, ?>);
         return comparator == null || (sameKind && hasNoTies(comparator, given));
@@ -92,15 +93,5 @@ final class SortedArguments implements Codecs.Tolerance {
             return false;
         }
         return distinct.size() == new HashSet<>(elements).size();
-    }
-
-    private static @Nullable Comparator<?> comparatorOf(Object container) {
-        if (container instanceof SortedMap<?, ?> map) {
-            return map.comparator();
-        }
-        if (container instanceof SortedSet<?> set) {
-            return set.comparator();
-        }
-        return container instanceof PriorityQueue<?> queue ? queue.comparator() : null;
     }
 }

@@ -1,23 +1,33 @@
 package io.raftify.replication.codec;
 
+import com.google.protobuf.ByteString;
 import io.raftify.replication.CommandCodec;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.encoding.ArgumentBounds;
 import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.encoding.Defaults;
+import io.raftify.replication.encoding.Differences;
+import io.raftify.replication.encoding.Losses;
 import io.raftify.replication.encoding.Redacted;
 import io.raftify.replication.encoding.SameValue;
 import io.raftify.replication.encoding.UnfitValueException;
+import io.raftify.replication.encoding.UnknownFields;
 import io.raftify.replication.encoding.ValueChecks;
+import io.raftify.replication.encoding.Waiver;
+import io.raftify.replication.graph.ValueGraphs;
+import io.raftify.replication.types.ValueType;
 import java.io.ByteArrayOutputStream;
 import java.lang.reflect.Type;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.function.SingletonSupplier;
 import tools.jackson.core.JacksonException;
@@ -25,17 +35,25 @@ import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.exc.StreamConstraintsException;
+import tools.jackson.databind.DatabindException;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.node.MissingNode;
 
 /** Writes a call as a CBOR array of its arguments, and a result as one CBOR value. */
 public final class CborCommandCodec implements CommandCodec {
 
     public static final String ID = "cbor";
 
+    private static final Logger log = LoggerFactory.getLogger(CborCommandCodec.class);
+
+    private final Set<String> inexactResults = ConcurrentHashMap.newKeySet();
     private final CborFormat format;
     private final CborFormat bounded;
     private final CborFormat strict;
+    private final ValueGraphs argumentGraphs;
+    private final ValueGraphs resultGraphs;
     private final Supplier<CborFormat> inWrittenOrder;
 
     /** Built once per type: finding writer and reader costs more than using them. */
@@ -45,6 +63,8 @@ public final class CborCommandCodec implements CommandCodec {
 
     public CborCommandCodec(CborFormat format) {
         this.format = format;
+        this.argumentGraphs = new ValueGraphs(format, true);
+        this.resultGraphs = new ValueGraphs(format, false);
         this.bounded = format.forArguments();
         this.strict = format.withoutCoercions();
         this.inWrittenOrder = SingletonSupplier.of(format::inWrittenOrder);
@@ -57,7 +77,35 @@ public final class CborCommandCodec implements CommandCodec {
 
     @Override
     public Optional<String> problemWith(Type type) {
-        return format.problemWith(ResolvableType.forType(type));
+        return problemsWith(type, null).stream().findFirst();
+    }
+
+    /** Everything that keeps a type of this bean from being serialized as a tree or as a graph, as clauses. */
+    List<String> problemsWith(Type declared, @Nullable Class<?> bean) {
+        ValueType type = ValueType.of(declared);
+        if (resultGraphs.supports(type)) {
+            return List.of();
+        }
+        if (type.kind() == ValueType.Kind.CLASS
+                && format.supports(type)
+                && Losses.hasOnlyTransientContent(type.raw())) {
+            return List.of(Losses.inTransientFields(type.raw()));
+        }
+        return format.supports(type) ? List.of() : resultGraphs.problemsWith(type, bean);
+    }
+
+    /** Walks the types of a command, so that the apply thread does not. */
+    void prepare(ReplicatedMethod method) {
+        method.argumentTypes().forEach(type -> prepare(ValueType.of(type), argumentGraphs));
+        prepare(ValueType.of(method.resultType()), resultGraphs);
+    }
+
+    private static void prepare(ValueType type, ValueGraphs graphs) {
+        var unusedKeys = CborFormat.hasCompositeKeys(type);
+        var unusedSize = type.isLarge();
+        if (!type.isImmutable()) {
+            graphs.prepare(type);
+        }
     }
 
     @Override
@@ -68,7 +116,13 @@ public final class CborCommandCodec implements CommandCodec {
         try (JsonGenerator generator = bounded.mapper().createGenerator(out)) {
             generator.writeStartArray(null, types.size());
             for (; argument < types.size(); argument++) {
-                values(types.get(argument)).argumentWriter().writeValue(generator, arguments[argument]);
+                if (arguments[argument] == CallPayload.NO_TREE) {
+                    generator.writeBinary(CallPayload.NO_TREE);
+                } else if (values(types.get(argument)).hasTree(arguments[argument])) {
+                    values(types.get(argument)).argumentWriter().writeValue(generator, arguments[argument]);
+                } else {
+                    throw DatabindException.from(generator, "it has a map with composite keys");
+                }
             }
             generator.writeEndArray();
         } catch (StreamConstraintsException tooDeep) {
@@ -94,6 +148,9 @@ public final class CborCommandCodec implements CommandCodec {
         checkTags("The arguments", method, payload);
         int argument = 0;
         try (JsonParser parser = format.mapper().createParser(payload)) {
+            JsonNode graphs = CallPayload.mayHaveGraphs(payload)
+                    ? CallPayload.graphsIn(format, payload)
+                    : MissingNode.getInstance();
             if (parser.nextToken() != JsonToken.START_ARRAY) {
                 throw new Mismatch("The arguments of " + method + " are not an array");
             }
@@ -102,7 +159,14 @@ public final class CborCommandCodec implements CommandCodec {
                     throw new Mismatch(
                             "Only " + argument + " of " + types.size() + " arguments of " + method + " are there");
                 }
-                arguments[argument] = values(types.get(argument)).reader().readValue(parser);
+                if (graphs.path(argument).isBinary()) {
+                    parser.skipChildren();
+                    arguments[argument] = argumentGraphs.read(
+                            ValueType.of(types.get(argument)),
+                            graphs.get(argument).binaryValue());
+                } else {
+                    arguments[argument] = values(types.get(argument)).reader().readValue(parser);
+                }
             }
             if (parser.nextToken() != JsonToken.END_ARRAY) {
                 throw new Mismatch("More than the " + types.size() + " arguments of " + method + " are there");
@@ -119,35 +183,145 @@ public final class CborCommandCodec implements CommandCodec {
         return arguments;
     }
 
-    /** @throws IllegalArgumentException if an argument was decoded as another value */
-    static void requireSameArguments(
-            ReplicatedMethod method, @Nullable Object[] given, @Nullable Object[] decoded, Codecs.Tolerance tolerance) {
-        for (int i = 0; i < decoded.length; i++) {
-            try {
-                ValueChecks.requireSame(given[i], decoded[i]);
-            } catch (UnfitValueException changed) {
-                Object original = given[i];
-                Object copy = decoded[i];
-                if (original != null && copy != null && tolerance.accepts(method, i, original, copy)) {
-                    continue;
-                }
-                throw new IllegalArgumentException(
-                        "Argument " + (i + 1) + " of " + method + " would not arrive as it is: " + changed.getMessage(),
-                        changed);
-            }
+    /**
+     * What an outcome holds beside the tree of a result.
+     *
+     * @param problem why the tree would be decoded as another value, as a clause; empty if it would not
+     * @param graph the exact value; empty if the tree is exact, or if no graph is
+     */
+    public record ResultCheck(String problem, ByteString graph) {
+        public static final ResultCheck EXACT = new ResultCheck("", ByteString.EMPTY);
+
+        /** Without the graph if that exceeds the limit. Its size may differ between members, so it must not fail the command. */
+        public ResultCheck within(int bytes) {
+            return graph.size() <= bytes
+                    ? this
+                    : new ResultCheck(
+                            problem.isEmpty() || Differences.isOfOrder(problem)
+                                    ? problem
+                                    : "the objects that the result refers to have " + graph.size()
+                                            + " bytes, which is too large; return an id, and let a query return the rest",
+                            ByteString.EMPTY);
         }
     }
 
-    /** Why the encoded result would be decoded as another value, as a clause; empty if it would not. */
-    public String problemWithResult(ReplicatedMethod method, @Nullable Object result, byte[] payload) {
+    /** Compares a result with what its payload is decoded as. */
+    public ResultCheck checkResult(ReplicatedMethod method, @Nullable Object result, byte[] payload) {
         if (ValueChecks.isAlwaysExact(result) || method.resultType() == void.class) {
-            return "";
+            return ResultCheck.EXACT;
+        }
+        Values type = values(method.resultType());
+        Losses losses = lossesOf(type, result, payload);
+        if (losses != null && losses.isEmpty()) {
+            return ResultCheck.EXACT;
+        }
+        String problem = losses != null && losses.content() != null ? losses.content() : "";
+        if (losses != null
+                && losses.difference() != null
+                && Differences.isOfOrder(losses.difference())
+                && !Waiver.isActive()) {
+            problem = losses.difference();
         }
         try {
-            ValueChecks.requireRoundTrip(result, values(method.resultType()).reader(), payload);
-            return "";
+            ValueChecks.requireRoundTrip(result, type.reader(), payload);
         } catch (UnfitValueException changed) {
-            return String.valueOf(changed.getMessage());
+            problem = String.valueOf(changed.getMessage());
+        }
+        try {
+            return new ResultCheck(problem, graphOf(type, result));
+        } catch (UnfitValueException noGraph) {
+            if (problem.isEmpty()
+                    && losses != null
+                    && losses.behavior() != null
+                    && inexactResults.add(method.command())) {
+                log.warn(
+                        "The result of {} was returned, although {}: {}.",
+                        method,
+                        losses.behavior(),
+                        noGraph.getMessage());
+            }
+            return new ResultCheck(
+                    Arrays.equals(payload, noTree()) ? String.valueOf(noGraph.getMessage()) : problem,
+                    ByteString.EMPTY);
+        }
+    }
+
+    /** For a result that {@link #encodeResult} rejects, and whose payload is then {@link #noTree}; null if no graph holds it either. */
+    public @Nullable ResultCheck asGraphOnly(ReplicatedMethod method, @Nullable Object result) {
+        try {
+            ByteString graph = graphOf(values(method.resultType()), result);
+            return graph.isEmpty()
+                    ? null
+                    : new ResultCheck("it is an object graph, which needs a newer version of raftify", graph);
+        } catch (UnfitValueException noGraph) {
+            return null;
+        }
+    }
+
+    /** The payload of a result that only its graph holds. */
+    public byte[] noTree() {
+        return format.mapper().writeValueAsBytes(CallPayload.NO_TREE);
+    }
+
+    private ByteString graphOf(Values type, @Nullable Object result) {
+        byte[] graph = type.model().isImmutable() ? new byte[0] : resultGraphs.write(type.model(), result);
+        return ByteString.copyFrom(graph);
+    }
+
+    /** Null if the tree cannot be read. */
+    private static @Nullable Losses lossesOf(Values type, @Nullable Object value, byte[] tree) {
+        Object copy;
+        try {
+            copy = type.reader().readValue(tree);
+        } catch (RuntimeException | AssertionError unreadable) {
+            return null;
+        }
+        return Differences.of(value, copy);
+    }
+
+    /** What one argument loses as a tree; null if it has none that can be read. */
+    @Nullable Losses lossesOfArgument(Type declared, @Nullable Object value) {
+        Values type = values(declared);
+        try {
+            return type.hasTree(value)
+                    ? lossesOf(type, value, type.argumentWriter().writeValueAsBytes(value))
+                    : null;
+        } catch (StreamConstraintsException tooDeep) {
+            // No graph lifts this limit; encodeCall reports it.
+            return Differences.of(value, value);
+        } catch (JacksonException unwritable) {
+            return null;
+        }
+    }
+
+    @Nullable Object copyAsTree(Type type, @Nullable Object argument) {
+        return values(type).reader().readValue(values(type).argumentWriter().writeValueAsBytes(argument));
+    }
+
+    ValueGraphs argumentGraphs() {
+        return argumentGraphs;
+    }
+
+    CborFormat format() {
+        return format;
+    }
+
+    /**
+     * Decodes the graph of a result.
+     *
+     * @throws IllegalArgumentException if this version's type would change it
+     */
+    public @Nullable Object decodeResultGraph(ReplicatedMethod method, byte[] graph) {
+        try (UnknownFields unknown = UnknownFields.collect()) {
+            Object value = resultGraphs.read(ValueType.of(method.resultType()), graph);
+            Set<String> lost = unknown.lost(field -> true);
+            if (!lost.isEmpty()) {
+                throw new UnfitValueException("this version lacks " + lost);
+            }
+            return value;
+        } catch (UnfitValueException unfit) {
+            throw new IllegalArgumentException(
+                    "The result of " + method + " cannot be decoded: " + unfit.getMessage(), unfit);
         }
     }
 
@@ -176,7 +350,8 @@ public final class CborCommandCodec implements CommandCodec {
             return scalar;
         }
         try {
-            return values(method.resultType()).writer().writeValueAsBytes(result);
+            Values type = values(method.resultType());
+            return type.hasTree(result) ? type.writer().writeValueAsBytes(result) : noTree();
         } catch (JacksonException failure) {
             throw new IllegalArgumentException(
                     "The result of " + method + " cannot be encoded: " + reason(failure), failure);
@@ -240,7 +415,11 @@ public final class CborCommandCodec implements CommandCodec {
 
     private Values find(Type type) {
         ResolvableType resolvable = ResolvableType.forType(type);
-        return new Values(format.writer(resolvable), bounded.writer(resolvable), format.reader(resolvable));
+        return new Values(
+                ValueType.of(resolvable),
+                format.writer(resolvable),
+                bounded.writer(resolvable),
+                format.reader(resolvable));
     }
 
     private static String reason(RuntimeException failure) {
@@ -256,5 +435,11 @@ public final class CborCommandCodec implements CommandCodec {
         }
     }
 
-    private record Values(ObjectWriter writer, ObjectWriter argumentWriter, ObjectReader reader) {}
+    private record Values(ValueType model, ObjectWriter writer, ObjectWriter argumentWriter, ObjectReader reader) {
+
+        /** Jackson would write a composite key as its {@code toString()}. */
+        boolean hasTree(@Nullable Object value) {
+            return value == null || !CborFormat.hasCompositeKeys(model);
+        }
+    }
 }

@@ -1,10 +1,13 @@
 package io.raftify.replication.codec;
 
+import io.raftify.internal.FormatFeature;
 import io.raftify.replication.CommandCodec;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.encoding.Differences;
 import io.raftify.replication.encoding.Waiver;
+import io.raftify.replication.encoding.WrittenForms;
 import io.raftify.replication.support.Compatibility;
+import java.lang.reflect.Type;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +32,7 @@ public final class Codecs {
     private static final Logger log = LoggerFactory.getLogger(Codecs.class);
 
     private final CommandCodec primary;
+    private final @Nullable ExactArguments exact;
     private final Compatibility compatibility;
     private final Set<String> reordered = ConcurrentHashMap.newKeySet();
     private final Map<String, CommandCodec> byId = new LinkedHashMap<>();
@@ -43,6 +47,7 @@ public final class Codecs {
     public Codecs(CommandCodec primary, List<CommandCodec> others, Compatibility compatibility) {
         this.compatibility = compatibility;
         this.primary = primary;
+        this.exact = primary instanceof CborCommandCodec cbor ? new ExactArguments(cbor, compatibility) : null;
         byId.put(primary.id(), primary);
         for (CommandCodec other : others) {
             CommandCodec known = byId.putIfAbsent(other.id(), other);
@@ -59,19 +64,47 @@ public final class Codecs {
      *
      * @throws IllegalArgumentException if an argument would not arrive as it is
      */
-    public byte[] encodeExactly(ReplicatedMethod method, @Nullable Object[] arguments, Tolerance tolerance) {
-        byte[] payload = primary.encodeCall(method, arguments);
-        @Nullable Object[] decoded = primary.decodeCall(method, payload);
-        if (primary instanceof CborCommandCodec) {
-            CborCommandCodec.requireSameArguments(
+    public byte[] encodeExactly(
+            ReplicatedMethod method, @Nullable Object[] arguments, Tolerance tolerance, int formatLevel) {
+        if (exact != null) {
+            return exact.encode(
                     method,
                     arguments,
-                    decoded,
                     (unused, argument, given, copy) -> tolerance.accepts(method, argument, given, copy)
                             || (Differences.onlyInOrder(given, copy)
-                                    && acceptsLostOrder("Argument " + (argument + 1) + " of the " + method)));
+                                    && acceptsLostOrder("Argument " + (argument + 1) + " of the " + method)),
+                    FormatFeature.EXACT_OBJECTS.isOn(formatLevel));
         }
+        byte[] payload = primary.encodeCall(method, arguments);
+        var unused = primary.decodeCall(method, payload);
         return payload;
+    }
+
+    /** For a client, whose member serializes the arguments again at the cluster's format level. */
+    public byte[] encodeExactly(ReplicatedMethod method, @Nullable Object[] arguments, Tolerance tolerance) {
+        return encodeExactly(method, arguments, tolerance, FormatFeature.highestLevel());
+    }
+
+    /** Everything that keeps the primary codec from serializing a type of this bean, as clauses. */
+    public List<String> problemsWith(Type type, Class<?> bean) {
+        return primary instanceof CborCommandCodec cbor
+                ? cbor.problemsWith(type, bean)
+                : primary.problemWith(type).stream().toList();
+    }
+
+    /** Walks the types of a command at startup. The model keeps the results. */
+    public void prepare(ReplicatedMethod method) {
+        byId.forEach((id, codec) -> {
+            var unused = new WrittenForms().of(method.resultType(), id);
+        });
+        if (primary instanceof CborCommandCodec cbor) {
+            cbor.prepare(method);
+        }
+    }
+
+    /** Names the arguments that were accepted without their identity or order; null if there are none. */
+    public @Nullable String warning() {
+        return exact != null ? exact.warning() : null;
     }
 
     /** Whether a value may arrive in another order. If so, warns once. */

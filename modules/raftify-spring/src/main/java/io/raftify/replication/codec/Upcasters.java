@@ -9,13 +9,13 @@ import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.encoding.Conversions;
 import io.raftify.replication.encoding.JavaNames;
 import io.raftify.replication.encoding.KotlinChanges;
-import io.raftify.replication.encoding.KotlinSchema;
 import io.raftify.replication.encoding.Redacted;
 import io.raftify.replication.encoding.SameValue;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.UnknownFields;
 import io.raftify.replication.encoding.WrittenForms;
 import io.raftify.replication.kotlin.KotlinTypes;
+import io.raftify.replication.types.kotlin.KotlinSchema;
 import io.raftify.replication.wire.CommandEnvelope;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
@@ -168,7 +168,7 @@ public final class Upcasters {
     private @Nullable Object[] decode(
             CommandEnvelope envelope, byte[] payload, ReplicatedMethod method, CommandCodec codec) {
         String recorded = envelope.getKotlinSchema();
-        List<KotlinChanges.Change> changes =
+        List<KotlinSchema.Change> changes =
                 recorded.isEmpty() ? List.of() : kotlinSchema(method).changesSince(recorded);
         if (changes.isEmpty()) {
             return codec.decodeCall(method, payload);
@@ -198,6 +198,12 @@ public final class Upcasters {
         });
     }
 
+    /** Describes the arguments at startup, so that the apply thread does not. */
+    public void prepare(ReplicatedMethod method) {
+        var unusedForm = form(method);
+        var unusedSchema = kotlinSchema(method);
+    }
+
     private static String label(ReplicatedMethod method, int argument) {
         return "Argument " + (argument + 1) + " of " + method;
     }
@@ -211,8 +217,12 @@ public final class Upcasters {
     /** Rejects arguments that were serialized as other types, and that the method's types would change. */
     private void checkConversions(byte[] payload, ReplicatedMethod method, Conversions.Origin origin) {
         JsonNode arguments = format.readTree(payload);
+        JsonNode graphs = CallPayload.graphsIn(format, payload);
         List<Type> types = method.argumentTypes();
         for (int i = 0; i < types.size(); i++) {
+            if (graphs.path(i).isBinary()) {
+                continue; // It is checked while it is read.
+            }
             try {
                 targets.computeIfAbsent(types.get(i), type -> conversions.to(ResolvableType.forType(type)))
                         .check(arguments.path(i), Conversions.Place.argument(i), origin);
@@ -238,8 +248,9 @@ public final class Upcasters {
         try (UnknownFields unknown = UnknownFields.collect()) {
             @Nullable Object[] arguments = codec.decodeCall(method, payload);
             if (unknown.isEmpty()
-                    || SameValue.holds(
-                            format.readTree(payload), format.readTree(codec.encodeCall(method, arguments)))) {
+                    || (!CallPayload.hasGraphs(format, payload)
+                            && SameValue.holds(
+                                    format.readTree(payload), format.readTree(codec.encodeCall(method, arguments))))) {
                 return arguments;
             }
         }
@@ -255,7 +266,8 @@ public final class Upcasters {
                     + "' cannot be brought up: deploy here a version whose method takes them as they are.");
         }
         Map<Integer, Named> known = steps.getOrDefault(method.command(), Map.of());
-        ArrayNode arguments = read(what, payload);
+        CallPayload call = read(what, payload);
+        ArrayNode arguments = call.trees();
         for (int version = from; version < method.version(); version++) {
             Named step = known.get(version);
             if (step == null) {
@@ -264,12 +276,12 @@ public final class Upcasters {
             }
             arguments = step.upcast(what, arguments);
         }
-        return format.writeTree(arguments);
+        return call.with(arguments);
     }
 
-    private ArrayNode read(String what, byte[] payload) {
+    private CallPayload read(String what, byte[] payload) {
         try {
-            return (ArrayNode) format.readTree(payload);
+            return new CallPayload(format, payload);
         } catch (JacksonException | IllegalArgumentException | ClassCastException unreadable) {
             throw new UnsupportedEntryException(
                     what + ". It cannot be read: " + Redacted.reason(unreadable), unreadable);

@@ -14,7 +14,7 @@ final class DigestExchange {
     private static final Logger log = LoggerFactory.getLogger(DivergenceWatch.class);
 
     /** Beside the digests, members announce what their builds have. */
-    private static final int MOST_BYTES = RaftNode.MAX_ANNOUNCEMENT_BYTES / 2;
+    private static final int MOST_BYTES = 32 << 10;
 
     private final RaftNode member;
     private final Divergence divergence;

@@ -3,10 +3,14 @@ package io.raftify.replication.encoding;
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
+import io.raftify.replication.types.ValueType;
+import io.raftify.replication.types.kotlin.ValueClassInits;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.StreamReadFeature;
@@ -105,6 +109,12 @@ public final class CborFormat {
                 true);
     }
 
+    /** Adds the {@linkplain ArgumentBounds bounds of numbers} to the form of state. */
+    public CborFormat withBoundedNumbers() {
+        return new CborFormat(
+                mapper.rebuild().addModule(ArgumentBounds.numbers()).build(), true);
+    }
+
     /** Reads the form that state had at first, with containers within values as what they were. */
     public CborFormat forFormerState() {
         return new CborFormat(forState()
@@ -154,7 +164,21 @@ public final class CborFormat {
 
     /** What keeps values of this type from being written and read back unchanged, as a clause; empty if nothing. */
     public Optional<String> problemWith(ResolvableType type) {
-        return types.problemWith(type);
+        return problemsWith(type, null).stream().findFirst();
+    }
+
+    /** All such clauses, for a type that this bean declares. */
+    public List<String> problemsWith(ResolvableType type, @Nullable Class<?> bean) {
+        return new TypeProblems(types, bean).within(ValueType.of(type));
+    }
+
+    public boolean supports(ValueType type) {
+        return types.supports(type);
+    }
+
+    /** Whether some map within the type has keys that only an object graph can hold. */
+    public static boolean hasCompositeKeys(ValueType type) {
+        return EncodableTypes.hasCompositeKeys(type);
     }
 
     public ObjectWriter writer(ResolvableType type) {
@@ -204,11 +228,13 @@ public final class CborFormat {
                 .setSerializerModifier(new ExactClasses())
                 .setDeserializerModifier(new WrittenTimes());
         return CBORMapper.builder(factory)
+                .addModule(ObjectReaders.module())
                 .addModule(module)
                 .addModule(Locales.storedForms())
                 .addModule(SealedValues.module())
                 .addModule(KotlinValues.module())
                 .addModule(ValueClassKeys.module())
+                .addModule(ConvertedValues.module())
                 .annotationIntrospector(new FieldsOnlyIntrospector())
                 .addHandler(new UnknownFields.Handler())
                 .changeDefaultVisibility(visibility -> visibility

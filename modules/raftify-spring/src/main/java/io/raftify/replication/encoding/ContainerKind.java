@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -159,21 +160,26 @@ public enum ContainerKind {
 
     /** What kind a collection or map is; null if {@link #problemWith} says why it is none. */
     public static @Nullable ContainerKind of(Object container) {
+        return Comparators.of(container) == null ? apartFromComparator(container) : null;
+    }
+
+    /** The kind that it would be in the natural order. */
+    public static @Nullable ContainerKind apartFromComparator(Object container) {
         ContainerKind exact = container instanceof EnumSet ? ENUM_SET : BY_CLASS.get(container.getClass());
         if (exact != null) {
-            return comparator(container) == null && !isBounded(container) ? exact : null;
+            return !isBounded(container) ? exact : null;
         }
         if (container.getClass() == OF_AN_ARRAY) {
             return FIXED_SIZE_LIST;
         }
-        if (isChangeable(container) || comparator(container) != null) {
+        if (isChangeable(container)) {
             return null;
         }
         if (container instanceof Map<?, ?>) {
-            return container instanceof NavigableMap<?, ?> ? UNCHANGEABLE_SORTED_MAP : UNCHANGEABLE_MAP;
+            return container instanceof SortedMap<?, ?> ? UNCHANGEABLE_SORTED_MAP : UNCHANGEABLE_MAP;
         }
         if (container instanceof Set<?>) {
-            return container instanceof NavigableSet<?> ? UNCHANGEABLE_SORTED_SET : UNCHANGEABLE_SET;
+            return container instanceof SortedSet<?> ? UNCHANGEABLE_SORTED_SET : UNCHANGEABLE_SET;
         }
         return container instanceof List<?> ? UNCHANGEABLE_LIST : UNCHANGEABLE_COLLECTION;
     }
@@ -184,9 +190,9 @@ public enum ContainerKind {
             return "a " + container.getClass().getName()
                     + " with a bound cannot be created again; keep the one container that the field begins with";
         }
-        return comparator(container) != null
+        return Comparators.of(container) != null
                 ? "a " + container.getClass().getName()
-                        + " with a comparator of its own cannot be created again; let its"
+                        + " with a comparator of its own cannot be created again; declare the comparator as a static final field of the class that holds the container, let its"
                         + " elements be Comparable, or keep the one container that the field begins with and change that"
                 : "a " + container.getClass().getName()
                         + " cannot be created again; use a collection or map of java.util itself";
@@ -236,7 +242,7 @@ public enum ContainerKind {
     /** Whether it is known to refuse null in this place; keys and values of a map take turns. */
     public static boolean refusesNull(Object container, int place) {
         boolean sorted = container instanceof SortedMap<?, ?> && place % 2 == 0 || container instanceof SortedSet<?>;
-        return sorted && comparator(container) == null
+        return sorted && Comparators.of(container) == null
                 || container instanceof ConcurrentHashMap
                 || container instanceof ConcurrentSkipListMap
                 || container instanceof ConcurrentHashMap.KeySetView
@@ -247,19 +253,6 @@ public enum ContainerKind {
                 || container instanceof BlockingQueue
                 || container instanceof ConcurrentLinkedQueue
                 || container instanceof ConcurrentLinkedDeque;
-    }
-
-    private static @Nullable Object comparator(Object container) {
-        if (container instanceof SortedMap<?, ?> map) {
-            return map.comparator();
-        }
-        if (container instanceof SortedSet<?> set) {
-            return set.comparator();
-        }
-        if (container instanceof PriorityBlockingQueue<?> queue) {
-            return queue.comparator();
-        }
-        return container instanceof PriorityQueue<?> queue ? queue.comparator() : null;
     }
 
     private static boolean isBounded(Object container) {
@@ -283,6 +276,19 @@ public enum ContainerKind {
      */
     public Object empty(Class<?> elements) {
         return empty.apply(elements);
+    }
+
+    /** As {@link #empty}, sorted by a comparator. */
+    public Object emptySortedBy(Comparator<?> comparator) {
+        return switch (this) {
+            case TREE_SET, UNCHANGEABLE_SET, UNCHANGEABLE_SORTED_SET -> new TreeSet<>(comparator);
+            case TREE_MAP, UNCHANGEABLE_MAP, UNCHANGEABLE_SORTED_MAP -> new TreeMap<>(comparator);
+            case CONCURRENT_SORTED_SET -> new ConcurrentSkipListSet<>(comparator);
+            case CONCURRENT_SORTED_MAP -> new ConcurrentSkipListMap<>(comparator);
+            case PRIORITY_QUEUE -> new PriorityQueue<>(comparator);
+            case BLOCKING_PRIORITY_QUEUE -> new PriorityBlockingQueue<>(1, comparator);
+            default -> throw new UnfitValueException("a container of kind " + number + " has no comparator");
+        };
     }
 
     public Object finish(Object filled) {

@@ -1,10 +1,10 @@
 package io.raftify.replication.encoding;
 
 import io.raftify.replication.kotlin.KotlinTypes;
-import java.util.Collection;
+import io.raftify.replication.types.SealedTypes;
+import io.raftify.replication.types.ValueType;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -40,7 +40,7 @@ public final class Conversions {
     private final CborFormat format;
     private final ObjectReader trees;
     private final boolean numberedContainers;
-    private final Map<List<Object>, Target> targets = new ConcurrentHashMap<>();
+    private final Map<ValueType, Target> targets = new ConcurrentHashMap<>();
 
     public Conversions(CborFormat format) {
         this(format, false);
@@ -59,7 +59,11 @@ public final class Conversions {
 
     /** The values of one type. Its methods throw {@link UnfitValueException} if the type would change a value. */
     public Target to(ResolvableType type) {
-        return targets.computeIfAbsent(List.of(type.toClass(), type.toString()), unused -> new Target(type));
+        return to(ValueType.of(type));
+    }
+
+    private Target to(ValueType type) {
+        return targets.computeIfAbsent(type, Target::new);
     }
 
     /** Tells stored values from those that the application supplied for the new type, which are not checked. */
@@ -119,7 +123,7 @@ public final class Conversions {
     /** A type that stored values are converted to. */
     public final class Target {
 
-        private final ResolvableType type;
+        private final ValueType type;
         private final Class<?> raw;
         private final ObjectReader reader;
         private final ObjectWriter writer;
@@ -127,11 +131,11 @@ public final class Conversions {
         /** Resolved at first use, because a type may contain itself. */
         private volatile @Nullable Map<String, Part> parts;
 
-        private Target(ResolvableType type) {
+        private Target(ValueType type) {
             this.type = type;
-            this.raw = type.toClass();
-            this.reader = format.reader(type);
-            this.writer = format.writer(type);
+            this.raw = type.raw();
+            this.reader = format.reader(type.resolvable());
+            this.writer = format.writer(type.resolvable());
         }
 
         public @Nullable Object read(byte[] stored) {
@@ -157,18 +161,18 @@ public final class Conversions {
             if (stored.isNull() ? !raw.isPrimitive() : isCommonAndUnchanged(stored)) {
                 return;
             }
-            if (SealedTypes.isSealed(raw)) {
+            if (type.kind() == ValueType.Kind.SEALED) {
                 checkSubtype(stored, place, origin);
             } else if (raw == Optional.class || raw == AtomicReference.class) {
                 content().check(stored, place, origin);
-            } else if (stored.isContainer() && Map.class.isAssignableFrom(raw)) {
+            } else if (stored.isContainer() && type.kind() == ValueType.Kind.MAP) {
                 checkMap(stored, place, origin);
-            } else if (stored.isArray() && (raw.isArray() || Collection.class.isAssignableFrom(raw))) {
+            } else if (stored.isArray() && (raw.isArray() || type.kind() == ValueType.Kind.COLLECTION)) {
                 checkElements(stored, place, origin);
             } else if (KotlinValues.wrapsScalar(raw) && (!stored.isObject() || stored.size() == 1)) {
                 to(ResolvableType.forField(KotlinTypes.contentOf(raw)))
                         .check(stored.isObject() ? stored.iterator().next() : stored, place, origin);
-            } else if (stored.isObject() && hasFields()) {
+            } else if (stored.isObject() && type.isObject()) {
                 checkFields(stored, place, origin);
             } else if (!keeps(stored) && origin.isStored(place, stored)) {
                 throw unfit(place + " was stored as " + SameScalar.describe(stored));
@@ -272,12 +276,6 @@ public final class Conversions {
             return new UnfitValueException(stored + " that " + raw.getTypeName() + " would not keep unchanged");
         }
 
-        private boolean hasFields() {
-            return !raw.isArray()
-                    && !EncodableTypes.isScalar(raw)
-                    && !raw.getName().startsWith("java.");
-        }
-
         private Target content() {
             return part(CONTENT);
         }
@@ -290,22 +288,23 @@ public final class Conversions {
             Map<String, Part> known = parts;
             if (known == null) {
                 known = new HashMap<>();
-                if (SealedTypes.isSealed(raw)) {
-                    for (SealedTypes.Subtype subtype : SealedTypes.subtypesOf(type)) {
+                if (type.kind() == ValueType.Kind.SEALED) {
+                    for (SealedTypes.Subtype subtype : SealedTypes.subtypesOf(type.resolvable())) {
                         Part part = new Part(to(subtype.type()), "");
                         known.put(subtype.name(), part);
                         known.put(subtype.tag(), part);
                     }
-                } else if (hasFields()) {
-                    for (WrittenField field : WrittenField.of(type)) {
-                        String label = raw.getSimpleName() + "." + field.field().getName();
+                } else if (type.isObject()) {
+                    for (ValueType.Part field : type.treeParts()) {
+                        String label = raw.getSimpleName()
+                                + (field.field() != null ? "." + field.field().getName() : "");
                         known.putIfAbsent(field.name(), new Part(to(field.type()), label));
                     }
                 } else {
-                    known.put(CONTENT, new Part(to(contentType()), ""));
+                    known.put(CONTENT, new Part(to(type.content()), ""));
                 }
-                if (Map.class.isAssignableFrom(raw)) {
-                    ResolvableType key = type.as(Map.class).getGeneric(0);
+                if (type.kind() == ValueType.Kind.MAP) {
+                    ResolvableType key = type.resolvable().asMap().getGeneric(0);
                     ResolvableType text = ResolvableType.forClass(String.class);
                     known.put(KEY, new Part(to(key), ""));
                     known.put(KEY_ALONE, new Part(to(ResolvableType.forClassWithGenerics(Map.class, key, text)), ""));
@@ -313,16 +312,6 @@ public final class Conversions {
                 parts = known;
             }
             return known;
-        }
-
-        private ResolvableType contentType() {
-            if (raw.isArray()) {
-                return type.getComponentType();
-            }
-            if (Map.class.isAssignableFrom(raw)) {
-                return type.as(Map.class).getGeneric(1);
-            }
-            return (Collection.class.isAssignableFrom(raw) ? type.as(Collection.class) : type).getGeneric(0);
         }
     }
 

@@ -3,18 +3,17 @@ package io.raftify.replication.encoding;
 import io.raftify.replication.bytecode.InitialValue;
 import io.raftify.replication.bytecode.KotlinInitializer;
 import io.raftify.replication.kotlin.KotlinTypes;
+import io.raftify.replication.types.ClassModel;
+import io.raftify.replication.types.SerializedNames;
+import io.raftify.replication.types.ValueType;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.springframework.core.KotlinDetector;
@@ -35,54 +34,33 @@ public final class Defaults {
         }
     };
 
-    private final Function<ResolvableType, List<WrittenField>> fieldsOf;
-    private final Map<Class<?>, List<WrittenField>> classes = new LinkedHashMap<>();
+    private final ValueType root;
 
     /** A large result asks once for each of its elements. */
     private final Map<List<Object>, Boolean> kotlinDefaults = new ConcurrentHashMap<>();
 
     /** For a type that is serialized as a tree. */
     public Defaults(ResolvableType root) {
-        this(root, WrittenField::of);
+        this.root = ValueType.of(root);
     }
 
-    private Defaults(ResolvableType root, Function<ResolvableType, List<WrittenField>> fieldsOf) {
-        this.fieldsOf = fieldsOf;
-        collect(root, new HashSet<>());
+    /** The empty values in state of these types that would come back as a default, as {@link UnknownFields} names them. */
+    public static Set<String> replacedValues(List<ValueType> types) {
+        return ValueType.reach(types, ValueType::partTypes)
+                .filter(Defaults::hasFields)
+                .flatMap(type -> REPLACED.get(type.raw()).stream())
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    private void collect(ResolvableType type, Set<String> seen) {
-        Class<?> raw = type.toClass();
-        if (EncodableTypes.isScalar(raw) || !seen.add(type.toString())) {
-            return;
-        }
-        if (raw.isArray()) {
-            collect(type.getComponentType(), seen);
-        } else if (raw.getName().startsWith("java.")
-                || Collection.class.isAssignableFrom(raw)
-                || Map.class.isAssignableFrom(raw)) {
-            Arrays.stream(type.getGenerics()).forEach(each -> collect(each, seen));
-        } else if (SealedTypes.isSealed(raw)) {
-            SealedTypes.typesOf(type).forEach(each -> collect(each, seen));
-        } else {
-            List<WrittenField> fields = fieldsOf.apply(type);
-            classes.put(raw, fields);
-            fields.forEach(field -> collect(field.type(), seen));
-        }
-    }
-
-    /** The empty values in state of this type that would come back as a default, as {@link UnknownFields} names them. */
-    public static Set<String> replacedValues(ResolvableType type) {
-        Set<String> values = new TreeSet<>();
-        new Defaults(type, WrittenField::all).classes.keySet().forEach(each -> values.addAll(REPLACED.get(each)));
-        return values;
+    private static boolean hasFields(ValueType type) {
+        return type.kind() == ValueType.Kind.RECORD || type.kind() == ValueType.Kind.CLASS;
     }
 
     private static List<String> findReplacedValues(Class<?> type) {
         List<String> values = new ArrayList<>();
-        for (WrittenField field : WrittenField.all(ResolvableType.forClass(type))) {
-            String name = type.getSimpleName() + "." + field.name();
-            InitialValue initial = InitialValue.of(type, field.field());
+        for (Field field : ClassModel.of(type).stateFields()) {
+            String name = type.getSimpleName() + "." + SerializedNames.of(field);
+            InitialValue initial = InitialValue.of(type, field);
             if (initial != InitialValue.NOTHING) {
                 values.add(name + UnknownFields.NULL);
             }
@@ -101,16 +79,20 @@ public final class Defaults {
 
     private boolean findKotlinDefault(Set<String> names, String name) {
         List<Boolean> found = new ArrayList<>();
-        classes.forEach((type, fields) -> {
-            if (fields.stream()
-                    .map(WrittenField::name)
-                    .collect(Collectors.toSet())
-                    .equals(names)) {
-                fields.stream()
-                        .filter(field -> field.name().equals(name))
-                        .forEach(field -> found.add(hasKotlinDefault(type, field.field())));
-            }
-        });
+        ValueType.reach(List.of(root), ValueType::treeTypes)
+                .filter(Defaults::hasFields)
+                .map(ValueType::raw)
+                .forEach(type -> {
+                    List<Field> fields = ClassModel.of(type).treeFields();
+                    if (fields.stream()
+                            .map(SerializedNames::of)
+                            .collect(Collectors.toSet())
+                            .equals(names)) {
+                        fields.stream()
+                                .filter(field -> SerializedNames.of(field).equals(name))
+                                .forEach(field -> found.add(hasKotlinDefault(type, field)));
+                    }
+                });
         return !found.isEmpty() && !found.contains(false);
     }
 

@@ -1,6 +1,7 @@
 package io.raftify.replication.encoding;
 
 import io.raftify.replication.types.ClassModel;
+import io.raftify.replication.types.ValueType;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.math.BigDecimal;
@@ -29,6 +30,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.concurrent.PriorityBlockingQueue;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ReflectionUtils;
@@ -64,6 +67,8 @@ public final class Differences {
 
     private final boolean anyOrder;
 
+    private @Nullable Losses losses;
+
     private Differences(boolean anyOrder) {
         this.anyOrder = anyOrder;
     }
@@ -71,6 +76,20 @@ public final class Differences {
     /** The first difference as a clause that names the field and contains no value; null if there is none. */
     public static @Nullable String between(@Nullable Object original, @Nullable Object copy) {
         return new Differences(false).compare(original, copy, null);
+    }
+
+    /** Also looks for what a tree does not hold. */
+    public static Losses of(@Nullable Object original, @Nullable Object copy) {
+        Losses found = new Losses();
+        Differences search = new Differences(false);
+        search.losses = found;
+        found.difference = search.compare(original, copy, null);
+        return found;
+    }
+
+    /** Compares two objects of one class by their fields, even if it has a converter. */
+    static boolean haveSameFields(Object original, Object copy) {
+        return new Differences(false).compareFields(original, copy) == null;
     }
 
     /** Whether two values are the same except for the order of any collections in them. */
@@ -111,6 +130,22 @@ public final class Differences {
         if (isScalar(original)) {
             return Objects.deepEquals(original, copy) ? null : changed(original, in);
         }
+        if (ConvertedValues.isConverted(original) && ConvertedValues.isConverted(copy)) {
+            String difference = compare(
+                    ConvertedValues.toStored(original.getClass(), original),
+                    ConvertedValues.toStored(copy.getClass(), copy),
+                    in);
+            return difference == null || original.equals(copy) ? null : difference;
+        }
+        if (original instanceof AtomicReference<?> one && copy instanceof AtomicReference<?> other) {
+            return compare(one.get(), other.get(), in);
+        }
+        if (original instanceof LongAdder one && copy instanceof LongAdder other) {
+            return compare(one.sum(), other.sum(), in);
+        }
+        if (losses != null && (original instanceof Collection<?> || original instanceof Map<?, ?>)) {
+            losses.compareContainers(original, copy, in);
+        }
         if (original instanceof Optional<?> one && copy instanceof Optional<?> other) {
             return one.isPresent() == other.isPresent()
                     ? compare(one.orElse(null), other.orElse(null), in)
@@ -119,7 +154,11 @@ public final class Differences {
         if (original instanceof Object[] one && copy instanceof Object[] other) {
             return compareElements(Arrays.asList(one), Arrays.asList(other), in);
         }
-        if (!anyOrder && losesComparator(original, copy)) {
+        boolean losesCase = losses != null
+                && Comparators.isSorted(copy)
+                && Comparators.ignoresCase(original)
+                && !Comparators.ignoresCase(copy);
+        if (losesCase || (!anyOrder && losesComparator(original, copy))) {
             return reordered(original instanceof Map<?, ?> ? "a map" : "a collection", in);
         }
         if (original instanceof Collection<?> one && copy instanceof Collection<?> other) {
@@ -135,6 +174,9 @@ public final class Differences {
         boolean mayBeInCycle = !(original instanceof Record);
         if (mayBeInCycle && !enclosing().add(original)) {
             return null;
+        }
+        if (losses != null && mayBeInCycle) {
+            losses.compareObjects(original, copy);
         }
         String difference = null;
         for (Field field : FIELDS.get(original.getClass())) {
@@ -161,20 +203,11 @@ public final class Differences {
 
     /** Whether a sorted copy would lack a comparator that is known to differ from the natural order, whatever the elements are now. */
     private static boolean losesComparator(Object original, Object copy) {
-        Comparator<?> comparator = null;
-        if (original instanceof SortedMap<?, ?> map
-                && copy instanceof SortedMap<?, ?> other
-                && other.comparator() == null) {
-            comparator = map.comparator();
-        } else if (original instanceof SortedSet<?> set
-                && copy instanceof SortedSet<?> other
-                && other.comparator() == null) {
-            comparator = set.comparator();
-        } else if (original instanceof PriorityQueue<?> queue
-                && copy instanceof PriorityQueue<?> other
-                && other.comparator() == null) {
-            comparator = queue.comparator();
-        }
+        Comparator<?> comparator = Comparators.isSorted(copy)
+                        && Comparators.of(copy) == null
+                        && !(copy instanceof PriorityBlockingQueue<?>)
+                ? Comparators.of(original)
+                : null;
         return comparator instanceof Collator
                 || String.CASE_INSENSITIVE_ORDER.equals(comparator)
                 || Comparator.reverseOrder().equals(comparator);
@@ -244,6 +277,9 @@ public final class Differences {
         }
         if (isScalar(value)) {
             return Arrays.deepHashCode(new Object[] {value});
+        }
+        if (ConvertedValues.isConverted(value) && contents(value) == null) {
+            return hash(ConvertedValues.toStored(value.getClass(), value), levels - 1);
         }
         Collection<?> parts = contents(value);
         int hash = 0;
@@ -327,7 +363,7 @@ public final class Differences {
                 || value instanceof ZoneId
                 || value instanceof BigDecimal
                 || value instanceof BigInteger
-                || EncodableTypes.isScalar(type)
+                || ValueType.isScalar(type)
                 || (type.isArray() && type.getComponentType().isPrimitive());
     }
 
@@ -349,7 +385,7 @@ public final class Differences {
         return describe(what, in) + REORDERED;
     }
 
-    private static String describe(String what, @Nullable Field in) {
+    static String describe(String what, @Nullable Field in) {
         return in == null ? what : what + " in " + in.getDeclaringClass().getSimpleName() + "." + in.getName();
     }
 }

@@ -1,43 +1,27 @@
 package io.raftify.replication.encoding;
 
 import io.raftify.replication.kotlin.KotlinTypes;
+import io.raftify.replication.types.Converter;
+import io.raftify.replication.types.SealedTypes;
 import io.raftify.replication.types.SerializedNames;
+import io.raftify.replication.types.TypeFold;
+import io.raftify.replication.types.ValueType;
+import io.raftify.replication.types.ValueType.Kind;
+import io.raftify.replication.types.ValueType.Part;
+import io.raftify.replication.types.kotlin.KotlinRefusals;
 import java.lang.reflect.Modifier;
-import java.lang.reflect.WildcardType;
-import java.math.BigDecimal;
-import java.math.BigInteger;
-import java.net.URI;
-import java.time.DayOfWeek;
-import java.time.Duration;
-import java.time.Instant;
-import java.time.LocalDate;
-import java.time.LocalDateTime;
-import java.time.LocalTime;
-import java.time.MonthDay;
-import java.time.OffsetDateTime;
 import java.time.OffsetTime;
-import java.time.Period;
-import java.time.Year;
-import java.time.YearMonth;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
-import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Calendar;
 import java.util.Collection;
-import java.util.Currency;
 import java.util.Date;
 import java.util.Deque;
 import java.util.EnumMap;
 import java.util.EnumSet;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -45,7 +29,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentMap;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
@@ -61,34 +44,6 @@ import tools.jackson.databind.deser.ValueInstantiator;
  * cannot be read back would otherwise stop every member at the first entry that carries it.
  */
 final class EncodableTypes {
-
-    /** What Jackson reads back equal, tried one by one in this class's tests. */
-    static final Set<Class<?>> SCALARS = Set.of(
-            String.class,
-            UUID.class,
-            BigDecimal.class,
-            BigInteger.class,
-            URI.class,
-            Locale.class,
-            Currency.class,
-            Instant.class,
-            Duration.class,
-            Period.class,
-            LocalDate.class,
-            LocalTime.class,
-            LocalDateTime.class,
-            OffsetDateTime.class,
-            OffsetTime.class,
-            ZonedDateTime.class,
-            Year.class,
-            YearMonth.class,
-            MonthDay.class,
-            DayOfWeek.class,
-            ZoneId.class,
-            ZoneOffset.class,
-            OptionalInt.class,
-            OptionalLong.class,
-            OptionalDouble.class);
 
     private static final Set<Class<?>> NOT_AS_KEY =
             Set.of(OptionalInt.class, OptionalLong.class, OptionalDouble.class, OffsetTime.class);
@@ -108,91 +63,97 @@ final class EncodableTypes {
             ConcurrentMap.class,
             EnumSet.class);
 
+    private static final TypeFold<Boolean> COMPOSITE_KEYS = TypeFold.any(
+            ValueType::treeTypes,
+            type -> type.kind() == Kind.MAP && keyProblem(type.parts().get(0).type()) != null);
+
     private final ObjectMapper mapper;
 
     /** Whether objects are read back as they were, and not by their constructors. */
     private final boolean ofState;
+
+    private final TypeFold<Boolean> unsupported = TypeFold.any(
+                    type -> partsOf(type).stream().map(Part::type).toList(), type -> problemOf(type) != null)
+            .withOwnCache();
 
     EncodableTypes(ObjectMapper mapper, boolean ofState) {
         this.mapper = mapper;
         this.ofState = ofState;
     }
 
-    /** Whether its values have no parts, and never change. */
-    static boolean isScalar(Class<?> raw) {
-        return raw.isPrimitive() || ClassUtils.isPrimitiveWrapper(raw) || SCALARS.contains(raw) || isEnum(raw);
+    /** Whether values of the type can be serialized and deserialized. */
+    boolean supports(ValueType type) {
+        return !unsupported.apply(type);
     }
 
-    /** What is wrong with the type, as a clause that names it; empty if it can be written and read back. */
-    Optional<String> problemWith(ResolvableType type) {
-        return Optional.ofNullable(walk(type, new HashSet<>()));
+    /** Whether some map within the type has keys that only an object graph can hold. */
+    static boolean hasCompositeKeys(ValueType type) {
+        return COMPOSITE_KEYS.apply(type);
     }
 
-    private @Nullable String walk(ResolvableType type, Set<String> seen) {
-        if (isOpenWildcard(type)) {
-            return name(type) + " is a wildcard and does not say what is in it; name the type";
+    /** The parts that have to be supported too; none if the type is refused whatever they are. */
+    List<Part> partsOf(ValueType type) {
+        return refusal(type) != null ? List.of() : ofState ? type.parts() : type.treeParts();
+    }
+
+    /** What is wrong with the type itself, as a clause that names it; null if nothing. */
+    @Nullable String problemOf(ValueType type) {
+        String refusal = refusal(type);
+        if (refusal != null || (type.kind() != Kind.RECORD && type.kind() != Kind.CLASS)) {
+            return refusal;
         }
-        Class<?> raw = type.resolve();
-        if (raw == null) {
-            return name(type) + " is a type variable that nothing resolves; name the type";
-        }
-        if (isEnum(raw)) {
-            return SerializedNames.conflictIn(raw);
-        }
-        if (isScalar(raw) || raw == Void.class) {
-            return null;
-        }
-        if (raw.isArray()) {
-            return walk(type.getComponentType(), seen);
-        }
-        String ofKotlin = KotlinRefusals.of(raw);
-        if (ofKotlin != null) {
-            return ofKotlin;
-        }
-        if (raw.getTypeParameters().length > 0 && type.getType() instanceof Class<?>) {
-            return name(type) + " is used without type parameters and does not say what is in it; name them";
-        }
-        for (ResolvableType generic : type.getGenerics()) {
-            if (isOpenWildcard(generic)) {
-                return name(type) + " has a wildcard and does not say what is in it; name the type";
+        List<String> names = new ArrayList<>();
+        for (Part field : partsOf(type)) {
+            if (names.contains(field.name())) {
+                return name(type) + " has two fields named '" + field.name() + "'; rename one";
             }
+            names.add(field.name());
         }
-        if (raw == Optional.class) {
-            return walk(type.getGeneric(0), seen);
-        }
-        if (Map.class.isAssignableFrom(raw) || Collection.class.isAssignableFrom(raw)) {
-            return walkContainer(type, raw, seen);
-        }
-        return SealedTypes.isSealed(raw) ? walkSubtypes(type, seen) : walkClass(type, raw, seen);
+        return ofState && !type.isImmutable() ? null : creationProblem(type, type.raw(), names);
     }
 
-    /** A wildcard with an upper bound stands for that bound. Kotlin compiles {@code List<Color>} to one. */
-    private static boolean isOpenWildcard(ResolvableType type) {
-        return type.getType() instanceof WildcardType wildcard && wildcard.getUpperBounds()[0] == Object.class;
+    private @Nullable String refusal(ValueType type) {
+        Class<?> raw = type.raw();
+        String general =
+                type.gap() == ValueType.Gap.WILDCARD || ValueType.isScalar(raw) ? null : KotlinRefusals.of(raw);
+        general = general != null && type.kind() != Kind.CONVERTED ? general : gapProblem(type);
+        return general != null
+                ? general
+                : switch (type.kind()) {
+                    case SCALAR, ARRAY, OPTIONAL -> null;
+                    case CONVERTED ->
+                        type.content().kind() == Kind.CONVERTED
+                                ? "the converter " + Converter.of(raw) + " stores " + name(type)
+                                        + " as a type that needs a converter itself; use a string, a number or a record"
+                                : null;
+                    case ENUM -> SerializedNames.conflictIn(raw);
+                    case COLLECTION, MAP -> containerProblem(type, raw);
+                    case SEALED -> SealedTypes.problemWith(type.resolvable());
+                    case HOLDER -> ofState ? null : classProblem(type, raw);
+                    case RECORD, CLASS, OPAQUE ->
+                        ofState && KotlinTypes.isObject(raw) ? KotlinRefusals.ofState(raw) : classProblem(type, raw);
+                };
     }
 
-    private @Nullable String walkClass(ResolvableType type, Class<?> raw, Set<String> seen) {
-        String refused = ofState && KotlinTypes.isObject(raw) ? KotlinRefusals.ofState(raw) : refusal(type, raw);
-        return refused != null ? refused : walkFields(type, raw, seen);
+    private static @Nullable String gapProblem(ValueType type) {
+        return switch (type.gap()) {
+            case WILDCARD -> name(type) + " is a wildcard and does not say what is in it; name the type";
+            case VARIABLE ->
+                type.resolvable().resolve() == null
+                        ? name(type) + " is a type variable that nothing resolves; name the type"
+                        : null;
+            case RAW -> name(type) + " is used without type parameters and does not say what is in it; name them";
+            case TOO_DEEP ->
+                "its type arguments are nested too deeply, or grow with each level; use a record for the inner levels";
+            case MISSING_CLASS -> "the class of one of its fields is missing; add the dependency that has it";
+            case NONE ->
+                type.arguments().stream().anyMatch(each -> each.gap() == ValueType.Gap.WILDCARD)
+                        ? name(type) + " has a wildcard and does not say what is in it; name the type"
+                        : null;
+        };
     }
 
-    private @Nullable String walkSubtypes(ResolvableType type, Set<String> seen) {
-        String conflict = SealedTypes.problemWith(type);
-        if (conflict != null || !seen.add(type.toString())) {
-            return conflict;
-        }
-        for (SealedTypes.Subtype subtype : SealedTypes.subtypesOf(type)) {
-            Class<?> raw = subtype.type().toClass();
-            // A type argument that the sealed type leaves open matters only if a field has it.
-            String problem = isEnum(raw) ? walk(subtype.type(), seen) : walkClass(subtype.type(), raw, seen);
-            if (problem != null) {
-                return "its subtype " + raw.getSimpleName() + ": " + problem;
-            }
-        }
-        return null;
-    }
-
-    private @Nullable String walkContainer(ResolvableType type, Class<?> raw, Set<String> seen) {
+    private @Nullable String containerProblem(ValueType type, Class<?> raw) {
         if (ContainerKind.isLeftToChance(raw)) {
             return name(type)
                     + " loses its elements, or tells them apart, by what differs between members; use HashMap";
@@ -202,42 +163,34 @@ final class EncodableTypes {
                     + " nested maps by one StoredMap with a record key";
         }
         boolean concrete = raw.getName().startsWith("java.util.")
-                && (raw == EnumMap.class || ClassUtils.hasConstructor(raw) && isPubliclyCreatable(raw));
+                && (raw == EnumMap.class || (ClassUtils.hasConstructor(raw) && isPubliclyCreatable(raw)));
         if (!CONTAINERS.contains(raw) && !concrete) {
             return name(type) + " is a container that cannot be created again from its elements; use List, Set, Map or"
                     + " a collection of java.util with a no-argument constructor";
         }
-        if (Map.class.isAssignableFrom(raw)) {
-            ResolvableType map = type.as(Map.class);
-            String key = keyProblem(map.getGeneric(0));
-            return key != null ? key : walk(map.getGeneric(1), seen);
-        }
-        return walk(type.as(Collection.class).getGeneric(0), seen);
+        return type.kind() == Kind.MAP && !ofState
+                ? keyProblem(type.parts().get(0).type())
+                : null;
     }
 
     private static boolean isPubliclyCreatable(Class<?> raw) {
         return Modifier.isPublic(raw.getModifiers()) && !Modifier.isAbstract(raw.getModifiers());
     }
 
-    private static @Nullable String keyProblem(ResolvableType key) {
-        Class<?> raw = key.resolve();
-        if (raw != null && KotlinValues.wrapsScalar(raw)) {
-            return keyProblem(ResolvableType.forClass(ClassUtils.resolvePrimitiveIfNecessary(
-                    KotlinTypes.contentOf(raw).getType())));
+    private static @Nullable String keyProblem(ValueType key) {
+        Class<?> raw = key.raw();
+        if (KotlinValues.wrapsScalar(raw)) {
+            return keyProblem(key.content());
         }
-        if (raw != null && isEnum(raw)) {
-            return SerializedNames.conflictIn(raw);
-        }
-        boolean usable = !isOpenWildcard(key)
-                && raw != null
-                && (ClassUtils.isPrimitiveWrapper(raw) || SCALARS.contains(raw) && !NOT_AS_KEY.contains(raw));
+        boolean usable = (ValueType.isScalar(raw) && !NOT_AS_KEY.contains(raw))
+                || (key.kind() == Kind.CONVERTED && key.content().raw() == String.class);
         return usable
                 ? null
                 : name(key) + " cannot be the key of a map inside another value; use a string, number, enum, UUID or"
                         + " date, or a list of entries";
     }
 
-    private static @Nullable String refusal(ResolvableType type, Class<?> raw) {
+    private static @Nullable String classProblem(ValueType type, Class<?> raw) {
         if (raw == Object.class) {
             return "Object does not say what is in it; name the type";
         }
@@ -247,8 +200,8 @@ final class EncodableTypes {
                     + (KotlinTypes.isKotlin(raw) ? "data class" : "record") + ", or seal it";
         }
         if (raw.isAnonymousClass()
-                || raw.isLocalClass() && !raw.isRecord()
-                || raw.isMemberClass() && !Modifier.isStatic(raw.getModifiers())) {
+                || (raw.isLocalClass() && !raw.isRecord())
+                || (raw.isMemberClass() && !Modifier.isStatic(raw.getModifiers()))) {
             return name(type) + " is an inner class, which needs its enclosing object; make it static";
         }
         if (Throwable.class.isAssignableFrom(raw)) {
@@ -265,32 +218,13 @@ final class EncodableTypes {
         return null;
     }
 
-    private @Nullable String walkFields(ResolvableType type, Class<?> raw, Set<String> seen) {
-        if (!seen.add(type.toString())) {
-            return null;
-        }
-        List<String> names = new ArrayList<>();
-        for (WrittenField field : ofState ? WrittenField.all(type) : WrittenField.of(type)) {
-            if (names.contains(field.name())) {
-                return name(type) + " has two fields named '" + field.name() + "'; rename one";
-            }
-            names.add(field.name());
-            String problem = walk(field.type(), seen);
-            if (problem != null) {
-                return "its field " + raw.getSimpleName() + "." + field.name() + ": "
-                        + Objects.requireNonNullElse(KotlinRefusals.of(field.field()), problem);
-            }
-        }
-        return ofState && !raw.isRecord() ? null : creationProblem(type, raw, names);
-    }
-
     /** Asks the mapper itself whether it can create the class and set every field. */
-    private @Nullable String creationProblem(ResolvableType type, Class<?> raw, List<String> fields) {
-        JavaType javaType = javaType(type);
+    private @Nullable String creationProblem(ValueType type, Class<?> raw, List<String> fields) {
+        JavaType javaType = javaType(type.resolvable());
         try {
             mapper._serializationContext().findRootValueSerializer(javaType);
             ValueDeserializer<Object> reader = mapper._deserializationContext().findRootValueDeserializer(javaType);
-            if (!(reader instanceof ValueInstantiator.Gettable gettable)) {
+            if (!(reader instanceof ValueInstantiator.Gettable gettable) || gettable.getValueInstantiator() == null) {
                 return name(type) + " is not read by its fields, but by "
                         + reader.getClass().getName();
             }
@@ -322,11 +256,7 @@ final class EncodableTypes {
         return JacksonTypes.of(type, mapper.getTypeFactory());
     }
 
-    private static boolean isEnum(Class<?> raw) {
-        return raw != Enum.class && Enum.class.isAssignableFrom(raw);
-    }
-
-    private static String name(ResolvableType type) {
-        return type.getType() instanceof Class<?> raw ? raw.getSimpleName() : type.toString();
+    static String name(ValueType type) {
+        return type.resolvable().getType() instanceof Class<?> raw ? raw.getSimpleName() : type.toString();
     }
 }

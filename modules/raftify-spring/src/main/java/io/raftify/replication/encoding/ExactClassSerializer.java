@@ -1,5 +1,8 @@
 package io.raftify.replication.encoding;
 
+import io.raftify.replication.types.Constants;
+import io.raftify.replication.types.SealedTypes;
+import io.raftify.replication.types.ValueType;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.BeanProperty;
@@ -13,17 +16,33 @@ import tools.jackson.databind.exc.InvalidDefinitionException;
  */
 final class ExactClassSerializer extends ValueSerializer<Object> {
 
+    /** Shallower objects are not searched for cycles, which soon get this deep. */
+    private static final int UNCHECKED_DEPTH = 8;
+
     private final Class<?> type;
     private final ValueSerializer<Object> fields;
+
+    /** See {@link ObjectReaders}. */
+    private volatile boolean deferred;
 
     ExactClassSerializer(Class<?> type, ValueSerializer<Object> fields) {
         this.type = type;
         this.fields = fields;
+        this.deferred = ValueType.of(type).isLarge();
     }
 
     @Override
     public void resolve(SerializationContext context) {
-        fields.resolve(context);
+        if (!deferred) {
+            fields.resolve(context);
+        }
+    }
+
+    private synchronized void resolveDeferred(SerializationContext context) {
+        if (deferred) {
+            fields.resolve(context);
+            deferred = false;
+        }
     }
 
     @Override
@@ -43,7 +62,27 @@ final class ExactClassSerializer extends ValueSerializer<Object> {
                             + SealedTypes.adviceFor(type),
                     context.constructType(type));
         }
+        if (deferred) {
+            resolveDeferred(context);
+        }
+        if (generator.streamWriteContext().getNestingDepth() > UNCHECKED_DEPTH) {
+            rejectCycle(value, generator, context);
+        }
+        if (context.getAttribute(ConstantTags.class) != null && Constants.needsIdentity(value)) {
+            ConstantTags.write(value, generator);
+        }
         fields.serialize(value, generator, context);
+    }
+
+    private void rejectCycle(Object value, JsonGenerator generator, SerializationContext context) {
+        for (var around = generator.streamWriteContext(); around != null; around = around.getParent()) {
+            if (around.currentValue() == value) {
+                throw InvalidDefinitionException.from(
+                        generator,
+                        "an object of " + type.getName() + " refers to itself through others",
+                        context.constructType(type));
+            }
+        }
     }
 
     @Override

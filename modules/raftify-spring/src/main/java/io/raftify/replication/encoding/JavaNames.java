@@ -1,6 +1,9 @@
 package io.raftify.replication.encoding;
 
+import io.raftify.replication.types.TypeFold;
+import io.raftify.replication.types.ValueType;
 import java.lang.reflect.Type;
+import java.nio.charset.StandardCharsets;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.time.zone.ZoneRulesProvider;
@@ -22,6 +25,9 @@ import tools.jackson.databind.exc.MismatchedInputException;
 public final class JavaNames {
 
     private static final Set<Class<?>> TYPES = Set.of(ZoneId.class, ZonedDateTime.class, Currency.class);
+
+    private static final TypeFold<Boolean> HOLDS_NAMES =
+            TypeFold.any(ValueType::partTypes, type -> TYPES.contains(type.raw()));
 
     private JavaNames() {}
 
@@ -49,12 +55,21 @@ public final class JavaNames {
      * @param types of the arguments; a text is no name where none of them has zones or currencies
      */
     public static @Nullable String find(Collection<String> names, List<Type> types, JsonNode written) {
-        String words = WrittenForms.ofArguments(types);
-        boolean possible = TYPES.stream().anyMatch(type -> words.contains(type.getName()));
+        boolean possible = types.stream().map(ValueType::of).anyMatch(HOLDS_NAMES::apply);
         return possible ? find(names, written) : null;
     }
 
     private static @Nullable String find(Collection<String> names, JsonNode written) {
+        if (written.isBinary()) {
+            // An object graph holds the name as a short CBOR text, or in the brackets of a ZonedDateTime.
+            String bytes = new String(written.binaryValue(), StandardCharsets.ISO_8859_1);
+            return names.stream()
+                    .filter(name -> bytes.contains("[" + name + "]")
+                            || bytes.contains(
+                                    (char) (name.length() < 24 ? 0x60 + name.length() : name.length()) + name))
+                    .findFirst()
+                    .orElse(null);
+        }
         if (written.isString()) {
             return named(names, written.stringValue());
         }

@@ -1,6 +1,8 @@
 package io.raftify.replication.encoding;
 
 import io.raftify.replication.kotlin.KotlinTypes;
+import io.raftify.replication.types.kotlin.KotlinSchema;
+import io.raftify.replication.types.kotlin.KotlinSchema.Change;
 import java.lang.reflect.Field;
 import java.util.Arrays;
 import java.util.Collection;
@@ -19,9 +21,6 @@ import org.springframework.util.ObjectUtils;
  */
 @NullMarked
 public final class KotlinChanges implements AutoCloseable {
-
-    /** One place of a {@link KotlinSchema}, with its recorded and its current meaning. */
-    public record Change(Object owner, String path, String was, String now) {}
 
     private static final String DURATION = "kotlin.time.Duration";
     private static final ThreadLocal<List<Change>> CURRENT = ThreadLocal.withInitial(List::of);
@@ -58,7 +57,7 @@ public final class KotlinChanges implements AutoCloseable {
     /** Checks one key ({@code k}) or element ({@code e}) of a root. */
     public static void check(Object owner, String path, @Nullable Object value) {
         for (Change change : CURRENT.get()) {
-            if (change.owner.equals(owner) && change.path.startsWith(path)) {
+            if (change.owner().equals(owner) && change.path().startsWith(path)) {
                 descend(change, path.length(), value);
             }
         }
@@ -71,17 +70,17 @@ public final class KotlinChanges implements AutoCloseable {
             Optional.ofNullable(reference.get()).ifPresent(content -> descend(change, depth, content));
         } else if (value != null && KotlinTypes.isValueClass(value.getClass())) {
             descend(change, depth, KotlinTypes.unbox(value));
-        } else if (depth < change.path.length()) {
-            partsOf(value, change.path.charAt(depth) == 'k').forEach(part -> descend(change, depth + 1, part));
-        } else if (change.was.equals(KotlinSchema.NULLABLE)) {
+        } else if (depth < change.path().length()) {
+            partsOf(value, change.path().charAt(depth) == 'k').forEach(part -> descend(change, depth + 1, part));
+        } else if (change.was().equals(KotlinSchema.NULLABLE)) {
             if (value == null) {
                 throw new UnfitValueException(
                         label(change)
                                 + " holds null, which its type no longer allows; keep it nullable until a command has removed the null");
             }
         } else if (value != null && value != MissingProperties.MISSING && !isEqual(change, value)) {
-            throw new UnfitValueException(label(change) + " was stored as " + name(change.was)
-                    + " and would be another value as " + name(change.now)
+            throw new UnfitValueException(label(change) + " was stored as " + name(change.was())
+                    + " and would be another value as " + name(change.now())
                     + "; keep its type, and add a property or a command version for the new one");
         }
     }
@@ -98,15 +97,15 @@ public final class KotlinChanges implements AutoCloseable {
 
     /** Signed and unsigned numbers agree unless the sign bit is set. */
     private static boolean isEqual(Change change, Object value) {
-        return !change.was.equals(DURATION)
-                && !change.now.equals(DURATION)
+        return !change.was().equals(DURATION)
+                && !change.now().equals(DURATION)
                 && !value.toString().startsWith("-");
     }
 
     private static String label(Change change) {
-        return change.owner instanceof Field field
+        return change.owner() instanceof Field field
                 ? field.getDeclaringClass().getSimpleName() + "." + field.getName()
-                : change.owner.toString();
+                : change.owner().toString();
     }
 
     private static String name(String meaning) {

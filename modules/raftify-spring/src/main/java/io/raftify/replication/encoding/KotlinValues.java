@@ -6,6 +6,8 @@ import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.types.ClassModel;
 import io.raftify.replication.types.FinalFields;
 import io.raftify.replication.types.SerializedNames;
+import io.raftify.replication.types.ValueType;
+import io.raftify.replication.types.kotlin.ValueClassInits;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -47,7 +49,7 @@ final class KotlinValues extends ValueDeserializerModifier {
     /** Whether the type is a value class whose content is one plain value, so that either can be read as the other. */
     static boolean wrapsScalar(Class<?> type) {
         return KotlinTypes.isValueClass(type)
-                && EncodableTypes.isScalar(KotlinTypes.contentOf(type).getType())
+                && ValueType.isScalar(KotlinTypes.contentOf(type).getType())
                 && !KotlinTypes.isEncodedNumber(type);
     }
 

@@ -6,13 +6,15 @@ import io.raftify.replication.bytecode.UnknownReachException;
 import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.kotlin.KotlinTypes.Parameter;
 import io.raftify.replication.kotlin.KotlinTypes.Property;
+import io.raftify.replication.types.ClassModel;
+import io.raftify.replication.types.SealedTypes;
+import io.raftify.replication.types.TypeFold;
+import io.raftify.replication.types.ValueType;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -43,6 +45,9 @@ public final class MissingProperties {
     public static final Object MISSING = new Object();
 
     private static final String USE_CONSTANT = "give it a constant default, or make it nullable with the default null";
+
+    private static final TypeFold<Boolean> MUTABLE =
+            TypeFold.any(MissingProperties::erasedParts, MissingProperties::isMutable);
 
     private final Class<?> type;
     private final List<Field> fields;
@@ -198,25 +203,32 @@ public final class MissingProperties {
     private static boolean holdsMutable(Field field) {
         ResolvableType declared = ResolvableType.forField(field);
         return KotlinTypes.isReadOnlyCollection(field)
-                ? Stream.of(declared.getGenerics()).anyMatch(each -> isMutable(each.toClass(), Set.of()))
-                : isMutable(declared.toClass(), Set.of());
+                ? Stream.of(declared.getGenerics()).anyMatch(each -> MUTABLE.apply(ValueType.of(each.toClass())))
+                : MUTABLE.apply(ValueType.of(declared.toClass()));
     }
 
-    private static boolean isMutable(Class<?> raw, Set<Class<?>> enclosing) {
-        if (EncodableTypes.isScalar(raw) || enclosing.contains(raw)) {
-            return false;
+    private static boolean isMutable(ValueType type) {
+        return switch (type.kind()) {
+            case SCALAR, ENUM -> false;
+            case ARRAY, COLLECTION, MAP, CONVERTED -> true;
+            default ->
+                ClassModel.of(type.raw()).stateFields().stream()
+                        .anyMatch(field -> !Modifier.isFinal(field.getModifiers()));
+        };
+    }
+
+    /** It ignores type arguments, as released versions do, because all members must accept the same stored data. */
+    private static List<ValueType> erasedParts(ValueType type) {
+        if (ValueType.isScalar(type.raw()) || isMutable(type)) {
+            return List.of();
         }
-        if (raw.isArray() || Collection.class.isAssignableFrom(raw) || Map.class.isAssignableFrom(raw)) {
-            return true;
-        }
-        Set<Class<?>> within = new HashSet<>(enclosing);
-        within.add(raw);
-        ResolvableType type = ResolvableType.forClass(raw);
-        return SealedTypes.typesOf(type).anyMatch(subtype -> isMutable(subtype.toClass(), within))
-                || WrittenField.all(type).stream()
-                        .map(WrittenField::field)
-                        .anyMatch(field -> !Modifier.isFinal(field.getModifiers())
-                                || (!KotlinTypes.isReadOnlyCollection(field) && isMutable(field.getType(), within)));
+        return Stream.<Class<?>>concat(
+                        SealedTypes.typesOf(type.resolvable()).map(ResolvableType::toClass),
+                        ClassModel.of(type.raw()).stateFields().stream()
+                                .filter(field -> !KotlinTypes.isReadOnlyCollection(field))
+                                .map(Field::getType))
+                .map(ValueType::of)
+                .toList();
     }
 
     /** Constructs a second object from the stored values, and takes the missing ones from it. */

@@ -35,7 +35,7 @@ public final class RecordChecks {
      * @throws UnfitValueException if it would be deserialized as another value
      */
     public static void beforeWriting(@Nullable Object value) {
-        if (value instanceof Record) {
+        if (value instanceof Record && !ConvertedValues.isConverted(value)) {
             ClassModel model = ClassModel.of(value.getClass());
             @Nullable Object[] components = componentsOf(model, value);
             beforeWriting(components);

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /** A type as {@link StateSchema} describes it. It only makes values more readable, so whatever it cannot tell is {@link #UNKNOWN}. */
 public final class SchemaType {
@@ -28,8 +29,19 @@ public final class SchemaType {
     }
 
     public static SchemaType parse(String schema) {
+        return parse(schema, new HashMap<>());
+    }
+
+    /** Parses the schemas of one image, whose large types have their fields in its {@linkplain StateSchema#classesOf list of classes}. */
+    public static Function<String, SchemaType> parser(String listed) {
+        Map<String, Map<String, SchemaType>> classes = new HashMap<>();
+        listed.lines().forEach(line -> parse(line, classes));
+        return schema -> parse(schema, classes);
+    }
+
+    private static SchemaType parse(String schema, Map<String, Map<String, SchemaType>> classes) {
         try {
-            return new Parser(schema).schema();
+            return new Parser(schema, classes).schema();
         } catch (IllegalArgumentException malformed) {
             return UNKNOWN;
         }
@@ -67,12 +79,13 @@ public final class SchemaType {
         private final String text;
 
         /** A schema lists the fields of a class only where it first names it. */
-        private final Map<String, Map<String, SchemaType>> classes = new HashMap<>();
+        private final Map<String, Map<String, SchemaType>> classes;
 
         private String endsOfName = "<>[{},;";
         private int at;
 
-        Parser(String text) {
+        Parser(String text, Map<String, Map<String, SchemaType>> classes) {
+            this.classes = classes;
             this.text = text;
         }
 

@@ -1,7 +1,8 @@
 package io.raftify.replication.encoding;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
-import io.raftify.replication.encoding.SealedTypes.Subtype;
+import io.raftify.replication.types.SealedTypes;
+import io.raftify.replication.types.SealedTypes.Subtype;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

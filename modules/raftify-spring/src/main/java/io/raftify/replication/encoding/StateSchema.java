@@ -1,35 +1,81 @@
 package io.raftify.replication.encoding;
 
-import io.raftify.replication.types.SerializedNames;
-import java.lang.reflect.Modifier;
-import java.util.Arrays;
-import java.util.Collection;
+import io.raftify.replication.types.SealedTypes;
+import io.raftify.replication.types.TypeFold;
+import io.raftify.replication.types.ValueType;
+import io.raftify.replication.types.ValueType.Kind;
+import io.raftify.replication.types.ValueType.Part;
 import java.util.HashSet;
-import java.util.Map;
+import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.springframework.core.ResolvableType;
 
 /**
- * A type in words, with the fields of every class in it where it is first named:
- * {@code java.util.Map<java.lang.String, shop.Order{id: java.lang.String, cents: long}>}. Two types of the same words are
- * written alike. The subtypes of each sealed type follow at the end. Stands in snapshots, to say what changed since.
+ * The two descriptions of a type in the state. Both are stored and compared between members.
+ *
+ * <p>The <em>schema</em> names the classes, with their fields where each first occurs:
+ * {@code java.util.Map<java.lang.String, shop.Order{id: java.lang.String, cents: long}>}. The subtypes of sealed types follow at the
+ * end. The <em>layout</em> has only what the digest of a value depends on.
  */
 public final class StateSchema {
 
+    private static final Pattern WHOLE_NUMBER = Pattern.compile("\\((int|long|java\\.lang\\.(Integer|Long))\\)");
+
+    private static final TypeDigest SCHEMAS =
+            new TypeDigest(type -> type.raw().getName() + type.constants(), ValueType::parts);
+    private static final TypeDigest LAYOUTS = new TypeDigest(StateSchema::layoutLabel, ValueType::parts);
+    private static final TypeDigest LOOSE_LAYOUTS =
+            new TypeDigest(type -> loosen("(" + layoutLabel(type) + ")"), ValueType::parts);
+
+    private static final TypeFold<Boolean> INCOMPLETE = TypeFold.any(
+            type -> isOwnContainer(type)
+                    ? type.declaredFields().stream().map(Part::type).toList()
+                    : type.partTypes(),
+            type -> (isOwnContainer(type) ? type.declaredFields() : type.parts())
+                    .stream().anyMatch(Part::isTransient));
+
     private StateSchema() {}
 
-    public static String of(ResolvableType type) {
+    /** The schema. A {@linkplain ValueType#isLarge large} type has a digest in place of the fields, which {@link #classesOf} lists. */
+    public static String of(ResolvableType declared) {
+        ValueType type = ValueType.of(declared);
+        if (!type.isLarge()) {
+            return withAllFields(type);
+        }
+        StringBuilder words = new StringBuilder();
+        append(type, words, unused -> false);
+        return words + ";" + digest(type);
+    }
+
+    /** Changes with any class, field or enum constant within the type. */
+    public static String digest(ValueType type) {
+        return SCHEMAS.of(type);
+    }
+
+    /** The schema whatever its size, for a type of bounded depth. */
+    public static String withAllFields(ValueType type) {
         StringBuilder words = new StringBuilder();
         Set<String> seen = new HashSet<>();
-        append(type, words, seen);
-        for (ResolvableType sealed : SealedTypes.within(type, false)) {
-            String separator = "; " + sealed + " permits ";
-            for (SealedTypes.Subtype subtype : SealedTypes.subtypesOf(sealed)) {
-                words.append(separator).append('"').append(subtype.tag()).append("\" ");
-                append(subtype.type(), words, seen);
-                separator = " | ";
-            }
-        }
+        Predicate<ValueType> first = each -> seen.add(each.toString());
+        append(type, words, first);
+        SealedTypes.within(type, false).forEach(each -> appendSubtypes(each, words, first));
+        return words.toString();
+    }
+
+    /** One line for each class within the large ones of these types, with its own fields only. */
+    public static String classesOf(List<ValueType> roots) {
+        StringBuilder words = new StringBuilder();
+        ValueType.reach(roots.stream().filter(ValueType::isLarge).toList(), ValueType::treeTypes)
+                .filter(type -> type.isObject() || type.kind() == Kind.SEALED)
+                .forEach(type -> {
+                    append(type, words, new HashSet<>(Set.of(type))::remove);
+                    if (type.kind() == Kind.SEALED) {
+                        appendSubtypes(type, words, unused -> false);
+                    }
+                    words.append('\n');
+                });
         return words.toString();
     }
 
@@ -41,98 +87,96 @@ public final class StateSchema {
 
     /** Whether the schema names every type within this one. It omits transient fields, although state includes them. */
     public static boolean isComplete(ResolvableType type) {
-        return isComplete(type, new HashSet<>());
+        return !INCOMPLETE.apply(ValueType.of(type));
     }
 
-    private static boolean isComplete(ResolvableType type, Set<String> seen) {
-        Class<?> raw = type.toClass();
-        if (raw.isArray()) {
-            return isComplete(type.getComponentType(), seen);
+    /** The schema without the names of the application's classes and of enum constants. */
+    public static String layout(ResolvableType declared) {
+        ValueType type = ValueType.of(declared);
+        if (type.isLarge()) {
+            return LAYOUTS.of(type);
         }
-        if (EncodableTypes.isScalar(raw) || raw.getName().startsWith("java.")) {
-            return Arrays.stream(type.getGenerics()).allMatch(generic -> isComplete(generic, seen));
-        }
-        if (SealedTypes.isSealed(raw)) {
-            return !seen.add(type.toString()) || SealedTypes.typesOf(type).allMatch(each -> isComplete(each, seen));
-        }
-        return !seen.add(type.toString())
-                || WrittenField.all(type).stream()
-                        .allMatch(field ->
-                                !Modifier.isTransient(field.field().getModifiers()) && isComplete(field.type(), seen));
-    }
-
-    /** The schema without what no digest depends on: the names of the application's classes, and unused enum constants. */
-    public static String layout(ResolvableType type) {
         StringBuilder words = new StringBuilder();
         appendLayout(type, words, new HashSet<>());
         return words.toString();
     }
 
     /** The layout without the difference between {@code int} and {@code long}, which the heap's digests do not have. */
-    public static String looseLayout(ResolvableType type) {
-        return layout(type).replaceAll("\\((int|long|java\\.lang\\.(Integer|Long))\\)", "(long)");
+    public static String looseLayout(ResolvableType declared) {
+        ValueType type = ValueType.of(declared);
+        return type.isLarge() ? LOOSE_LAYOUTS.of(type) : loosen(layout(declared));
     }
 
-    private static void appendLayout(ResolvableType type, StringBuilder words, Set<String> seen) {
-        Class<?> raw = type.toClass();
+    private static String loosen(String layout) {
+        return WHOLE_NUMBER.matcher(layout).replaceAll("(long)");
+    }
+
+    private static String layoutLabel(ValueType type) {
+        return switch (type.kind()) {
+            case ARRAY -> "";
+            case ENUM -> "enum";
+            case SEALED -> "sealed";
+            case RECORD -> "record";
+            case CLASS, CONVERTED -> "class";
+            case SCALAR, OPTIONAL, HOLDER, COLLECTION, MAP, OPAQUE -> type.raw().getName();
+        };
+    }
+
+    private static void appendLayout(ValueType type, StringBuilder words, Set<String> seen) {
         words.append('(');
-        if (raw.isArray()) {
-            appendLayout(type.getComponentType(), words, seen);
-        } else if (raw.isEnum()) {
-            words.append("enum");
-        } else if (EncodableTypes.isScalar(raw)
-                || raw.getName().startsWith("java.")
-                || Map.class.isAssignableFrom(raw)
-                || Collection.class.isAssignableFrom(raw)) {
-            words.append(raw.getName());
-            Arrays.stream(type.getGenerics()).forEach(generic -> appendLayout(generic, words, seen));
-        } else if (SealedTypes.isSealed(raw)) {
-            if (seen.add(type.toString())) {
-                words.append("sealed");
-                SealedTypes.subtypesOf(type)
-                        .forEach(subtype ->
-                                appendLayout(subtype.type(), words.append(' ').append(subtype.tag()), seen));
-            }
+        if (!type.isObject() && type.kind() != Kind.SEALED) {
+            words.append(layoutLabel(type));
+            type.arguments().forEach(argument -> appendLayout(argument, words, seen));
         } else if (seen.add(type.toString())) {
-            words.append(raw.isRecord() ? "record" : "class");
-            WrittenField.all(type)
-                    .forEach(field ->
-                            appendLayout(field.type(), words.append(' ').append(field.name()), seen));
+            words.append(layoutLabel(type));
+            type.parts()
+                    .forEach(part -> appendLayout(part.type(), words.append(' ').append(part.name()), seen));
         }
         words.append(')');
     }
 
-    private static void append(ResolvableType type, StringBuilder words, Set<String> seen) {
-        Class<?> raw = type.toClass();
-        if (raw.isArray()) {
-            append(type.getComponentType(), words, seen);
+    private static boolean isOwnContainer(ValueType type) {
+        return (type.kind() == Kind.MAP || type.kind() == Kind.COLLECTION)
+                && !type.raw().getName().startsWith("java.");
+    }
+
+    private static void append(ValueType type, StringBuilder words, Predicate<ValueType> withFields) {
+        if (type.kind() == Kind.ARRAY) {
+            append(type.content(), words, withFields);
             words.append("[]");
             return;
         }
-        words.append(raw.getName());
-        if (raw.isEnum()) {
-            words.append(Arrays.stream(raw.getEnumConstants())
-                    .map(constant -> SerializedNames.of((Enum<?>) constant))
-                    .toList());
+        words.append(type.raw().getName()).append(type.kind() == Kind.ENUM ? type.constants() : "");
+        String separator = "<";
+        for (ValueType argument : type.arguments()) {
+            append(argument, words.append(separator), withFields);
+            separator = ", ";
         }
-        ResolvableType[] generics = type.getGenerics();
-        for (int i = 0; i < generics.length; i++) {
-            words.append(i == 0 ? "<" : ", ");
-            append(generics[i], words, seen);
-        }
-        words.append(generics.length > 0 ? ">" : "");
-        if (!EncodableTypes.isScalar(raw) && !raw.getName().startsWith("java.") && seen.add(type.toString())) {
-            appendFields(type, words, seen);
+        words.append(type.arguments().isEmpty() ? "" : ">");
+        if ((type.isObject() || type.kind() == Kind.SEALED || isOwnContainer(type)) && withFields.test(type)) {
+            words.append('{');
+            separator = "";
+            for (Part field : type.isObject() ? type.parts() : type.declaredFields()) {
+                if (!field.isTransient()) {
+                    append(
+                            field.type(),
+                            words.append(separator).append(field.name()).append(": "),
+                            withFields);
+                    separator = ", ";
+                }
+            }
+            words.append('}');
         }
     }
 
-    private static void appendFields(ResolvableType type, StringBuilder words, Set<String> seen) {
-        String separator = "{";
-        for (WrittenField field : WrittenField.of(type)) {
-            words.append(separator).append(field.name()).append(": ");
-            append(field.type(), words, seen);
-            separator = ", ";
+    private static void appendSubtypes(ValueType sealed, StringBuilder words, Predicate<ValueType> withFields) {
+        String separator = "; " + sealed + " permits ";
+        for (Part subtype : sealed.parts()) {
+            append(
+                    subtype.type(),
+                    words.append(separator).append('"').append(subtype.name()).append("\" "),
+                    withFields);
+            separator = " | ";
         }
-        words.append(separator.equals("{") ? "{}" : "}");
     }
 }

@@ -132,8 +132,12 @@ public final class UnknownFields implements AutoCloseable {
                 ValueDeserializer<?> deserializer,
                 Object beanOrClass,
                 String name) {
-            skip(beanOrClass instanceof Class<?> type ? type : beanOrClass.getClass(), name, value);
-            return true;
+            Class<?> owner = beanOrClass instanceof Class<?> type ? type : beanOrClass.getClass();
+            return ConvertedValues.inJackson(() -> {
+                ConvertedValues.requireSameConverter(owner, name);
+                skip(owner, name, value);
+                return true;
+            });
         }
     }
 }

@@ -72,6 +72,17 @@ public final class ValueChecks {
         requireSame(original, copy);
     }
 
+    /** As {@link #requireRoundTrip}, and also rejects a value that loses {@linkplain Losses#content content}. */
+    public static void requireWholeRoundTrip(@Nullable Object original, ObjectReader reader, byte[] encoded) {
+        requireRoundTrip(original, reader, encoded);
+        String lost = isAlwaysExact(original)
+                ? null
+                : Differences.of(original, reader.readValue(encoded)).content();
+        if (lost != null) {
+            reject(lost);
+        }
+    }
+
     /** Lack of memory or of a class says nothing about the value, and must not become a command's outcome. */
     static void rethrowIfOfThisMember(Throwable failure) {
         if (isOfThisMember(failure)) {

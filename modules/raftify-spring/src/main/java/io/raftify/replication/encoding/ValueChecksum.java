@@ -1,6 +1,7 @@
 package io.raftify.replication.encoding;
 
 import io.raftify.replication.types.ClassModel;
+import io.raftify.replication.types.SealedTypes;
 import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
@@ -11,6 +12,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +25,7 @@ import org.springframework.util.ReflectionUtils;
  */
 public final class ValueChecksum {
 
-    /** An argument that is nested deeper, or has a cycle, is rejected when it is serialized. */
+    /** An argument that is nested deeper is rejected when it is serialized. */
     private static final int MAX_DEPTH = 100;
 
     private static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
@@ -36,27 +38,64 @@ public final class ValueChecksum {
         }
     };
 
+    private static final ClassValue<String> SUBTYPES = new ClassValue<>() {
+        @Override
+        protected String computeValue(Class<?> type) {
+            return Stream.concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()))
+                            .anyMatch(SealedTypes::isSealed)
+                    ? SealedTypes.nameOf(type)
+                    : "";
+        }
+    };
+
+    private final IdentityHashMap<Object, Long> done = new IdentityHashMap<>();
+    private boolean cyclic;
     private final Set<Object> path = Collections.newSetFromMap(new IdentityHashMap<>());
 
-    private ValueChecksum() {}
+    private final boolean exact;
 
-    /** The checksum of a sequence after one more value. */
+    private ValueChecksum(boolean exact) {
+        this.exact = exact;
+    }
+
+    /** As {@link #append}, but it tells the subtypes of a sealed type apart, and does not depend on how a JDK prints numbers. */
+    public static long appendExactly(long checksum, @Nullable Object value) {
+        return mix(checksum, new ValueChecksum(true).of(value));
+    }
+
+    /** The checksum of a sequence after one more value, as preview 4 computes it. */
     public static long append(long checksum, @Nullable Object value) {
-        return mix(checksum, new ValueChecksum().of(value));
+        return mix(checksum, new ValueChecksum(false).of(value));
     }
 
     private long of(@Nullable Object value) {
+        // Entities that refer to each other have exponentially many paths.
+        cyclic |= path.contains(value);
+        Long known = cyclic ? done.get(value) : null;
+        if (known != null) {
+            return known;
+        }
         if (value == null || path.size() == MAX_DEPTH || !path.add(value)) {
             return 0;
         }
         long checksum = ofContent(value);
+        String subtype = exact ? SUBTYPES.get(SealedTypes.classOf(value)) : "";
+        checksum = subtype.isEmpty() ? checksum : mix(ofText(subtype), checksum);
         path.remove(value);
+        done.put(value, checksum);
         return checksum;
     }
 
     private long ofContent(Object value) {
         if (value instanceof Enum<?> constant) {
             return ofText(constant.name());
+        } else if (exact && (value instanceof Double || value instanceof Float)) {
+            return mix(1, Double.doubleToLongBits(((Number) value).doubleValue()));
+        } else if (exact && value instanceof OptionalDouble number && number.isPresent()) {
+            return of(number.getAsDouble());
+        } else if (ConvertedValues.isConverted(value)
+                && !(value instanceof Collection<?> || value instanceof Map<?, ?>)) {
+            return of(ConvertedValues.toStored(value.getClass(), value));
         } else if (value instanceof Optional<?> optional) {
             return of(optional.orElse(null));
         } else if (value instanceof Map<?, ?> map) {

@@ -39,6 +39,10 @@ public final class Waiver {
         return problems.isEmpty() ? null : describe(String.join(". Also, ", problems));
     }
 
+    public static boolean isActive() {
+        return ACTIVE.get() != null;
+    }
+
     /** Whether the checks are waived on this thread; if so, the problem is reported. */
     static boolean covers(String problem) {
         Waiver active = ACTIVE.get();

@@ -1,125 +1,188 @@
 package io.raftify.replication.encoding;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.raftify.replication.types.SerializedNames;
+import io.raftify.replication.types.TypeFold;
+import io.raftify.replication.types.ValueType;
+import io.raftify.replication.types.ValueType.Kind;
+import io.raftify.replication.types.ValueType.Part;
 import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import org.springframework.core.ResolvableType;
+import java.util.stream.Collectors;
 
 /**
- * The form in which values of a type are written, in words: {@code java.util.List<{cents: long, id: java.lang.String}>}.
- * What the application calls its own classes, and in which order their fields stand, is not part of it, since it is not
- * written either. So builds whose words are the same read each other's values, and whose words differ may not.
- *
- * <p>Thread-safe; what was found once is kept.
+ * The <em>form</em> of a type that is serialized as a tree: {@code java.util.List<{cents: long, id: java.lang.String}>}. It omits the
+ * names of the application's classes and the order of their fields, which are not serialized. So versions with the same form read
+ * each other's values. Entries, outcomes and announcements hold its hash. Thread-safe.
  */
 public final class WrittenForms {
 
     private static final String CBOR = "cbor";
 
+    /** A form repeats a class on every path to it. Beyond either bound, a digest replaces it. */
+    private static final int MAX_REPETITIONS = 8_192;
+
+    private static final int MAX_DEPTH = 64;
+    private static final int MAX_SHOWN_LENGTH = 4_096;
+
+    /** Precedes the hash of the whole text in a shortened one. No other text has it. */
+    private static final String SHORTENED = "... //";
+
+    private static final Dialect WITH_SUBTYPES = new Dialect(true);
+
+    /** Another codec has its own form of a sealed type, which stays as preview 3 compares it. */
+    private static final Dialect WITHOUT_SUBTYPES = new Dialect(false);
+
     private final Map<Type, Long> byType = new ConcurrentHashMap<>();
     private final Map<Type, Long> ofOtherCodecs = new ConcurrentHashMap<>();
 
-    /** Stands for the words of the type in outcomes; never 0. */
+    /** The hash of a result's form; never 0. */
     public long of(Type type) {
-        return byType.computeIfAbsent(type, each -> hash(words(each)));
+        return of(type, CBOR);
     }
 
     /** As {@link #of(Type)}, for what a codec wrote. */
     public long of(Type type, String codec) {
-        return codec.equals(CBOR) ? of(type) : ofOtherCodecs.computeIfAbsent(type, each -> hash(words(each, false)));
+        return (codec.equals(CBOR) ? byType : ofOtherCodecs)
+                .computeIfAbsent(type, each -> dialectOf(codec).hashes.apply(ValueType.of(each)));
     }
 
     public static String words(Type type) {
-        return words(type, true);
+        return WITH_SUBTYPES.words(ValueType.of(type));
     }
 
-    private static String words(Type type, boolean subtypes) {
-        StringBuilder words = new StringBuilder();
-        append(ResolvableType.forType(type), words, new ArrayList<>(), subtypes);
-        return words.toString();
-    }
-
-    /** The arguments of a command, in order. */
+    /** The arguments of a command, in order. A long text is shortened, and keeps its {@link #hash}. */
     public static String ofArguments(List<Type> arguments) {
         return ofArguments(arguments, CBOR);
     }
 
-    /** Another codec has its own form of a sealed type, whose words stay as preview 3 compares them: without subtypes. */
     public static String ofArguments(List<Type> arguments, String codec) {
-        StringBuilder words = new StringBuilder("(");
-        for (Type argument : arguments) {
-            words.append(words.length() > 1 ? ", " : "").append(words(argument, codec.equals(CBOR)));
-        }
-        return words.append(')').toString();
+        String words = arguments.stream()
+                .map(ValueType::of)
+                .map(dialectOf(codec)::words)
+                .collect(Collectors.joining(", ", "(", ")"));
+        return words.length() <= MAX_SHOWN_LENGTH
+                ? words
+                : words.substring(0, MAX_SHOWN_LENGTH) + SHORTENED + hash(words);
     }
 
     public static long hash(String words) {
-        long hash =
-                ByteBuffer.wrap(Sha256.begin().digest(words.getBytes(UTF_8))).getLong();
+        if (words.startsWith(SHORTENED, MAX_SHOWN_LENGTH)) {
+            return Long.parseLong(words.substring(MAX_SHOWN_LENGTH + SHORTENED.length()));
+        }
+        long hash = ByteBuffer.wrap(Sha256.begin().digest(words.getBytes(StandardCharsets.UTF_8)))
+                .getLong();
         return hash == 0 ? 1 : hash;
     }
 
-    /** @param around the classes whose fields are being named; one that is in itself is named by how far out it is */
-    private static void append(ResolvableType type, StringBuilder words, List<String> around, boolean subtypes) {
-        Class<?> raw = type.toClass();
-        if (raw.isArray()) {
-            append(type.getComponentType(), words, around, subtypes);
-            words.append("[]");
-        } else if (raw.isEnum()) {
-            List<String> names = Arrays.stream(raw.getEnumConstants())
-                    .map(each -> SerializedNames.of((Enum<?>) each))
-                    .sorted()
-                    .toList();
-            words.append("one of ").append(names);
-        } else if (EncodableTypes.isScalar(raw)
-                || raw.getName().startsWith("java.")
-                || Map.class.isAssignableFrom(raw)
-                || Collection.class.isAssignableFrom(raw)) {
-            words.append(raw.getName());
-            String separator = "<";
-            for (ResolvableType generic : type.getGenerics()) {
-                words.append(separator);
-                append(generic, words, around, subtypes);
-                separator = ", ";
-            }
-            words.append(separator.equals("<") ? "" : ">");
-        } else {
-            appendFields(type, words, around, subtypes);
-        }
+    private static Dialect dialectOf(String codec) {
+        return codec.equals(CBOR) ? WITH_SUBTYPES : WITHOUT_SUBTYPES;
     }
 
-    private static void appendFields(ResolvableType type, StringBuilder words, List<String> around, boolean subtypes) {
-        int known = around.lastIndexOf(type.toString());
-        if (known >= 0) {
-            words.append("itself").append(around.size() - known);
-            return;
+    private static final class Dialect {
+
+        private final boolean subtypes;
+        private final TypeFold<List<Part>> parts = TypeFold.cached(this::findParts);
+        private final TypeFold<String> labels = TypeFold.cached(this::findLabel);
+        private final TypeFold<Long> hashes = TypeFold.cached(type -> hash(words(type)));
+        private final TypeDigest digest = new TypeDigest(labels::apply, parts::apply);
+
+        Dialect(boolean subtypes) {
+            this.subtypes = subtypes;
         }
-        around.add(type.toString());
-        SortedMap<String, ResolvableType> fields = new TreeMap<>();
-        if (subtypes && SealedTypes.isSealed(type.toClass())) {
-            words.append("one of ");
-            SealedTypes.subtypesOf(type).forEach(subtype -> fields.put(subtype.tag(), subtype.type()));
-        } else {
-            WrittenField.of(type).forEach(field -> fields.putIfAbsent(field.name(), field.type()));
+
+        String words(ValueType type) {
+            if (remaining(type, new ArrayList<>(), MAX_REPETITIONS) < 0) {
+                return "a model with the digest " + digest.of(type);
+            }
+            StringBuilder words = new StringBuilder();
+            append(type, words, new ArrayList<>());
+            return words.toString();
         }
-        words.append('{');
-        String separator = "";
-        for (Map.Entry<String, ResolvableType> field : fields.entrySet()) {
-            words.append(separator).append(field.getKey()).append(": ");
-            append(field.getValue(), words, around, subtypes);
-            separator = ", ";
+
+        private static boolean hasNamedParts(ValueType type) {
+            return type.isObject() || type.kind() == Kind.SEALED;
         }
-        words.append('}');
-        around.remove(around.size() - 1);
+
+        private List<Part> findParts(ValueType type) {
+            if (!hasNamedParts(type)) {
+                return type.arguments().stream()
+                        .map(argument -> new Part("", argument, null))
+                        .toList();
+            }
+            Map<String, Part> byName = new TreeMap<>();
+            (type.isObject() || subtypes ? type.parts() : type.declaredFields())
+                    .stream()
+                            .filter(part -> !part.isTransient())
+                            .forEach(part -> byName.putIfAbsent(part.name(), part));
+            return List.copyOf(byName.values());
+        }
+
+        private String findLabel(ValueType type) {
+            return switch (type.kind()) {
+                case ARRAY -> "[]";
+                case ENUM -> "one of " + type.constants().stream().sorted().toList();
+                case SEALED -> subtypes ? "one of " : "";
+                case RECORD, CLASS, CONVERTED -> "";
+                case SCALAR, OPTIONAL, HOLDER, COLLECTION, MAP, OPAQUE ->
+                    type.raw().getName();
+            };
+        }
+
+        /** What is left of the budget after the classes that {@link #append} would write; negative if it does not suffice. */
+        private int remaining(ValueType type, List<ValueType> around, int budget) {
+            boolean named = hasNamedParts(type);
+            if (budget < 0 || type.kind() == Kind.SCALAR || (named && around.contains(type))) {
+                return budget;
+            }
+            if (named) {
+                around.add(type);
+            }
+            int left = around.size() > MAX_DEPTH ? -1 : budget - (named ? 1 : 0);
+            for (Part part : parts.apply(type)) {
+                left = remaining(part.type(), around, left);
+            }
+            if (named) {
+                around.remove(around.size() - 1);
+            }
+            return left;
+        }
+
+        /** A class within itself is named by its distance among the classes around it. */
+        private void append(ValueType type, StringBuilder words, List<String> around) {
+            boolean named = hasNamedParts(type);
+            int known = named ? around.lastIndexOf(type.toString()) : -1;
+            if (known >= 0) {
+                words.append("itself").append(around.size() - known);
+            } else if (named) {
+                around.add(type.toString());
+                appendParts(type, words.append(labels.apply(type)).append('{'), around)
+                        .append('}');
+                around.remove(around.size() - 1);
+            } else if (type.kind() == Kind.ARRAY) {
+                appendParts(type, words, around).append("[]");
+            } else if (type.arguments().isEmpty()) {
+                words.append(labels.apply(type));
+            } else {
+                appendParts(type, words.append(labels.apply(type)).append('<'), around)
+                        .append('>');
+            }
+        }
+
+        private StringBuilder appendParts(ValueType type, StringBuilder words, List<String> around) {
+            String separator = "";
+            for (Part part : parts.apply(type)) {
+                append(
+                        part.type(),
+                        words.append(separator).append(part.name()).append(hasNamedParts(type) ? ": " : ""),
+                        around);
+                separator = ", ";
+            }
+            return words;
+        }
     }
 }

@@ -3,6 +3,7 @@ package io.raftify.replication.events;
 import com.google.protobuf.UnsafeByteOperations;
 import io.raftify.client.wire.Changes.Event;
 import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.ConstantTags;
 import io.raftify.replication.encoding.Defaults;
 import io.raftify.replication.encoding.Redacted;
 import io.raftify.replication.encoding.SameValue;
@@ -45,7 +46,7 @@ final class EventCodec {
             if (cbor.length > MAX_BYTES) {
                 throw new Unusable("it has more than " + MAX_BYTES + " bytes");
             }
-            ValueChecks.requireRoundTrip(event, binding.reader(), cbor);
+            ValueChecks.requireWholeRoundTrip(event, binding.reader(), cbor);
             return Event.newBuilder()
                     .setType(type.getName())
                     .setForm(binding.form())
@@ -92,7 +93,8 @@ final class EventCodec {
                 throw new Unusable(problem);
             });
             long form = WrittenForms.hash(WrittenForms.words(raw));
-            return new Binding(format.writer(type), format.reader(type), form, new Defaults(type));
+            return new Binding(
+                    ConstantTags.tagging(format.writer(type)), format.reader(type), form, new Defaults(type));
         });
     }
 

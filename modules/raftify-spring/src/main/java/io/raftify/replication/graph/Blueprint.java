@@ -1,11 +1,13 @@
 package io.raftify.replication.graph;
 
+import io.raftify.replication.encoding.ConvertedValues;
 import io.raftify.replication.encoding.MissingProperties;
 import io.raftify.replication.encoding.RecordChecks;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.graph.Shape.Part;
 import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.types.ClassModel;
+import io.raftify.replication.types.Converter;
 import io.raftify.replication.types.FinalFields;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
@@ -28,6 +30,7 @@ final class Blueprint {
 
     private final Class<?> type;
     private final List<Part> parts;
+    private final boolean converted;
     private final @Nullable Constructor<?> constructor;
 
     /** Null unless Kotlin compiled the class. */
@@ -35,9 +38,10 @@ final class Blueprint {
 
     Blueprint(Class<?> type, List<Part> fields) {
         this.type = type;
-        this.parts = type.isRecord() ? inOrder(type, fields) : fields;
-        this.constructor = ClassModel.of(type).constructor();
-        this.missing = KotlinTypes.isKotlin(type)
+        this.converted = Converter.of(type) != null;
+        this.parts = type.isRecord() && !converted ? inOrder(type, fields) : fields;
+        this.constructor = converted ? null : ClassModel.of(type).constructor();
+        this.missing = KotlinTypes.isKotlin(type) && !converted
                 ? new MissingProperties(type, parts.stream().map(Part::ofObject).toList(), true)
                 : null;
     }
@@ -54,7 +58,7 @@ final class Blueprint {
 
     /** Whether there can be an object before its fields are known. */
     static boolean createsEmpty(Class<?> type) {
-        return !type.isRecord();
+        return !type.isRecord() && Converter.of(type) == null;
     }
 
     /** The place of the field of that name; negative if there is none. */
@@ -77,6 +81,9 @@ final class Blueprint {
 
     /** @param values of the fields, by their places; {@link #NOT_WRITTEN} for those that have none */
     Object create(Object[] values) {
+        if (converted) {
+            return ConvertedValues.fromStored(type, values[0]);
+        }
         if (!type.isRecord()) {
             Object created = empty();
             fill(created, values);

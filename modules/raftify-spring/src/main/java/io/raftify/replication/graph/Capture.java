@@ -1,13 +1,15 @@
 package io.raftify.replication.graph;
 
 import io.raftify.replication.encoding.ContainerKind;
-import io.raftify.replication.encoding.SealedTypes;
+import io.raftify.replication.encoding.ConvertedValues;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.graph.Shape.Part;
+import io.raftify.replication.types.SealedTypes;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -56,6 +58,9 @@ public final class Capture {
     /** Of so many elements it is worth to have other threads help. */
     private static final int MANY = 1 << 15;
 
+    /** A converter may restore equal values as one object, which must not change a digest. */
+    private record Unshared(Object value) {}
+
     private record Root(Shape shape, int numbers, int references, long sizeBefore) {}
 
     private final Tape tape = new Tape();
@@ -67,6 +72,25 @@ public final class Capture {
     private int captured;
 
     private final Map<Object, Integer> starts = new IdentityHashMap<>();
+
+    private final Containers containers;
+    private final boolean forDigest;
+
+    /** The numbers of the classes that have an object here. */
+    private final BitSet used = new BitSet();
+
+    public Capture() {
+        this(Containers.EXACT, false);
+    }
+
+    public Capture(Containers containers, boolean forDigest) {
+        this.forDigest = forDigest;
+        this.containers = containers;
+    }
+
+    boolean hasObjectOf(Shape shape) {
+        return used.get(shape.number());
+    }
 
     /**
      * A container that is not created again, but filled where it is.
@@ -141,7 +165,10 @@ public final class Capture {
         return tape.from(node.numbers, node.references);
     }
 
-    private void place(Shape shape, @Nullable Object value) {
+    private void place(Shape shape, @Nullable Object given) {
+        Object value = given == null
+                ? null
+                : forDigest && shape.isConverted() ? new Unshared(given) : containers.toCapture(shape, given);
         tape.add(value);
         if (value == null || shape.isValue()) {
             return;
@@ -152,7 +179,7 @@ public final class Capture {
             place(shape.parts().get(subtype).shape(), value);
         } else if (shape.isFlat()) {
             content(shape, value);
-        } else if (shape.isSmall() && Contents.size(value) <= Shape.FEW) {
+        } else if (shape.isSmall() && (shape.isConverted() || Contents.size(value) <= Shape.FEW)) {
             // To look up whether it was captured before would take longer; the reader does.
             tape.add(HERE);
             content(shape, value);
@@ -185,6 +212,14 @@ public final class Capture {
     }
 
     private void fields(Shape shape, Object object) {
+        used.set(shape.number());
+        if (shape.isConverted()) {
+            place(
+                    shape.part(0).shape(),
+                    ConvertedValues.toStoredExactly(
+                            shape.raw(), object instanceof Unshared unshared ? unshared.value : object));
+            return;
+        }
         if (object.getClass() != shape.raw()) {
             throw new UnfitValueException("an object of " + object.getClass().getName()
                     + " is where the declared class is " + shape.raw().getName()
@@ -216,11 +251,14 @@ public final class Capture {
 
     private void kind(Shape shape, Object container) {
         Integer start = starts.isEmpty() ? null : starts.get(container);
-        ContainerKind kind = shape.kind() == Shape.Kind.HOLDER ? null : ContainerKind.of(container);
-        if (kind == null && start == null && shape.kind() != Shape.Kind.HOLDER) {
-            throw new UnfitValueException(ContainerKind.problemWith(container));
+        if (shape.kind() == Shape.Kind.HOLDER) {
+            tape.add(0L);
+        } else if (start != null) {
+            ContainerKind kind = ContainerKind.of(container);
+            tape.add(kind != null ? (long) kind.number() : 0L);
+        } else {
+            tape.add((long) containers.kindOf(shape, container));
         }
-        tape.add(kind != null ? (long) kind.number() : 0L);
         tape.add(start != null ? start + 1L : 0L);
     }
 
@@ -250,7 +288,9 @@ public final class Capture {
         } else {
             List<Spliterator<T>> pieces = new ArrayList<>();
             split(elements, Runtime.getRuntime().availableProcessors(), pieces);
-            List<Capture> captures = pieces.stream().map(piece -> new Capture()).toList();
+            List<Capture> captures = pieces.stream()
+                    .map(piece -> new Capture(containers, forDigest))
+                    .toList();
             captures.forEach(capture -> capture.starts.putAll(starts));
             count = IntStream.range(0, pieces.size())
                     .parallel()
@@ -258,6 +298,7 @@ public final class Capture {
                     .sum();
             for (Capture capture : captures) {
                 tape.append(capture.tape);
+                used.or(capture.used);
                 int before = tape.references() - capture.tape.references();
                 capture.nodes.forEach(node -> addUnlessKnown(node.shape, node.origin, 0, before + node.references));
             }

@@ -102,14 +102,6 @@ public final class Contents {
         return container.getClass().isArray() ? Array.getLength(container) : 1;
     }
 
-    /** Whether the container has an order that its comparator decides upon. */
-    static boolean haveAnOrder(Object container) {
-        return container instanceof SortedMap<?, ?>
-                || container instanceof SortedSet<?>
-                || container instanceof PriorityQueue<?>
-                || container instanceof PriorityBlockingQueue<?>;
-    }
-
     /** Whether the container puts an element, or a key, where its content says, and that may change. */
     static boolean areInOrderOfThemselves(Shape shape, Object container) {
         return !shape.parts().get(0).shape().isValue()

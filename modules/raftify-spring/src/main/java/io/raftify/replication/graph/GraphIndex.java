@@ -18,7 +18,7 @@ import tools.jackson.core.exc.JacksonIOException;
 /** Where each object and root stands in what {@link GraphWriter} wrote, and which objects are shared. It holds no content. */
 final class GraphIndex {
 
-    private static final int MAX_SHAPES = 1 << 16;
+    private static final int MAX_SHAPES = 1 << 20;
     private static final int CHUNK = 1 << 14;
     private static final long UNFILLED = -1;
 

@@ -1,7 +1,10 @@
 package io.raftify.replication.graph;
 
+import io.raftify.replication.encoding.Comparators;
+import io.raftify.replication.encoding.ConstantTags;
 import io.raftify.replication.encoding.ContainerKind;
 import io.raftify.replication.encoding.Conversions;
+import io.raftify.replication.encoding.ConvertedValues;
 import io.raftify.replication.encoding.Redacted;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.UnknownFields;
@@ -11,8 +14,10 @@ import io.raftify.replication.types.ClassModel;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Array;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -59,6 +64,11 @@ public final class GraphReader {
             return false;
         }
 
+        /** Whether a primitive field that was not written may keep its initial value. */
+        default boolean acceptsNewPrimitives() {
+            return true;
+        }
+
         /** Receives the number of bytes that a root took. */
         default void measured(int root, long bytes) {}
     }
@@ -81,6 +91,8 @@ public final class GraphReader {
 
         /** Whether the class now has fields that were not written. */
         private boolean hasNewFields;
+
+        private boolean checked;
 
         /** Of a sealed type: what the places that declared it declare now. */
         private final Set<Shape> readAs = new HashSet<>();
@@ -130,7 +142,7 @@ public final class GraphReader {
     }
 
     private static final Logger log = LoggerFactory.getLogger(GraphReader.class);
-    private static final int MOST_SHAPES = 1 << 16;
+    private static final int MOST_SHAPES = 1 << 20;
 
     private final Shapes shapes;
     private final Roots roots;
@@ -156,6 +168,7 @@ public final class GraphReader {
     private final Map<Shape, Conversions.Target> targets = new HashMap<>();
     private final Map<Shape, Shape> optionalContents = new HashMap<>();
 
+    private final Deque<Runnable> unresolved = new ArrayDeque<>();
     private Written[] table = {};
 
     /** Null unless some root is converted. */
@@ -190,7 +203,7 @@ public final class GraphReader {
         starts.forEach(Filling::tryToFill);
         keyed.forEach(Filling::tryToFill);
         starts.stream()
-                .filter(start -> Contents.haveAnOrder(start.container)
+                .filter(start -> Comparators.isSorted(start.container)
                         || Contents.size(start.container) != start.elements.length)
                 .forEach(Filling::fill);
     }
@@ -214,6 +227,9 @@ public final class GraphReader {
             if (now != null) {
                 try {
                     resolve(table[rootShapes[root]], now);
+                    while (!unresolved.isEmpty()) {
+                        unresolved.remove().run();
+                    }
                 } catch (UnfitValueException unfit) {
                     throw new UnreadableRootException(root, unfit);
                 }
@@ -240,6 +256,10 @@ public final class GraphReader {
 
     /** What a type is today follows from the roots, by the names of fields. */
     private void resolve(Written written, Shape now) {
+        unresolved.add(() -> resolveOwnParts(written, now));
+    }
+
+    private void resolveOwnParts(Written written, Shape now) {
         if (written.kind == Kind.SEALED) {
             // Each place may declare another type now.
             if (written.readAs.add(now)) {
@@ -262,7 +282,7 @@ public final class GraphReader {
         written.now = now;
         if (written.kind == Kind.OBJECT
                 && (now.kind() == Kind.OBJECT || now.raw().isRecord())) {
-            Blueprint blueprint = new Blueprint(now.raw(), now.isValue() ? shapes.fieldsOf(now.type()) : now.parts());
+            Blueprint blueprint = new Blueprint(now.raw(), now.isValue() ? shapes.fieldsOf(now.model()) : now.parts());
             written.blueprint = blueprint;
             // The only property of a value class may have been renamed.
             written.places = written.names.length == 1
@@ -307,6 +327,7 @@ public final class GraphReader {
     /** @return whether the next root follows */
     private boolean record() {
         int first = number();
+        int tag = ConstantTags.at(in);
         switch (first) {
             case GraphWriter.ROOT -> {
                 return true;
@@ -327,6 +348,10 @@ public final class GraphReader {
                 origins.add(table[first]);
                 objects.add(null);
                 content(object, table[first]);
+                Object read = objects.get(object);
+                if (read != null) {
+                    objects.set(object, ConstantTags.resolve(tag, read));
+                }
             }
         }
         return false;
@@ -379,9 +404,11 @@ public final class GraphReader {
             return Objects.requireNonNull(AtomicHolder.of(now.raw())).create();
         }
         Class<?> elements = now.parts().get(0).shape().raw();
-        ContainerKind kind = ContainerKind.numbered(head.kind());
+        ContainerKind kind = head.container();
         if (kind != null && kind.is(now.raw())) {
-            return kind.empty(elements);
+            return head.order() == 0
+                    ? kind.empty(elements)
+                    : kind.emptySortedBy(now.orders().withNumber(head.order()));
         }
         if (kind == null && head.kind() != 0) {
             throw new UnfitValueException("a container of kind " + head.kind() + " is not known to this version");
@@ -396,7 +423,7 @@ public final class GraphReader {
         if (written.kind != Kind.COLLECTION && written.kind != Kind.MAP) {
             return inside;
         }
-        ContainerKind kind = ContainerKind.numbered(head.kind());
+        ContainerKind kind = head.container();
         return kind != null && kind.is(written.now().raw()) ? kind.finish(inside) : inside;
     }
 
@@ -423,6 +450,9 @@ public final class GraphReader {
 
     private Object object(Written written, @Nullable Object shell) {
         Blueprint blueprint = written.blueprint();
+        if (!written.checked) {
+            check(written);
+        }
         Object[] values = new Object[blueprint.size()];
         Arrays.fill(values, Blueprint.NOT_WRITTEN);
         for (int i = 0; i < written.parts.length; i++) {
@@ -440,12 +470,30 @@ public final class GraphReader {
         return shell;
     }
 
+    /** At the first object of a class, because a class without objects may change freely. */
+    private void check(Written written) {
+        Class<?> type = written.now().raw();
+        ConvertedValues.requireSameConverter(type, written.names.length > 0 ? written.names[0] : "");
+        for (int i = 0;
+                written.hasNewFields
+                        && !roots.acceptsNewPrimitives()
+                        && i < written.blueprint().size();
+                i++) {
+            Shape.Part part = written.blueprint().part(i);
+            if (part.shape().raw().isPrimitive() && !List.of(written.names).contains(part.name())) {
+                throw new UnfitValueException(type.getSimpleName() + "." + part.name() + " was not written");
+            }
+        }
+        written.checked = true;
+    }
+
     private @Nullable Object field(Written owner, int field, Shape.Part now) {
         try {
             return place(owner.parts[field], now.shape());
         } catch (UnfitValueException | InputCoercionException | MismatchedInputException unfit) {
-            throw new UnfitValueException(owner.now().raw().getSimpleName() + "."
-                    + now.ofObject().getName() + " does not fit: " + Redacted.reason(unfit));
+            throw new UnfitValueException(owner.now().raw().getSimpleName()
+                    + (now.field() != null ? "." + now.ofObject().getName() : "") + " does not fit: "
+                    + Redacted.reason(unfit));
         }
     }
 
@@ -517,7 +565,7 @@ public final class GraphReader {
             if (converting && now.parts().get(0).shape().isValue()) {
                 Contents.requireDistinct(inside, elements);
             }
-            if (Contents.areInOrderOfThemselves(now, inside) && !Contents.haveAnOrder(inside)) {
+            if (Contents.areInOrderOfThemselves(now, inside) && !Comparators.isSorted(inside)) {
                 // It is not touched before all could be read, so another one is filled to see whether that is possible.
                 keyed.add(new Filling(inside instanceof Map<?, ?> ? new HashMap<>() : new HashSet<>(), elements));
             }
@@ -573,7 +621,9 @@ public final class GraphReader {
     /** A container is written once, as the first place declared it. That place may be gone, or have another type than this one. */
     private void share(int object, Written here, Shape now) {
         Shape first = origins.get(object).now;
-        if (first != null && conversions == null) {
+        // A library may use one empty object for all type arguments.
+        if (first != null
+                && (conversions == null || (now.isConverted() && now.raw().isInstance(objects.get(object))))) {
             return;
         }
         Head empty = empties.get(object);

@@ -1,5 +1,6 @@
 package io.raftify.replication.graph;
 
+import io.raftify.replication.encoding.ConstantTags;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.graph.Capture.Node;
 import io.raftify.replication.graph.Shape.Kind;
@@ -7,10 +8,14 @@ import io.raftify.replication.graph.Shape.Part;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.exc.JacksonIOException;
 
@@ -31,6 +36,9 @@ import tools.jackson.core.exc.JacksonIOException;
  *        | part place                            of a sealed type: the subtype among the shape's parts, counted from 0, and its place
  * </pre>
  *
+ * <p>A class without objects is listed without parts. The record of a constant has a {@linkplain ConstantTags tag}, and the kind of
+ * a container may include its {@linkplain Orders comparator}.
+ *
  * <p>An object stands behind all that it refers to, so that it can be created whole. Where objects refer to each other in a circle, one
  * is created empty before and filled later. No object stands inside another one, so that a graph may be as deep as it likes.
  */
@@ -48,6 +56,7 @@ public final class GraphWriter {
     private final JsonGenerator out;
     private final IdentityNumbers flat;
     private final Deque<Visit> stack = new ArrayDeque<>();
+    private final Map<Shape, Integer> shapeNumbers = new HashMap<>();
     private int written;
 
     /** An object, and how many of the places in it have been looked at. */
@@ -96,19 +105,19 @@ public final class GraphWriter {
 
     private long[] write(Unclosable counted) {
         long[] sizes = new long[capture.roots()];
-        List<Shape> all = shapes.all();
+        List<Shape> all = listShapes();
         out.writeNumber(all.size());
         for (Shape shape : all) {
             out.writeNumber(shape.kind().number());
-            out.writeNumber(shape.parts().size());
-            for (Part part : shape.parts()) {
+            out.writeNumber(listedParts(shape).size());
+            for (Part part : listedParts(shape)) {
                 out.writeString(part.name());
-                out.writeNumber(part.shape().number());
+                out.writeNumber(numberOf(part.shape()));
             }
         }
         out.writeNumber(capture.roots());
         for (int root = 0; root < capture.roots(); root++) {
-            out.writeNumber(capture.shape(root).number());
+            out.writeNumber(numberOf(capture.shape(root)));
         }
         for (int root = 0; root < capture.roots(); root++) {
             long before = counted.count() + out.streamWriteOutputBuffered();
@@ -127,6 +136,29 @@ public final class GraphWriter {
             sizes[root] = counted.count() + out.streamWriteOutputBuffered() - before;
         }
         return sizes;
+    }
+
+    /** Only the shapes that this graph needs, so that its size does not grow with the model. */
+    private List<Shape> listShapes() {
+        List<Shape> listed = new ArrayList<>();
+        Consumer<Shape> list = shape -> {
+            if (shapeNumbers.putIfAbsent(shape, listed.size()) == null) {
+                listed.add(shape);
+            }
+        };
+        IntStream.range(0, capture.roots()).mapToObj(capture::shape).forEach(list);
+        for (int i = 0; i < listed.size(); i++) {
+            listedParts(listed.get(i)).forEach(part -> list.accept(part.shape()));
+        }
+        return listed;
+    }
+
+    private List<Part> listedParts(Shape shape) {
+        return shape.kind() != Kind.OBJECT || capture.hasObjectOf(shape) ? shape.parts() : List.of();
+    }
+
+    private int numberOf(Shape shape) {
+        return Objects.requireNonNull(shapeNumbers.get(shape));
     }
 
     private void visit(Part part, Tape.Reader at) {
@@ -149,7 +181,8 @@ public final class GraphWriter {
         if (shape.isFlat()) {
             if (flat.putIfAbsent(value, at.lastReference(), written) < 0) {
                 written++;
-                out.writeNumber(shape.number());
+                ConstantTags.write(value, out);
+                out.writeNumber(numberOf(shape));
                 places(shape, shape.parts().size(), at);
             } else {
                 shape.pass(at);
@@ -171,20 +204,21 @@ public final class GraphWriter {
         }
         node.number = written++;
         out.writeNumber(SHELL);
-        out.writeNumber(node.shape.number());
+        out.writeNumber(numberOf(node.shape));
         head(node.shape, capture.content(node));
     }
 
     private void write(Node node) {
         if (node.number == UNDER_WAY) {
             node.number = written++;
+            ConstantTags.write(node.origin, out);
         } else {
             out.writeNumber(FILL);
             out.writeNumber(node.number);
         }
         Shape shape = node.shape;
         Tape.Reader content = capture.content(node);
-        out.writeNumber(shape.number());
+        out.writeNumber(numberOf(shape));
         if (shape.kind() == Kind.VALUES) {
             shapes.writeExactly(shape, Objects.requireNonNull(content.reference()), out);
         } else {

@@ -1,6 +1,8 @@
 package io.raftify.replication.graph;
 
+import io.raftify.replication.encoding.ContainerKind;
 import io.raftify.replication.graph.Shape.Kind;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What is known of an object before its places.
@@ -19,5 +21,15 @@ record Head(int kind, int start, int count) {
         int kind = mayStay ? (int) content.number() : -1;
         int start = mayStay ? (int) content.number() - 1 : -1;
         return new Head(kind, start, Math.toIntExact(content.number()));
+    }
+
+    /** Null if the kind is none that this version can create. */
+    @Nullable ContainerKind container() {
+        return ContainerKind.numbered(kind & ((1 << Orders.KIND_BITS) - 1));
+    }
+
+    /** The number of the container's comparator; 0 if it has none. */
+    int order() {
+        return kind >> Orders.KIND_BITS;
     }
 }

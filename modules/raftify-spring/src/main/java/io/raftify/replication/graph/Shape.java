@@ -1,14 +1,11 @@
 package io.raftify.replication.graph;
 
-import io.raftify.replication.encoding.ImmutableTypes;
-import io.raftify.replication.encoding.SealedTypes;
 import io.raftify.replication.encoding.UnfitValueException;
+import io.raftify.replication.types.SealedTypes;
+import io.raftify.replication.types.ValueType;
 import java.lang.reflect.Field;
-import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
 
@@ -46,27 +43,18 @@ public final class Shape {
             return this == COLLECTION || this == MAP || this == HOLDER;
         }
 
-        static Kind of(ResolvableType type) {
-            Class<?> raw = type.toClass();
-            if (ImmutableTypes.contains(type)) {
-                return VALUE;
-            }
-            if (raw.isArray()) {
-                return ImmutableTypes.contains(type.getComponentType()) ? VALUES : ARRAY;
-            }
-            if (raw == Optional.class) {
-                return OPTIONAL;
-            }
-            if (Map.class.isAssignableFrom(raw)) {
-                return MAP;
-            }
-            if (Collection.class.isAssignableFrom(raw)) {
-                return COLLECTION;
-            }
-            if (SealedTypes.isSealed(raw)) {
-                return SEALED;
-            }
-            return AtomicHolder.of(raw) != null ? HOLDER : OBJECT;
+        static Kind of(ValueType type) {
+            return type.isImmutable()
+                    ? VALUE
+                    : switch (type.kind()) {
+                        case ARRAY -> type.content().isImmutable() ? VALUES : ARRAY;
+                        case OPTIONAL -> OPTIONAL;
+                        case MAP -> MAP;
+                        case COLLECTION -> COLLECTION;
+                        case SEALED -> SEALED;
+                        case HOLDER -> HOLDER;
+                        default -> OBJECT;
+                    };
         }
     }
 
@@ -80,7 +68,7 @@ public final class Shape {
 
         /** The field, where there is one. */
         Field ofObject() {
-            return Objects.requireNonNull(field, "only containers have parts without a field");
+            return Objects.requireNonNull(field, "only containers and converted values have parts without a field");
         }
     }
 
@@ -110,7 +98,8 @@ public final class Shape {
 
     private final int number;
     private final Kind kind;
-    private final ResolvableType type;
+    private final ValueType type;
+    private final @Nullable Orders orders;
     private final Class<?> raw;
     private final boolean sealed;
     private List<Part> parts = List.of();
@@ -119,12 +108,15 @@ public final class Shape {
     /** How many values and references are in it at most, if containers hold few elements; large as well if it may be within itself. */
     private int most = LARGE;
 
-    Shape(int number, ResolvableType type) {
+    Shape(int number, ValueType type, @Nullable Class<?> owner, @Nullable Field field) {
         this.number = number;
         this.kind = Kind.of(type);
         this.type = type;
-        this.raw = type.toClass();
-        this.sealed = SealedTypes.isSealed(raw);
+        this.raw = type.raw();
+        this.orders = kind == Kind.MAP || kind == Kind.COLLECTION
+                ? new Orders(type.parts().get(0).type().raw(), owner, field)
+                : null;
+        this.sealed = type.kind() == ValueType.Kind.SEALED;
     }
 
     /** Later than the constructor, since a class may refer to itself. */
@@ -146,7 +138,20 @@ public final class Shape {
     }
 
     ResolvableType type() {
+        return type.resolvable();
+    }
+
+    ValueType model() {
         return type;
+    }
+
+    boolean isConverted() {
+        return type.kind() == ValueType.Kind.CONVERTED;
+    }
+
+    /** Of a collection or map. */
+    Orders orders() {
+        return Objects.requireNonNull(orders);
     }
 
     Class<?> raw() {

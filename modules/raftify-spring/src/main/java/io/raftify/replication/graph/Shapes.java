@@ -1,27 +1,25 @@
 package io.raftify.replication.graph;
 
+import io.raftify.internal.FormatFeature;
 import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.encoding.Locales;
 import io.raftify.replication.encoding.RecordChecks;
 import io.raftify.replication.encoding.Redacted;
-import io.raftify.replication.encoding.SealedTypes;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.ValueChecks;
-import io.raftify.replication.encoding.WrittenField;
 import io.raftify.replication.graph.Shape.Part;
 import io.raftify.replication.graph.Shape.Primitive;
+import io.raftify.replication.types.TypeFold;
+import io.raftify.replication.types.ValueType;
 import java.lang.reflect.Field;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collection;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
@@ -33,106 +31,105 @@ import tools.jackson.databind.ObjectWriter;
 /** The shapes of all types that state is declared with, each once, and the form of the values in them. Thread-safe. */
 public final class Shapes {
 
+    private static final TypeFold<Optional<String>> CIRCLES = TypeFold.of(ValueType::partTypes, Shapes::findCircle);
+
     private final CborFormat format;
     /** Of classes and values. A container has one for each place that declares it, since each may be declared otherwise later. */
     private final Map<String, Shape> byType = new HashMap<>();
 
-    private final List<Shape> all = new ArrayList<>();
+    private int count;
+    private boolean mayRefuse;
+    private volatile Containers containers = Containers.EXACT;
     private final Map<Shape, ObjectWriter> writers = new ConcurrentHashMap<>();
     private final Map<Shape, ObjectWriter> exactWriters = new ConcurrentHashMap<>();
     private final Map<Shape, ObjectReader> readers = new ConcurrentHashMap<>();
 
     public Shapes(CborFormat format) {
-        this.format = format.forState();
+        this(format, false);
+    }
+
+    Shapes(CborFormat format, boolean boundedNumbers) {
+        this.format = boundedNumbers ? format.forState().withBoundedNumbers() : format.forState();
     }
 
     /** @param type with all type variables resolved */
-    public synchronized Shape of(ResolvableType type) {
-        Shape known = byType.get(type.toString());
-        if (known != null) {
-            return known;
+    public Shape of(ResolvableType type) {
+        return of(ValueType.of(type), null);
+    }
+
+    /** Takes the class whose constants may sort the containers of the type. Depth-first, with a stack that a large model fits. */
+    public synchronized Shape of(ValueType type, @Nullable Class<?> owner) {
+        Deque<Unfinished> path = new ArrayDeque<>();
+        Shape root = begin(type, owner, null, path);
+        for (Unfinished top = path.peek(); top != null; top = path.peek()) {
+            Shape shape = top.shape;
+            List<ValueType.Part> declared = shape.isValue() || shape.kind() == Shape.Kind.VALUES
+                    ? List.of()
+                    : shape.model().parts();
+            if (top.parts.size() < declared.size()) {
+                ValueType.Part part = declared.get(top.parts.size());
+                top.parts.add(partOf(part, begin(part.type(), top.owner, part.field(), path)));
+            } else {
+                shape.consistsOf(path.pop().parts);
+                mayRefuse |= mayRefuse(shape);
+            }
         }
-        Shape shape = new Shape(all.size(), type);
-        all.add(shape);
-        if (shape.isValue() || shape.isSealed() || shape.kind() == Shape.Kind.OBJECT) {
-            byType.put(type.toString(), shape);
+        return root;
+    }
+
+    private record Unfinished(Shape shape, @Nullable Class<?> owner, List<Part> parts) {}
+
+    private Shape begin(ValueType type, @Nullable Class<?> owner, @Nullable Field field, Deque<Unfinished> path) {
+        Shape shape = byType.get(type.toString());
+        if (shape == null) {
+            shape = new Shape(count++, type, owner, field);
+            if (shape.isValue() || shape.isSealed() || shape.kind() == Shape.Kind.OBJECT) {
+                byType.put(type.toString(), shape);
+            }
+            path.push(new Unfinished(shape, type.isObject() ? type.raw() : owner, new ArrayList<>()));
         }
-        shape.consistsOf(partsOf(shape));
         return shape;
     }
 
-    private List<Part> partsOf(Shape shape) {
-        ResolvableType type = shape.type();
-        return switch (shape.kind()) {
-            case VALUE, VALUES -> List.of();
-            case OBJECT -> fieldsOf(type);
-            case SEALED -> subtypesOf(type);
-            case ARRAY -> List.of(element(type.getComponentType()));
-            case OPTIONAL -> List.of(element(type.getGeneric(0)));
-            case COLLECTION -> List.of(element(type.as(Collection.class).getGeneric(0)));
-            case HOLDER ->
-                List.of(element(
-                        Objects.requireNonNull(AtomicHolder.of(shape.raw())).contentType(type)));
-            case MAP ->
-                List.of(
-                        element(type.as(Map.class).getGeneric(0)),
-                        element(type.as(Map.class).getGeneric(1)));
-        };
-    }
-
-    private Part element(ResolvableType type) {
-        return new Part("", of(type), null, Primitive.NONE);
-    }
-
-    private List<Part> subtypesOf(ResolvableType type) {
-        return SealedTypes.subtypesOf(type).stream()
-                .map(subtype -> new Part(subtype.tag(), of(subtype.type()), null, Primitive.NONE))
-                .toList();
+    private static Part partOf(ValueType.Part declared, Shape shape) {
+        Field field = declared.field();
+        return new Part(declared.name(), shape, field, field == null ? Primitive.NONE : Primitive.of(field.getType()));
     }
 
     /** Those of an object, also if its type never changes. */
-    List<Part> fieldsOf(ResolvableType type) {
-        List<Part> parts = new ArrayList<>();
-        for (WrittenField written : WrittenField.all(type)) {
-            Field field = written.field();
-            field.setAccessible(true);
-            parts.add(new Part(written.name(), of(written.type()), field, Primitive.of(field.getType())));
-        }
-        return parts;
+    List<Part> fieldsOf(ValueType type) {
+        return type.parts().stream()
+                .map(part -> partOf(part, of(part.type(), type.raw())))
+                .toList();
     }
 
     /**
      * A record that is created with what it refers to, and so cannot be created again as it was if that refers to it: as a clause;
      * null if there is none.
      */
-    public static @Nullable String problemWithCircles(Shape shape) {
-        for (Shape record : reachable(shape)) {
-            if (!record.raw().isRecord() || record.isValue()) {
-                continue;
-            }
-            for (Shape other : reachable(record)) {
-                if (other.kind() == Shape.Kind.OBJECT
-                        && !other.raw().isRecord()
-                        && reachable(other).contains(record)) {
-                    return "the record " + record.raw().getSimpleName() + " refers to "
-                            + other.raw().getSimpleName() + ", which may refer to it; make the record a class";
-                }
-            }
-        }
-        return null;
+    public static @Nullable String problemWithCircles(ValueType type) {
+        return CIRCLES.apply(type).orElse(null);
     }
 
-    private static Set<Shape> reachable(Shape from) {
-        Set<Shape> found = new LinkedHashSet<>();
-        Deque<Shape> left = new ArrayDeque<>(List.of(from));
-        while (!left.isEmpty()) {
-            for (Part part : left.remove().parts()) {
-                if (found.add(part.shape())) {
-                    left.add(part.shape());
-                }
-            }
-        }
-        return found;
+    private static Optional<String> findCircle(TypeFold.Group<Optional<String>> group) {
+        List<ValueType> objects = group.types().stream()
+                .filter(ValueType::isObject)
+                .sorted(Comparator.comparing(ValueType::toString))
+                .toList();
+        return objects.stream()
+                .filter(type -> type.kind() == ValueType.Kind.CLASS)
+                .findFirst()
+                .flatMap(other -> objects.stream()
+                        .filter(type -> type.kind() != ValueType.Kind.CLASS)
+                        .findFirst()
+                        .map(whole -> {
+                            boolean record = whole.kind() == ValueType.Kind.RECORD;
+                            return (record ? "the record " : "the converted type ")
+                                    + whole.raw().getSimpleName() + " refers to "
+                                    + other.raw().getSimpleName() + ", which may refer to it; "
+                                    + (record ? "make the record a class" : "use a collection of java.util");
+                        }))
+                .or(() -> group.beyond().flatMap(Optional::stream).findFirst());
     }
 
     /**
@@ -140,22 +137,25 @@ public final class Shapes {
      * equal.
      */
     public synchronized boolean mayRefuse() {
-        return all.stream().anyMatch(shape -> switch (shape.kind()) {
-            case OBJECT -> shape.raw().isRecord();
+        return mayRefuse;
+    }
+
+    private static boolean mayRefuse(Shape shape) {
+        return switch (shape.kind()) {
+            case OBJECT -> shape.raw().isRecord() || shape.isConverted();
             case COLLECTION, MAP ->
                 !List.class.isAssignableFrom(shape.raw())
                         && !shape.parts().get(0).shape().isValue();
             default -> false;
-        });
+        };
+    }
+    /** How the containers of the state are captured. Until a command tells the format level, the state is as it was restored. */
+    public Containers containers() {
+        return containers;
     }
 
-    synchronized List<Shape> all() {
-        return List.copyOf(all);
-    }
-
-    /** What keeps objects of this type from being written and read back as they were, as a clause; empty if nothing. */
-    public Optional<String> problemWith(ResolvableType type) {
-        return format.problemWith(type);
+    public void useFormatLevel(int level) {
+        containers = FormatFeature.EXACT_OBJECTS.isOn(level) ? Containers.EXACT : Containers.WITHOUT_COMPARATORS;
     }
 
     /** The format of the values in snapshots. */

@@ -1,7 +1,7 @@
 package io.raftify.replication.graph;
 
-import io.raftify.replication.encoding.SealedTypes;
 import io.raftify.replication.encoding.UnfitValueException;
+import io.raftify.replication.types.SealedTypes;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;

@@ -1,10 +1,9 @@
 package io.raftify.replication.isolation;
 
 import io.raftify.replication.bytecode.DefensiveCopies;
-import io.raftify.replication.encoding.ImmutableTypes;
-import io.raftify.replication.encoding.SealedTypes;
-import io.raftify.replication.encoding.WrittenField;
-import java.util.HashSet;
+import io.raftify.replication.types.TypeFold;
+import io.raftify.replication.types.ValueType;
+import java.lang.reflect.Field;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,6 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
 
 /**
@@ -38,6 +38,9 @@ record Declared(Class<?> raw, boolean immutable, boolean mayBeState, List<Declar
             CompletionStage.class,
             Future.class);
 
+    private static final TypeFold<List<ValueType>> PARTS = TypeFold.cached(Declared::changeableParts);
+    private static final TypeFold<Boolean> MUTABLE = TypeFold.anyOrCycle(PARTS::apply, type -> !type.isUnchanging());
+
     /** Bounds the descent into a type that contains itself. */
     private static final int MAX_DEPTH = 8;
 
@@ -46,7 +49,7 @@ record Declared(Class<?> raw, boolean immutable, boolean mayBeState, List<Declar
     }
 
     private static Declared of(ResolvableType type, StateTypes state, int depth) {
-        if (isImmutable(type, new HashSet<>())) {
+        if (!MUTABLE.apply(ValueType.of(type))) {
             return IMMUTABLE;
         }
         List<ResolvableType> elements = depth < MAX_DEPTH ? elementsOf(type) : List.of();
@@ -67,33 +70,20 @@ record Declared(Class<?> raw, boolean immutable, boolean mayBeState, List<Declar
                 .map(container -> List.of(type.as(container).getGenerics()))
                 .orElse(List.of());
     }
-
-    private static boolean isImmutable(ResolvableType type, Set<Class<?>> enclosing) {
-        Class<?> raw = type.toClass();
-        if (SealedTypes.isSealed(raw)) {
-            return SealedTypes.subtypesOf(type).stream()
-                    .allMatch(subtype -> !subtype.isOpen() && isImmutable(subtype.type(), enclosing));
-        }
-        if (!raw.isRecord()) {
-            return raw == Void.class
-                    || (raw == Optional.class
-                            ? isImmutable(type.getGeneric(0), enclosing)
-                            : ImmutableTypes.contains(type));
-        }
-        if (!enclosing.add(raw)) {
-            return false;
-        }
-        boolean immutable = WrittenField.all(type).stream()
-                .allMatch(component -> isImmutable(component.type(), enclosing) || isFrozen(component, enclosing));
-        enclosing.remove(raw);
-        return immutable;
+    /** The parts of an unchanging value, with the elements in place of a collection that a record's constructor freezes. */
+    private static List<ValueType> changeableParts(ValueType type) {
+        return type.isUnchanging()
+                ? type.parts().stream()
+                        .flatMap(part ->
+                                isFrozen(part.field()) ? part.type().arguments().stream() : Stream.of(part.type()))
+                        .toList()
+                : List.of();
     }
 
-    private static boolean isFrozen(WrittenField component, Set<Class<?>> enclosing) {
-        return Set.of(List.class, Set.class, Map.class)
-                        .contains(component.field().getType())
-                && Stream.of(component.type().getGenerics()).allMatch(element -> isImmutable(element, enclosing))
-                && DefensiveCopies.protect(component.field());
+    private static boolean isFrozen(@Nullable Field component) {
+        return component != null
+                && Set.of(List.class, Set.class, Map.class).contains(component.getType())
+                && DefensiveCopies.protect(component);
     }
 
     /** The type of a container's part. The keys and values of a map alternate. */

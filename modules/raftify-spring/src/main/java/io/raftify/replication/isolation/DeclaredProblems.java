@@ -1,7 +1,7 @@
 package io.raftify.replication.isolation;
 
-import io.raftify.replication.encoding.WrittenField;
 import io.raftify.replication.types.ClassModel;
+import io.raftify.replication.types.ValueType;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
@@ -37,7 +37,7 @@ final class DeclaredProblems {
             if (seen.add(type.toString())) {
                 pending.addAll(Declared.elementsOf(type));
                 if (raw.isRecord()) {
-                    WrittenField.all(type).forEach(component -> pending.add(component.type()));
+                    ValueType.of(type).partTypes().forEach(component -> pending.add(component.resolvable()));
                 }
             }
         }

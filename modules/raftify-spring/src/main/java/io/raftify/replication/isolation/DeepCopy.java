@@ -1,5 +1,6 @@
 package io.raftify.replication.isolation;
 
+import io.raftify.replication.encoding.UnfitValueException;
 import java.lang.reflect.InvocationTargetException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -146,7 +147,7 @@ final class DeepCopy {
         if (failure instanceof OutOfMemoryError exhausted) {
             throw exhausted;
         }
-        if (failure instanceof NotCopyableException) {
+        if (failure instanceof NotCopyableException || failure instanceof UnfitValueException) {
             return String.valueOf(failure.getMessage());
         }
         Throwable cause = failure instanceof InvocationTargetException thrown ? thrown.getTargetException() : failure;

@@ -1,5 +1,6 @@
 package io.raftify.replication.isolation;
 
+import io.raftify.replication.encoding.Comparators;
 import io.raftify.replication.types.ClassModel;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
@@ -97,7 +98,7 @@ final class JdkCollections {
             if (isSorted(keys)) {
                 return new TreeMap<>(keys.getComparator());
             }
-            return ignoresCase(map) ? new LinkedCaseInsensitiveMap<>(Locale.ROOT) : new LinkedHashMap<>();
+            return Comparators.ignoresCase(map) ? new LinkedCaseInsensitiveMap<>(Locale.ROOT) : new LinkedHashMap<>();
         } else if (container instanceof Set<?> set) {
             Spliterator<?> elements = set.spliterator();
             return isSorted(elements) ? new TreeSet<>(elements.getComparator()) : new LinkedHashSet<>();
@@ -108,21 +109,6 @@ final class JdkCollections {
     /** A wrapper hides that its collection is sorted, but lookups still depend on the comparator. */
     private static boolean isSorted(Spliterator<?> elements) {
         return elements.hasCharacteristics(Spliterator.SORTED) && elements.getComparator() != null;
-    }
-
-    /** A wrapper also hides a map such as Spring's for headers and result rows. One lookup shows it. */
-    private static boolean ignoresCase(Map<?, ?> map) {
-        for (Object key : map.keySet()) {
-            if (!(key instanceof String text)) {
-                return false;
-            }
-            String upper = text.toUpperCase(Locale.ROOT);
-            String other = upper.equals(text) ? text.toLowerCase(Locale.ROOT) : upper;
-            if (!other.equals(text)) {
-                return map.containsKey(other) && map.keySet().stream().noneMatch(other::equals);
-            }
-        }
-        return false;
     }
 
     static Object unmodifiable(Object copy, Object original) {

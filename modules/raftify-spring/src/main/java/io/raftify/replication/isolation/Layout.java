@@ -1,6 +1,7 @@
 package io.raftify.replication.isolation;
 
 import io.raftify.replication.types.ClassModel;
+import io.raftify.replication.types.Constants;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.lang.reflect.Field;
@@ -103,7 +104,7 @@ final class Layout {
 
     /** Callers may compare a constant such as {@code Result.EMPTY} by identity. */
     boolean isConstant(Object value) {
-        return constants.contains(value);
+        return constants.contains(value) || Constants.tagOf(value) != 0;
     }
 
     @Nullable Object[] read(Object owner) throws IllegalAccessException {

@@ -1,10 +1,11 @@
 package io.raftify.replication.isolation;
 
-import io.raftify.replication.encoding.ImmutableTypes;
 import io.raftify.replication.graph.Contents;
 import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.stored.RangeMap;
 import io.raftify.replication.types.ClassModel;
+import io.raftify.replication.types.Converter;
+import io.raftify.replication.types.ValueType;
 import java.io.InputStream;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
@@ -34,6 +35,7 @@ final class Nodes {
     private enum Kind {
         SHARED,
         ARRAY,
+        CONVERTED,
         COLLECTION,
         JDK,
         THROWABLE,
@@ -84,6 +86,7 @@ final class Nodes {
             case ARRAY -> WrapperNode.ofArray(value, type, state);
             // A stored map rejects any access outside the lock, and may not fit into the heap.
             case COLLECTION -> RangeMap.isView(value) ? null : CollectionNode.of(value, type);
+            case CONVERTED -> WrapperNode.ofConverted(value, state);
             case JDK -> ofJdk(value, type);
             case THROWABLE -> new ThrowableNode((Throwable) value, layoutOf(actual));
             case HANDLE -> ofHandle(value);
@@ -94,7 +97,9 @@ final class Nodes {
     private Kind kindOf(Class<?> type) {
         if (type.isArray()) {
             return Kind.ARRAY;
-        } else if (ImmutableTypes.contains(ResolvableType.forClass(type))
+        } else if (Converter.of(type) != null) {
+            return Kind.CONVERTED;
+        } else if (ValueType.of(ResolvableType.forClass(type)).isImmutable()
                 || Logger.class.isAssignableFrom(type)
                 || KotlinTypes.isObject(type)) {
             return Kind.SHARED;

@@ -28,7 +28,9 @@ public final class StateTypes {
     /** Whether the state names this class or a supertype other than {@code Object}. */
     boolean declares(Class<?> type) {
         return included.computeIfAbsent(
-                type, key -> declared.stream().anyMatch(each -> each != Object.class && each.isAssignableFrom(key)));
+                type,
+                key -> (key != Object.class && declared.contains(key))
+                        || declared.stream().anyMatch(each -> each != Object.class && each.isAssignableFrom(key)));
     }
 
     /** Whether a variable of this type can refer to a part of the state. */

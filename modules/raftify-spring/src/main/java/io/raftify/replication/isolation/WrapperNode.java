@@ -1,6 +1,8 @@
 package io.raftify.replication.isolation;
 
+import io.raftify.replication.encoding.ConvertedValues;
 import io.raftify.replication.graph.AtomicHolder;
+import io.raftify.replication.types.Converter;
 import java.lang.reflect.Array;
 import java.util.AbstractMap.SimpleEntry;
 import java.util.AbstractMap.SimpleImmutableEntry;
@@ -8,6 +10,7 @@ import java.util.BitSet;
 import java.util.Calendar;
 import java.util.Date;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -45,6 +48,18 @@ final class WrapperNode extends Node {
             System.arraycopy(parts.length == length && length > 0 ? parts : array, 0, target, 0, length);
             return target;
         });
+    }
+
+    /** Nothing is known of such a class, so it counts as mutable. */
+    static Node ofConverted(Object value, StateTypes state) {
+        Class<?> type = Objects.requireNonNull(Converter.of(value.getClass())).target();
+        return new WrapperNode(
+                value,
+                Declared.UNKNOWN,
+                state.includes(value.getClass()),
+                new Object[] {ConvertedValues.toStoredExactly(type, value)},
+                null,
+                parts -> ConvertedValues.fromStored(type, parts[0]));
     }
 
     /** Returns null for any other class of the JDK. */

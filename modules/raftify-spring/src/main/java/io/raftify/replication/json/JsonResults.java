@@ -2,9 +2,10 @@ package io.raftify.replication.json;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.raftify.replication.encoding.SealedTypes;
-import io.raftify.replication.encoding.SealedTypes.Subtype;
 import io.raftify.replication.support.Compatibility;
+import io.raftify.replication.types.SealedTypes;
+import io.raftify.replication.types.SealedTypes.Subtype;
+import io.raftify.replication.types.ValueType;
 import java.io.StringWriter;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
@@ -78,8 +79,8 @@ public final class JsonResults {
 
     private ObjectWriter writer(ResolvableType result) {
         Map<Class<?>, String> names = new HashMap<>();
-        for (ResolvableType sealed : SealedTypes.within(result, true)) {
-            Map<String, Subtype> subtypes = subtypesOf(sealed);
+        for (ValueType sealed : SealedTypes.within(ValueType.of(result), true)) {
+            Map<String, Subtype> subtypes = subtypesOf(sealed.resolvable());
             List<String> constants = subtypes.values().stream()
                     .map(subtype -> subtype.type().toClass())
                     .filter(Class::isEnum)

@@ -1,8 +1,8 @@
 package io.raftify.replication.json;
 
 import io.raftify.replication.encoding.JacksonTypes;
-import io.raftify.replication.encoding.SealedTypes;
-import io.raftify.replication.encoding.SealedTypes.Subtype;
+import io.raftify.replication.types.SealedTypes;
+import io.raftify.replication.types.SealedTypes.Subtype;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;

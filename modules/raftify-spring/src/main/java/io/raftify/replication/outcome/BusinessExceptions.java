@@ -50,7 +50,7 @@ public final class BusinessExceptions {
             }
         }
         return thrown instanceof Exception && ExceptionFields.areWrittenAt(thrown.getClass(), formatLevel)
-                ? builder.putAllFields(ExceptionFields.write(thrown))
+                ? builder.putAllFields(ExceptionFields.write(thrown, formatLevel))
                 : builder;
     }
 

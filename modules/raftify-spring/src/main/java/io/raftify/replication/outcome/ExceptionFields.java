@@ -3,13 +3,16 @@ package io.raftify.replication.outcome;
 import com.google.protobuf.ByteString;
 import io.raftify.internal.FormatFeature;
 import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.ConstantTags;
 import io.raftify.replication.encoding.Conversions;
 import io.raftify.replication.encoding.Defaults;
 import io.raftify.replication.encoding.MissingProperties;
-import io.raftify.replication.encoding.SealedTypes;
 import io.raftify.replication.encoding.ValueChecks;
-import io.raftify.replication.encoding.WrittenField;
 import io.raftify.replication.kotlin.KotlinTypes;
+import io.raftify.replication.types.ClassModel;
+import io.raftify.replication.types.Converter;
+import io.raftify.replication.types.SealedTypes;
+import io.raftify.replication.types.ValueType;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -93,7 +96,7 @@ public final class ExceptionFields {
                 boolean usable = !field.isSynthetic() && field.trySetAccessible();
                 if (!Modifier.isTransient(field.getModifiers())) {
                     complete &= usable
-                            && FORMAT.problemWith(declared).isEmpty()
+                            && FORMAT.supports(ValueType.of(declared))
                             && fields.put(field.getName(), field) == null;
                 }
             }
@@ -111,7 +114,11 @@ public final class ExceptionFields {
 
     private static boolean isNewer(ResolvableType type, Set<String> seen) {
         Class<?> raw = type.toClass();
-        if (type.getType() instanceof WildcardType || SealedTypes.isSealed(raw) || KotlinTypes.isPlainData(raw)) {
+        if (type.getType() instanceof WildcardType
+                || Converter.of(raw) != null
+                || ValueType.of(type).isLarge()
+                || SealedTypes.isSealed(raw)
+                || KotlinTypes.isPlainData(raw)) {
             return true;
         }
         if (raw.isArray()) {
@@ -124,10 +131,9 @@ public final class ExceptionFields {
                 || (!ofJdk
                         && !raw.isEnum()
                         && seen.add(type.toString())
-                        && WrittenField.all(type).stream()
-                                .anyMatch(each ->
-                                        !Modifier.isTransient(each.field().getModifiers())
-                                                && isNewer(each.type(), seen)));
+                        && ClassModel.of(raw).treeFields().stream()
+                                .anyMatch(each -> isNewer(
+                                        ResolvableType.forField(each, type.as(each.getDeclaringClass())), seen)));
     }
 
     /** Preview 3 writes no fields of an exception that holds a type it cannot serialize, such as a sealed one, and all members must keep the same outcome. */
@@ -137,7 +143,8 @@ public final class ExceptionFields {
     }
 
     /** Empty also if they cannot be written, would come back changed, or are too large. */
-    public static Map<String, ByteString> write(Throwable thrown) {
+    public static Map<String, ByteString> write(Throwable thrown, int formatLevel) {
+        boolean exact = FormatFeature.EXACT_OBJECTS.isOn(formatLevel);
         Map<String, ByteString> written = new LinkedHashMap<>();
         int size = 0;
         for (Field field : OF.get(thrown.getClass()).fields().values()) {
@@ -146,8 +153,13 @@ public final class ExceptionFields {
                 StandIn<?, ?> standIn = standIn(field);
                 Object held = field.get(thrown);
                 Object given = standIn == null || held == null ? held : standIn.replace(held);
-                byte[] value = FORMAT.writer(type).writeValueAsBytes(given);
-                ValueChecks.requireRoundTrip(given, FORMAT.reader(type), value);
+                byte[] value = (exact ? ConstantTags.tagging(FORMAT.writer(type)) : FORMAT.writer(type))
+                        .writeValueAsBytes(given);
+                if (exact) {
+                    ValueChecks.requireWholeRoundTrip(given, FORMAT.reader(type), value);
+                } else {
+                    ValueChecks.requireRoundTrip(given, FORMAT.reader(type), value);
+                }
                 size += value.length;
                 written.put(field.getName(), ByteString.copyFrom(value));
             } catch (IllegalAccessException | RuntimeException | StackOverflowError unwritable) {

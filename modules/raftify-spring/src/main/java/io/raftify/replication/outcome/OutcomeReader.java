@@ -55,6 +55,19 @@ public final class OutcomeReader {
             throw BusinessExceptions.tell(method, outcome.getException(), thrown);
         }
         String problem = outcome.getResultProblem();
+        if (!outcome.getResultGraph().isEmpty()
+                && method.resultType() != void.class
+                && codecs.find(outcome.getCodec()) instanceof CborCommandCodec cbor) {
+            try {
+                return cbor.decodeResultGraph(method, outcome.getResultGraph().toByteArray());
+            } catch (IllegalArgumentException ofAnotherVersion) {
+                // A tree without a problem has the content, and has its own rules for another version's type.
+                if (!problem.isEmpty() && !Differences.isOfOrder(problem)) {
+                    throw new OutcomeUnknownException("The " + method + " was applied, but its outcome cannot be read: "
+                            + writtenBy(method, outcome) + ofAnotherVersion.getMessage());
+                }
+            }
+        }
         if (!problem.isEmpty()
                 && !(Differences.isOfOrder(problem) && codecs.acceptsLostOrder("The result of the " + method))) {
             return inWrittenOrder(method, outcome)

@@ -111,8 +111,11 @@ public final class TypedValues {
         CommandCodec codec = codec(query, typed);
         @Nullable Object[] written =
                 Arrays.copyOf(arguments, query.signature().argumentTypes().size());
-        byte[] before = codec.encodeCall(query.signature(), written);
-        return () -> !Arrays.equals(before, codec.encodeCall(query.signature(), written));
+        Supplier<byte[]> encoded = () -> codec == codecs.primary()
+                ? codecs.encodeExactly(query.signature(), written, (method, at, given, copy) -> true)
+                : codec.encodeCall(query.signature(), written);
+        byte[] before = encoded.get();
+        return () -> !Arrays.equals(before, encoded.get());
     }
 
     private CommandCodec codec(RemoteMethod method, TypedArguments typed) {
@@ -158,12 +161,26 @@ public final class TypedValues {
     CommandOutcome result(RemoteMethod method, TypedArguments typed, @Nullable Object value, long index) {
         ReplicatedMethod signature = method.signature();
         CommandCodec codec = codec(method, typed);
-        byte[] bytes = codec.encodeResult(signature, value);
-        String problem = codec instanceof CborCommandCodec cbor ? cbor.problemWithResult(signature, value, bytes) : "";
-        if (!problem.isEmpty()) {
-            throw new IllegalArgumentException(problem);
+        byte[] bytes;
+        CborCommandCodec.ResultCheck check;
+        try {
+            bytes = codec.encodeResult(signature, value);
+            check = codec instanceof CborCommandCodec cbor
+                    ? cbor.checkResult(signature, value, bytes)
+                    : CborCommandCodec.ResultCheck.EXACT;
+        } catch (IllegalArgumentException noTree) {
+            check = codec instanceof CborCommandCodec cbor ? cbor.asGraphOnly(signature, value) : null;
+            if (check == null) {
+                throw noTree;
+            }
+            bytes = ((CborCommandCodec) codec).noTree();
+        }
+        if (!check.problem().isEmpty() && check.graph().isEmpty()) {
+            throw new IllegalArgumentException(check.problem());
         }
         return outcome(method, typed, index)
+                .setResultProblem(check.problem())
+                .setResultGraph(check.graph())
                 .setValue(UnsafeByteOperations.unsafeWrap(bytes))
                 .setResultForm(forms.of(signature.resultType(), codec.id()))
                 .build();

@@ -19,6 +19,7 @@ import java.lang.reflect.Modifier;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanUtils;
@@ -118,17 +119,23 @@ final class BeanCheck {
         KotlinCheck.checkSuspendFunctions(bean, scan.commands().keySet(), scan.methods());
         Object target = Proxies.target(proxy);
         Map<Method, ReplicatedMethod> commands = new LinkedHashMap<>();
-        scan.commands().forEach((method, command) -> commands.put(method, signatures.command(command, method)));
+        Refusals refusals = new Refusals();
+        scan.commands()
+                .forEach((method, command) ->
+                        refusals.attempt(() -> commands.put(method, signatures.command(command, method))));
         Map<Method, Freshness> queries = new LinkedHashMap<>();
-        scan.queries().forEach((method, query) -> {
-            signatures.query(method);
-            queries.put(method, Freshness.of(bean, method, query, placeholders));
-        });
+        scan.queries()
+                .forEach((method, query) -> refusals.attempt(() -> {
+                    signatures.query(method);
+                    queries.put(method, Freshness.of(bean, method, query, placeholders));
+                }));
+        BeanState checked = state(target, refusals);
+        refusals.throwIfAny();
         commands.keySet().forEach(method -> method.setAccessible(true));
-        return new ReplicatedBean(bean.name(), bean.type(), target, commands, queries, state(target));
+        return new ReplicatedBean(bean.name(), bean.type(), target, commands, queries, Objects.requireNonNull(checked));
     }
 
-    private BeanState state(Object target) {
+    private @Nullable BeanState state(Object target, Refusals refusals) {
         try {
             return state.check(
                     bean.name(),
@@ -137,7 +144,9 @@ final class BeanCheck {
                     scan.state(),
                     target instanceof StreamedState streamed ? new StreamedBean(streamed) : null);
         } catch (UnfitStateException unfit) {
-            throw bean.refused(null, unfit.problem(), unfit.remedy());
+            Stream.concat(Stream.of(unfit), Stream.of(unfit.getSuppressed()).map(UnfitStateException.class::cast))
+                    .forEach(each -> refusals.add(bean.refused(null, each.problem(), each.remedy())));
+            return null;
         }
     }
 

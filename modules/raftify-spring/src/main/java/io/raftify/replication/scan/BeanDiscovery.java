@@ -87,6 +87,7 @@ public final class BeanDiscovery {
      * @throws ReplicatedBeanException if a bean cannot be replicated as it stands
      */
     public BeanCatalog.Contents discover() {
+        ModelCheck.checkConverters(beanFactory);
         BeanCatalog.Contents found = find();
         Map<String, ReplicatedBean> byName = new TreeMap<>();
         found.beans().forEach(bean -> byName.put(bean.name(), bean));
@@ -95,6 +96,7 @@ public final class BeanDiscovery {
         found.beans().forEach(this::refuseBesideAnotherStateMachine);
         checkFinalFields();
         beginState(byName);
+        ModelCheck.warn(state, found.commands(), codecs, beanFactory);
         return found;
     }
 
@@ -102,29 +104,33 @@ public final class BeanDiscovery {
         BeanCatalog.Contents found = new BeanCatalog.Contents();
         ApplicationAnalysis analysis = new ApplicationAnalysis(files, StreamedState.class);
         BytecodeCheck bytecode = new BytecodeCheck(analysis, this::checkSkipped);
+        Refusals refusals = new Refusals();
         for (String name : beanFactory.getBeanNamesForType(Object.class, true, false)) {
             Class<?> type = classOf(name);
             if (type == null || isMock(name, type)) {
                 continue;
             }
             CheckedBean checked = new CheckedBean(Proxies.displayName(name), type);
-            tasks.addEffects(checked, beanFactory);
-            BeanScan scan = BeanScan.of(checked);
-            boolean replicated = !scan.isEmpty() || StreamedState.class.isAssignableFrom(type);
-            if (replicated && !isScopedProxy(name)) {
-                BeanCheck check =
-                        new BeanCheck(checked, scan, codecs, state, beanFactory::resolveEmbeddedValue, rollback);
-                check.checkDefinition(name, beanFactory);
-                ReplicatedBean bean = check.check(beanFactory.getBean(name));
-                // The log acts on it, so it is destroyed after the member alone.
-                beanFactory.registerDependentBean(name, OtherContexts.REPLICATED_BEANS);
-                bytecode.check(checked);
-                scan.state().forEach(field -> rollback.check(bean.name(), field));
-                checkDigest(bean);
-                checkCaching(bean, scan.methods());
-                found.add(bean);
-            }
+            refusals.attempt(() -> {
+                tasks.addEffects(checked, beanFactory);
+                BeanScan scan = BeanScan.of(checked);
+                boolean replicated = !scan.isEmpty() || StreamedState.class.isAssignableFrom(type);
+                if (replicated && !isScopedProxy(name)) {
+                    BeanCheck check =
+                            new BeanCheck(checked, scan, codecs, state, beanFactory::resolveEmbeddedValue, rollback);
+                    check.checkDefinition(name, beanFactory);
+                    ReplicatedBean bean = check.check(beanFactory.getBean(name));
+                    // The log acts on it, so it is destroyed after the member alone.
+                    beanFactory.registerDependentBean(name, OtherContexts.REPLICATED_BEANS);
+                    bytecode.check(checked);
+                    scan.state().forEach(field -> rollback.check(bean.name(), field));
+                    checkDigest(bean);
+                    checkCaching(bean, scan.methods());
+                    found.add(bean);
+                }
+            });
         }
+        refusals.throwIfAny();
         tasks.finish(found.beans(), codecs.primary(), beanFactory::resolveEmbeddedValue)
                 .ifPresent(found::add);
         bytecode.checkTasks(tasks.names());

@@ -9,11 +9,11 @@ import io.raftify.replication.bytecode.Finding;
 import io.raftify.replication.bytecode.HeldObjects;
 import io.raftify.replication.bytecode.StateAccessors;
 import io.raftify.replication.bytecode.UnknownReachException;
-import io.raftify.replication.encoding.ImmutableTypes;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.state.StreamedPart;
 import io.raftify.replication.stored.RangeMap;
 import io.raftify.replication.support.Declarations;
+import io.raftify.replication.types.ValueType;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -158,14 +158,14 @@ public final class HeapReads implements HeldObjects.Guide {
     }
 
     private static boolean isValue(Field field) {
-        return ImmutableTypes.contains(ResolvableType.forField(field));
+        return ValueType.of(ResolvableType.forField(field)).isImmutable();
     }
 
     /** Whether the type is a value, or a collection or map of values, and so holds no callback. */
     private static boolean isData(ResolvableType type) {
         boolean container =
                 Collection.class.isAssignableFrom(type.toClass()) || Map.class.isAssignableFrom(type.toClass());
-        return ImmutableTypes.contains(type)
+        return ValueType.of(type).isImmutable()
                 || (container && Stream.of(type.getGenerics()).allMatch(HeapReads::isData));
     }
 

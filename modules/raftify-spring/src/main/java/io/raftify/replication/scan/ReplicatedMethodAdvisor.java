@@ -3,8 +3,8 @@ package io.raftify.replication.scan;
 import io.raftify.replication.StreamedState;
 import io.raftify.replication.bytecode.ClassFiles;
 import io.raftify.replication.bytecode.StateAccessors;
-import io.raftify.replication.encoding.ImmutableTypes;
 import io.raftify.replication.support.Declarations;
+import io.raftify.replication.types.ValueType;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
@@ -77,7 +77,8 @@ public final class ReplicatedMethodAdvisor extends AbstractPointcutAdvisor {
             Set<Method> methods = new HashSet<>(BeanScan.marked(type));
             if (!methods.isEmpty()) {
                 StateAccessors.find(files, type, StreamedState.class).stream()
-                        .filter(method -> !ImmutableTypes.contains(ResolvableType.forMethodReturnType(method, type)))
+                        .filter(method -> !ValueType.of(ResolvableType.forMethodReturnType(method, type))
+                                .isImmutable())
                         .forEach(methods::add);
             }
             return methods;

@@ -3,7 +3,9 @@ package io.raftify.replication.scan;
 import io.raftify.annotation.CommandContext;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.replication.ReplicatedMethod;
+import io.raftify.replication.codec.CborCommandCodec;
 import io.raftify.replication.codec.Codecs;
+import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.model.CheckedBean;
 import io.raftify.replication.model.ReplicatedBean;
@@ -11,6 +13,7 @@ import io.raftify.replication.model.ResultForm;
 import io.raftify.replication.model.RollbackPolicy;
 import io.raftify.replication.model.Signatures;
 import io.raftify.replication.support.DeclaredDuration;
+import io.raftify.replication.types.ValueType;
 import java.lang.reflect.Method;
 import java.lang.reflect.Parameter;
 import java.lang.reflect.Type;
@@ -58,26 +61,38 @@ final class SignatureCheck {
         if (command.contextParameter() >= 0) {
             written.remove(command.contextParameter());
         }
+        Refusals refusals = new Refusals();
         for (int i = 0; i < command.argumentTypes().size(); i++) {
-            Optional<String> problem =
-                    codecs.primary().problemWith(command.argumentTypes().get(i));
-            if (problem.isPresent()) {
-                throw bean.refused(
-                        method,
-                        "The argument '" + written.get(i).getName() + "' cannot be encoded: " + problem.get() + ".",
-                        "Change the type of the argument, or pass what the command needs to know in another form."
-                                + kotlinHint(method, command.argumentTypes().get(i)));
-            }
+            checkType(
+                    method,
+                    command.argumentTypes().get(i),
+                    "The argument '" + written.get(i).getName() + "'",
+                    "Change the type of the argument, or pass what the command needs to know in another form.",
+                    refusals);
         }
-        Optional<String> problem = codecs.primary().problemWith(command.resultType());
-        if (problem.isPresent()) {
+        checkType(
+                method,
+                command.resultType(),
+                "The result",
+                "Change the type of the result, or return what the caller needs to know in another form.",
+                refusals);
+        refusals.throwIfAny();
+        if (command.keyArgument() >= 0
+                && codecs.primary() instanceof CborCommandCodec
+                && CborFormat.hasCompositeKeys(ValueType.of(Signatures.keyType(command)))) {
             throw bean.refused(
                     method,
-                    "The result cannot be encoded: " + problem.get() + ".",
-                    "Change the type of the result, or return what the caller needs to know in another form."
-                            + kotlinHint(method, command.resultType()));
+                    "The idempotency key has a map with composite keys, which cannot be compared.",
+                    "Use a string, a UUID or a record of these.");
         }
         return command;
+    }
+
+    private void checkType(Method method, Type type, String what, String remedy, Refusals refusals) {
+        for (String problem : codecs.problemsWith(type, bean.type())) {
+            refusals.add(bean.refused(
+                    method, what + " cannot be encoded: " + problem + ".", remedy + kotlinHint(method, type)));
+        }
     }
 
     private static String kotlinHint(Method method, Type refused) {

@@ -1,24 +1,40 @@
 package io.raftify.replication.state;
 
+import io.raftify.node.StoredSnapshot;
 import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.Defaults;
+import io.raftify.replication.encoding.StateSchema;
 import io.raftify.replication.graph.Shapes;
 import io.raftify.replication.stored.StateAccess;
 import io.raftify.replication.stored.StoredField;
 import io.raftify.replication.stored.StoredMaps;
+import io.raftify.replication.types.ValueType;
+import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
+import java.util.zip.DeflaterOutputStream;
+import java.util.zip.InflaterInputStream;
 import org.jspecify.annotations.Nullable;
 
 /** The state of all replicated beans, and the form it is written in. Its beans are told once, before the member starts. */
 public final class ApplicationState {
 
     private final CborFormat format;
+    private static final byte ZLIB_HEADER = 0x78;
     private static final String STORED = " (stored)";
     private static final int LARGEST_BEGINNING = 512 << 10;
+
+    /** Near the default limit of a command. Only a larger image is compressed, because preview 4 cannot read that. */
+    private static final int LARGEST_PLAIN_IMAGE = 900_000;
 
     private final Shapes shapes;
     private final StoredMaps storedMaps;
@@ -29,6 +45,7 @@ public final class ApplicationState {
     private volatile @Nullable Set<String> added;
 
     private volatile boolean reordered;
+    private volatile List<String> typeNotes = List.of();
 
     public ApplicationState(CborFormat format) {
         this(format, StateAccess.UNSHARED);
@@ -45,6 +62,7 @@ public final class ApplicationState {
         this.shapes = whole.shapes;
         this.storedMaps = whole.storedMaps;
         this.beans = parts;
+        this.typeNotes = whole.typeNotes;
     }
 
     /** A view of one field, to capture and restore it alone. */
@@ -99,7 +117,11 @@ public final class ApplicationState {
         for (BeanState each : all) {
             beans = List.of(each);
             try {
-                if (image.written().size() > LARGEST_BEGINNING) {
+                if (image.written().size()
+                                - each.fields().stream()
+                                        .mapToInt(field -> field.schema().length())
+                                        .sum()
+                        > LARGEST_BEGINNING) {
                     throw new UnfitStateException(
                             each.name(),
                             "What it begins with has more than " + LARGEST_BEGINNING
@@ -123,8 +145,65 @@ public final class ApplicationState {
             }
         }
         beans = List.copyOf(all);
-        initial = image.written().toByteArray();
+        initial = packed(image.written().toByteArray());
+        List<ValueType> types = types();
+        typeNotes = Stream.concat(
+                        Defaults.replacedValues(types).stream().map(ImageFormat.Entry.REPLACED::concat),
+                        Stream.of(StateSchema.classesOf(types))
+                                .filter(classes -> !classes.isEmpty())
+                                .map(ImageFormat.Entry.CLASSES::concat))
+                .toList();
         fields().forEach(StateField::rememberInitialValue);
+    }
+
+    private static byte[] packed(byte[] image) {
+        if (image.length <= LARGEST_PLAIN_IMAGE) {
+            return image;
+        }
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (OutputStream out = new DeflaterOutputStream(bytes)) {
+            out.write(image);
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+        return bytes.toByteArray();
+    }
+
+    /** The image in a {@link #beginning}, which may be compressed. */
+    public static StoredSnapshot imageOf(byte[] beginning) {
+        boolean compressed = beginning.length > 0 && beginning[0] == ZLIB_HEADER;
+        return () -> compressed
+                ? new BufferedInputStream(new InflaterInputStream(new ByteArrayInputStream(beginning)))
+                : new ByteArrayInputStream(beginning);
+    }
+
+    /** Null unless the cluster's first command is still to come, and the initial values may not fit into it. */
+    public @Nullable String beginningWarning() {
+        return isBegun() || beginning().length <= LARGEST_PLAIN_IMAGE
+                ? null
+                : "The initial values of all replicated fields have " + beginning().length
+                        + " bytes, and the cluster's first command carries them. Load the data with commands instead, or raise raftify.proposal.max-size above that.";
+    }
+
+    /** Takes the format level of the commands that follow. */
+    public void useFormatLevel(int level) {
+        shapes.useFormatLevel(level);
+        storedMaps.useFormatLevel(level);
+    }
+
+    /** What a snapshot says once about the classes of all fields. */
+    List<String> typeNotes() {
+        return typeNotes;
+    }
+
+    /** Whether a field could have this type. */
+    public boolean supports(ValueType type) {
+        return shapes.format().supports(type);
+    }
+
+    /** The types of all fields. */
+    public List<ValueType> types() {
+        return fields().stream().map(StateField::model).toList();
     }
 
     /** Whether the state is more than what the beans begin with. Any thread may ask. */
@@ -167,7 +246,7 @@ public final class ApplicationState {
         return known == null || !known.isEmpty();
     }
 
-    /** The image of what the beans began with. */
+    /** What the beans began with, as the first command carries it. */
     public byte[] beginning() {
         return Objects.requireNonNull(initial, "The replicated beans are not known yet");
     }

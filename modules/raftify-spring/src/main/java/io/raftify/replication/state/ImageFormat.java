@@ -87,7 +87,7 @@ final class ImageFormat {
         /** Among the former names, marks a field that had its initial value. No field has this name, so older readers ignore it. */
         static final String INITIAL = "<initial>";
 
-        /** Likewise, followed by an empty value within the field that would come back as a default if it were dropped. */
+        /** Likewise, followed by an empty value within any field that would come back as a default if it were dropped. */
         static final String REPLACED = "<replaced>";
 
         /** Likewise, followed by the field's {@link KeyOrders} in hexadecimal. */
@@ -95,6 +95,19 @@ final class ImageFormat {
 
         /** Likewise, followed by the field's {@code KotlinSchema}. */
         static final String KOTLIN = "<kotlin>";
+
+        /** Likewise, followed by the classes of the large types in all fields. */
+        static final String CLASSES = "<classes>";
+
+        /** The list of {@link #CLASSES} in an image; empty if it has none. */
+        static String classesIn(List<Entry> entries) {
+            return entries.stream()
+                    .flatMap(entry -> entry.formerly.stream())
+                    .filter(note -> note.startsWith(CLASSES))
+                    .map(note -> note.substring(CLASSES.length()))
+                    .findFirst()
+                    .orElse("");
+        }
     }
 
     @FunctionalInterface

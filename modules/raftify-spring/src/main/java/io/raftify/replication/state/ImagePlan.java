@@ -50,6 +50,7 @@ final class ImagePlan {
     /** The same, of an image of what the beans began with, in which nothing was renamed. */
     private final @Nullable Map<Entry, StateField> of;
 
+    private final Map<String, List<Entry>> byFormerName = new HashMap<>();
     private final BeanNames beanNames;
 
     /** @throws IOException if the image does not fit what is here */
@@ -60,6 +61,10 @@ final class ImagePlan {
         for (Entry entry : entries) {
             written.put(name(entry), destinations.size());
             destinations.add(PASSED_OVER);
+            entry.formerly()
+                    .forEach(former -> byFormerName
+                            .computeIfAbsent(FormerNames.qualified(entry.owner(), former), first -> new ArrayList<>())
+                            .add(name(entry)));
         }
         for (BeanState bean : beans) {
             bean.fields()
@@ -91,12 +96,8 @@ final class ImagePlan {
     /** The sections that the field may take, best first. The last are those of no field here that were formerly called like it. */
     private List<Entry> sectionsFor(StateField field) {
         List<String> names = field.storedNames();
-        Stream<Entry> later = entries.stream()
-                .filter(entry -> entry.formerly().stream()
-                        .anyMatch(former ->
-                                FormerNames.qualified(entry.owner(), former).equals(names.get(0))))
-                .map(ImagePlan::name)
-                .filter(name -> !fields.containsKey(name));
+        Stream<Entry> later =
+                byFormerName.getOrDefault(names.get(0), List.of()).stream().filter(name -> !fields.containsKey(name));
         return Stream.concat(names.stream().map(ImagePlan::section), later).toList();
     }
 
@@ -234,15 +235,19 @@ final class ImagePlan {
 
     /** Whether a field of this name, within some value, was written as a type that can be null. */
     boolean wasNullable(String field) {
-        return entries.stream().anyMatch(entry -> entry.schema().contains(field + ": java."));
+        return schemas().anyMatch(schema -> schema.contains(field + ": java."));
+    }
+
+    private Stream<String> schemas() {
+        return Stream.concat(
+                entries.stream().map(Entry::schema), Entry.classesIn(entries).lines());
     }
 
     /** Whether the writer would replace this empty value with a default. A class that it did not have may have been renamed. */
     boolean isReplaced(String value) {
         int dot = value.indexOf('.');
         Pattern name = Pattern.compile("(^|[ <.$])" + Pattern.quote(value.substring(0, dot)) + "[<{]");
-        boolean known =
-                entries.stream().anyMatch(entry -> name.matcher(entry.schema()).find());
+        boolean known = schemas().anyMatch(schema -> name.matcher(schema).find());
         return entries.stream()
                 .flatMap(entry -> entry.formerly().stream())
                 .filter(marker -> marker.startsWith(Entry.REPLACED))

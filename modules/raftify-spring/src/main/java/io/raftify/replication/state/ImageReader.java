@@ -1,5 +1,6 @@
 package io.raftify.replication.state;
 
+import io.raftify.internal.FormatFeature;
 import io.raftify.node.StateTables;
 import io.raftify.node.StoredSnapshot;
 import io.raftify.replication.encoding.KotlinChanges;
@@ -12,6 +13,7 @@ import io.raftify.replication.state.ImageFormat.ContentStream;
 import io.raftify.replication.state.ImageFormat.Entry;
 import io.raftify.replication.state.ImageFormat.SectionType;
 import io.raftify.replication.stored.TableReference;
+import io.raftify.replication.types.kotlin.KotlinSchema;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -82,13 +84,16 @@ final class ImageReader implements GraphReader.Roots {
                 // First, because callers may go ahead as soon as the applied commands are in place.
                 others.add(0, () -> state.reordered(true));
             }
+            if (FormatFeature.EXACT_OBJECTS.isOn(snapshot.formatLevel())) {
+                others.add(() -> state.useFormatLevel(snapshot.formatLevel()));
+            }
             unclaimed.addAll(plan.unclaimed());
             unknown.lost(plan::wasNullable, plan::isReplaced)
                     .forEach(name -> unclaimed.add(new UnclaimedData(UnclaimedData.Kind.VALUE_FIELD, name)));
         }
     }
 
-    private Stream<KotlinChanges.Change> kotlinChanges(int section) {
+    private Stream<KotlinSchema.Change> kotlinChanges(int section) {
         StateField field = plan.field(section);
         return field == null
                 ? Stream.empty()

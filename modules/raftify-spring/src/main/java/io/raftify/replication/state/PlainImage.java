@@ -12,6 +12,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -38,11 +39,17 @@ public final class PlainImage {
 
     private final DataInputStream in;
     private final List<Entry> entries;
+    private final Function<String, SchemaType> schemas;
 
     /** Reads the list of sections. */
     public PlainImage(InputStream image) throws IOException {
         this.in = new DataInputStream(image);
         this.entries = ImageFormat.readEntries(in);
+        this.schemas = SchemaType.parser(Entry.classesIn(entries));
+    }
+
+    public SchemaType typeOf(Section section) {
+        return schemas.apply(section.schema());
     }
 
     /** The bytes with which every image begins. */

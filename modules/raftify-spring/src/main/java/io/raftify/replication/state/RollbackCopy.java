@@ -1,8 +1,8 @@
 package io.raftify.replication.state;
 
 import io.raftify.replication.encoding.ContainerKind;
-import io.raftify.replication.encoding.ImmutableTypes;
 import io.raftify.replication.graph.Contents;
+import io.raftify.replication.types.ValueType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -30,7 +30,7 @@ public final class RollbackCopy {
             List<StateField> deep = new ArrayList<>();
             for (StateField field : bean.fields()) {
                 Object container = field.first();
-                if (ImmutableTypes.contains(field.type())) {
+                if (ValueType.of(field.type()).isImmutable()) {
                     values.add(field);
                 } else if (container != null && fixed.test(container) && isFlat(field, container)) {
                     containers.add(container);
@@ -47,12 +47,12 @@ public final class RollbackCopy {
 
     private static boolean isFlat(StateField field, Object container) {
         if (field.holder() != null) {
-            return ImmutableTypes.contains(field.valueType());
+            return ValueType.of(field.valueType()).isImmutable();
         }
         // A container of no known kind has a comparator, which may read other fields while it is refilled.
         return ContainerKind.of(container) != null
-                && ImmutableTypes.contains(field.elementType())
-                && (!field.isMap() || ImmutableTypes.contains(field.keyType()));
+                && ValueType.of(field.elementType()).isImmutable()
+                && (!field.isMap() || ValueType.of(field.keyType()).isImmutable());
     }
 
     /**

@@ -1,10 +1,9 @@
 package io.raftify.replication.state;
 
-import io.raftify.replication.encoding.SealedTypes;
-import io.raftify.replication.encoding.WrittenField;
 import io.raftify.replication.stored.RangeMap;
 import io.raftify.replication.stored.keys.ValueClasses;
-import io.raftify.replication.types.SerializedNames;
+import io.raftify.replication.types.TypeFold;
+import io.raftify.replication.types.ValueType;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -37,11 +36,23 @@ final class SortedKeys {
             PriorityQueue.class,
             PriorityBlockingQueue.class);
 
+    /** Entries record the orders, so a field of a larger model has only those of its nearest classes. Digests cover the rest. */
+    private static final int MAX_VISITS = 2 * ValueType.MAX_DESCRIBED_CLASSES + 1;
+
+    private static final int NEAREST_LEVELS = 2;
+
+    private static final TypeFold<Boolean> HOLDS_SORTED = TypeFold.any(
+            type -> hasFields(type) ? partsOf(type).map(ValueType.Part::type).toList() : type.arguments(),
+            type -> isSorted(type.raw()));
+
     private final Map<String, List<String>> found = new TreeMap<>();
     private final Set<String> visited = new HashSet<>();
     private final boolean stored;
 
-    private SortedKeys(boolean stored) {
+    private final int maxDepth;
+
+    private SortedKeys(boolean stored, int maxDepth) {
+        this.maxDepth = maxDepth;
         this.stored = stored;
     }
 
@@ -53,76 +64,75 @@ final class SortedKeys {
      * @param stored null unless the field holds a stored map
      */
     static Map<String, List<String>> of(ResolvableType type, Class<?> initial, @Nullable RangeMap<?, ?> stored) {
-        SortedKeys keys = new SortedKeys(stored != null);
+        SortedKeys keys = new SortedKeys(stored != null, Integer.MAX_VALUE);
         if (stored != null) {
-            keys.addKey(type.as(Map.class).getGeneric(0), "<");
+            keys.addKey(ValueType.of(type.asMap().getGeneric(0)), "<", 0);
             stored.indexTypes().forEach(keys::addIndex);
         } else {
-            keys.search(type, initial, "");
+            keys.search(ValueType.of(type), initial, "", 0);
+            if (keys.visited.size() == MAX_VISITS) {
+                keys = new SortedKeys(false, NEAREST_LEVELS);
+                keys.search(ValueType.of(type), initial, "", 0);
+            }
         }
         return keys.found;
     }
 
     /** The components also get paths without the record's name, which another version may have changed. */
     private void addIndex(Class<?> index) {
-        ResolvableType type = ResolvableType.forClass(index);
-        addKey(type, "#" + index.getSimpleName());
-        WrittenField.all(type).forEach(component -> addKey(component.type(), "#." + component.name()));
+        ValueType type = ValueType.of(index);
+        addKey(type, "#" + index.getSimpleName(), 0);
+        type.parts().forEach(component -> addKey(component.type(), "#." + component.name(), 0));
     }
 
-    private void search(ResolvableType type, Class<?> actual, String path) {
-        Class<?> raw = type.toClass();
-        if (SORTED.stream().anyMatch(sorted -> sorted.isAssignableFrom(actual))) {
-            addKey(
-                    type.as(Map.class.isAssignableFrom(raw) ? Map.class : Collection.class)
-                            .getGeneric(0),
-                    path + "<");
+    private void search(ValueType type, Class<?> actual, String path, int depth) {
+        if (isSorted(actual) && type.kind() != ValueType.Kind.CONVERTED) {
+            addKey(type.parts().get(0).type(), path + "<", depth);
         }
-        if (raw.isArray()) {
-            search(type.getComponentType(), raw.getComponentType(), path + "/0");
-        } else if (!hasFields(raw)) {
-            ResolvableType[] generics = type.getGenerics();
-            for (int i = 0; i < generics.length; i++) {
-                search(generics[i], generics[i].toClass(), path + "/" + i);
+        if (!HOLDS_SORTED.apply(type)) {
+            return;
+        }
+        if (!hasFields(type)) {
+            for (int i = 0; i < type.arguments().size(); i++) {
+                ValueType argument = type.arguments().get(i);
+                search(argument, argument.raw(), path + "/" + i, depth);
             }
-        } else if (SealedTypes.isSealed(raw)) {
-            if (visited.add(type.toString())) {
-                SealedTypes.subtypesOf(type)
-                        .forEach(each -> search(each.type(), each.type().toClass(), pathOf(each, path)));
-            }
-        } else if (visited.add(type.toString())) {
-            byName(type).forEach(field -> search(field.type(), field.type().toClass(), path + "." + field.name()));
+        } else if (enter(type.toString(), depth)) {
+            partsOf(type).forEach(part -> search(part.type(), part.type().raw(), pathOf(part, type, path), depth + 1));
         }
     }
 
-    private void addKey(ResolvableType type, String path) {
-        Class<?> raw = ClassUtils.resolvePrimitiveIfNecessary(type.toClass());
-        List<String> order = new ArrayList<>(List.of(kind(raw)));
-        if (raw.isEnum()) {
-            Stream.of(raw.getEnumConstants()).forEach(constant -> order.add(SerializedNames.of((Enum<?>) constant)));
-        } else if (SealedTypes.isSealed(raw)) {
-            if (visited.add("<" + type)) {
-                SealedTypes.subtypesOf(type).forEach(each -> addKey(each.type(), pathOf(each, path)));
-            }
-        } else if (hasFields(raw) && stored) {
-            for (WrittenField component : ValueClasses.components(type)) {
+    private static boolean isSorted(Class<?> type) {
+        return SORTED.stream().anyMatch(sorted -> sorted.isAssignableFrom(type));
+    }
+
+    private boolean enter(String type, int depth) {
+        return depth < maxDepth && visited.size() < MAX_VISITS && visited.add(type);
+    }
+
+    private void addKey(ValueType type, String path, int depth) {
+        List<String> order = new ArrayList<>(List.of(kind(type)));
+        order.addAll(type.constants());
+        if (type.isObject() && stored) {
+            for (ValueType.Part component : ValueClasses.components(type)) {
                 order.add(component.name());
-                addKey(component.type(), path + "." + component.name());
+                addKey(component.type(), path + "." + component.name(), depth);
             }
-        } else if (hasFields(raw) && visited.add("<" + type)) {
+        } else if (hasFields(type) && enter("<" + type, depth)) {
             // Its compareTo or a comparator may use any field.
-            byName(type).forEach(field -> addKey(field.type(), path + "." + field.name()));
+            partsOf(type).forEach(part -> addKey(part.type(), pathOf(part, type, path), depth + 1));
         }
         found.putIfAbsent(path, order);
     }
 
     /** The original subtype keeps the path that it had before the sealed type replaced it. */
-    private static String pathOf(SealedTypes.Subtype subtype, String path) {
-        return subtype.original() ? path : path + "|" + subtype.name();
+    private static String pathOf(ValueType.Part part, ValueType owner, String path) {
+        return part.name().isEmpty() ? path : path + (owner.kind() == ValueType.Kind.SEALED ? "|" : ".") + part.name();
     }
 
     /** Types of one kind sort equal values alike. */
-    private static String kind(Class<?> raw) {
+    private static String kind(ValueType type) {
+        Class<?> raw = ClassUtils.resolvePrimitiveIfNecessary(type.raw());
         if (raw.isEnum()) {
             return "enum";
         }
@@ -133,18 +143,22 @@ final class SortedKeys {
             return "number";
         }
         boolean container = raw.isArray() || Map.class.isAssignableFrom(raw) || Collection.class.isAssignableFrom(raw);
-        return container || hasFields(raw) ? "composite" : raw.getName();
+        return container || hasFields(type) ? "composite" : raw.getName();
     }
 
-    private static boolean hasFields(Class<?> raw) {
-        return !raw.isPrimitive()
-                && !raw.isArray()
-                && !raw.isEnum()
-                && !raw.getName().startsWith("java.");
+    private static boolean hasFields(ValueType type) {
+        return switch (type.kind()) {
+            case RECORD, CLASS, SEALED, CONVERTED -> true;
+            case COLLECTION, MAP -> !type.raw().getName().startsWith("java.");
+            default -> false;
+        };
     }
 
     /** A class is visited on one path only, which must not depend on the order of declarations. */
-    private static Stream<WrittenField> byName(ResolvableType type) {
-        return WrittenField.all(type).stream().sorted(Comparator.comparing(WrittenField::name));
+    private static Stream<ValueType.Part> partsOf(ValueType type) {
+        return type.kind() == ValueType.Kind.SEALED
+                ? type.parts().stream()
+                : (type.isObject() ? type.parts() : type.declaredFields())
+                        .stream().sorted(Comparator.comparing(ValueType.Part::name));
     }
 }

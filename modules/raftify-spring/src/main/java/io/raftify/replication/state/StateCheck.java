@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import org.springframework.core.ResolvableType;
 
 /** Holds the state fields of one bean against what can be written, restored in place and put back. */
 final class StateCheck {
@@ -22,30 +22,42 @@ final class StateCheck {
     private final String bean;
     private final String storedBean;
     private final Shapes shapes;
+    private final Class<?> type;
+    private final List<UnfitStateException> problems = new ArrayList<>();
     private final StoredMaps maps;
 
     StateCheck(String bean, Class<?> type, Shapes shapes, StoredMaps maps) {
         this.storedBean = FormerNames.storedName(bean, type);
         this.maps = maps;
+        this.type = type;
         this.bean = bean;
         this.shapes = shapes;
     }
 
-    /** @throws UnfitStateException if one of them cannot be */
+    /** @throws UnfitStateException if one of them cannot be; it suppresses one for each further problem */
     List<StateField> check(List<Field> fields, Object target) {
         List<StateField> state = new ArrayList<>();
         for (Field field : fields) {
-            state.add(check(field, target, state));
-        }
-        for (StateField field : state) {
-            String circle = Shapes.problemWithCircles(field.shape());
-            if (circle != null) {
-                throw refused(
-                        "The field '" + field.name() + "', marked @ReplicatedState, cannot be restored as it was: "
-                                + circle + ".",
-                        "Make the record a class, or let one of the two hold the other's id.");
+            try {
+                int before = problems.size();
+                StateField checked = check(field, target, state);
+                state.add(checked);
+                String circle = problems.size() > before ? null : Shapes.problemWithCircles(checked.model());
+                if (circle != null) {
+                    throw refused(
+                            "The field '" + field.getName()
+                                    + "', marked @ReplicatedState, cannot be restored as it was: " + circle + ".",
+                            "Make the record a class, or let one of the two hold the other's id.");
+                }
+            } catch (UnfitStateException unfit) {
+                problems.add(unfit);
             }
         }
+        if (!problems.isEmpty()) {
+            problems.stream().skip(1).forEach(problems.get(0)::addSuppressed);
+            throw problems.get(0);
+        }
+        state.forEach(StateField::shape);
         return state;
     }
 
@@ -79,7 +91,7 @@ final class StateCheck {
         if (state.isMap() || state.isCollection()) {
             checkContainer(what, state);
         } else {
-            encodable(what, shapes.problemWith(state.valueType()));
+            encodable(what, state.valueType());
         }
         return state;
     }
@@ -98,11 +110,9 @@ final class StateCheck {
 
     private void checkContainer(String what, StateField state) {
         if (state.isMap()) {
-            encodable(what + " has keys that", shapes.problemWith(state.keyType()));
+            encodable(what + " has keys that", state.keyType());
         }
-        encodable(
-                what + " has " + (state.isMap() ? "values" : "elements") + " that",
-                shapes.problemWith(state.elementType()));
+        encodable(what + " has " + (state.isMap() ? "values" : "elements") + " that", state.elementType());
         Object first = state.get();
         if (first != null && ContainerKind.isLeftToChance(first.getClass())) {
             throw refused(
@@ -146,9 +156,9 @@ final class StateCheck {
         }
     }
 
-    private void encodable(String what, Optional<String> problem) {
-        if (problem.isPresent()) {
-            throw refused(what + " cannot be encoded: " + problem.get() + ".", "Change the type of the field.");
+    private void encodable(String what, ResolvableType declared) {
+        for (String problem : shapes.format().problemsWith(declared, type)) {
+            problems.add(refused(what + " cannot be encoded: " + problem + ".", "Change the type of the field."));
         }
     }
 

@@ -2,12 +2,12 @@ package io.raftify.replication.state;
 
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.replication.encoding.ContainerKind;
-import io.raftify.replication.encoding.KotlinSchema;
 import io.raftify.replication.encoding.StateSchema;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.WrittenForms;
 import io.raftify.replication.graph.AtomicHolder;
 import io.raftify.replication.graph.Capture;
+import io.raftify.replication.graph.Containers;
 import io.raftify.replication.graph.Contents;
 import io.raftify.replication.graph.GraphDigest;
 import io.raftify.replication.graph.Shape;
@@ -17,6 +17,8 @@ import io.raftify.replication.stored.RangeMap;
 import io.raftify.replication.stored.StoredField;
 import io.raftify.replication.stored.StoredMaps;
 import io.raftify.replication.support.Declarations;
+import io.raftify.replication.types.ValueType;
+import io.raftify.replication.types.kotlin.KotlinSchema;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
@@ -40,6 +42,7 @@ final class StateField {
     private final Object target;
     private final Field field;
     private final ResolvableType type;
+    private final ValueType model;
     private final @Nullable AtomicHolder holder;
     private final @Nullable Object first;
     private final String schema;
@@ -67,11 +70,12 @@ final class StateField {
                 ? ResolvableType.forClassWithGenerics(
                         Map.class, declared.asMap().getGenerics())
                 : declared;
+        this.model = ValueType.of(type);
         this.holder = AtomicHolder.of(type.toClass());
         boolean kept = holder != null
                 || !isStored && (isMap() || isCollection()) && found != null && ContainerKind.isChangeable(found);
         this.first = kept ? found : null;
-        this.schema = (isStored ? "stored " : "") + StateSchema.of(type);
+        this.schema = isStored ? "stored " + StateSchema.withAllFields(model) : StateSchema.of(type);
         this.kotlinSchema = SingletonSupplier.of(() -> new KotlinSchema(
                 List.of(new KotlinSchema.Root(qualifiedName(), type, KotlinTypes.propertyOf(field))), true));
         Class<?> initial = found != null && (isMap() || isCollection()) ? found.getClass() : type.toClass();
@@ -90,18 +94,23 @@ final class StateField {
     }
 
     /**
-     * Captures what fields hold. To be called while no command runs.
+     * Captures what fields hold, for a digest. To be called while no command runs.
      *
      * @return the fields are its roots, in their order
      * @throws UnwritableStateException if one of them holds what cannot be read back as it is
      */
     static Capture capture(List<StateField> fields) {
-        return capture(fields, Set.of());
+        return capture(fields, Set.of(), true);
     }
 
-    /** As {@link #capture(List)}, with empty maps in place of the stored maps that stay in their tables. */
+    /** For an image, with empty maps in place of the stored maps that stay in their tables. */
     static Capture capture(List<StateField> fields, Set<StateField> inTables) {
-        Capture capture = new Capture();
+        return capture(fields, inTables, false);
+    }
+
+    private static Capture capture(List<StateField> fields, Set<StateField> inTables, boolean forDigest) {
+        Capture capture = new Capture(
+                fields.isEmpty() ? Containers.EXACT : fields.get(0).shapes.containers(), forDigest);
         for (int i = 0; i < fields.size(); i++) {
             Object first = fields.get(i).first();
             if (first != null) {
@@ -127,6 +136,8 @@ final class StateField {
 
     /** Takes the current value as the initial one. */
     void rememberInitialValue() {
+        // Snapshots need these on the apply thread.
+        var unusedDescriptions = List.of(sortedKeys(), kotlinSchema(), StateSchema.isComplete(type), shape());
         if (stored != null) {
             initialDigest = stored.digest();
             return;
@@ -220,11 +231,15 @@ final class StateField {
     }
 
     boolean isMap() {
-        return Map.class.isAssignableFrom(type.toClass());
+        return model.kind() == ValueType.Kind.MAP;
     }
 
     boolean isCollection() {
-        return Collection.class.isAssignableFrom(type.toClass());
+        return model.kind() == ValueType.Kind.COLLECTION;
+    }
+
+    ValueType model() {
+        return model;
     }
 
     /** How the one value that the field declares is held; null if it is in the field itself. */
@@ -278,7 +293,7 @@ final class StateField {
     Shape shape() {
         Shape known = shape;
         if (known == null) {
-            known = shapes.of(type);
+            known = shapes.of(model, target.getClass());
             shape = known;
         }
         return known;

@@ -3,7 +3,6 @@ package io.raftify.replication.state;
 import io.raftify.node.StateSnapshot;
 import io.raftify.node.StateTables;
 import io.raftify.node.StoredSnapshot;
-import io.raftify.replication.encoding.Defaults;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.ValueChecks;
 import io.raftify.replication.graph.Capture;
@@ -14,7 +13,6 @@ import io.raftify.replication.state.ImageFormat.Section;
 import io.raftify.replication.state.ImageFormat.SectionType;
 import io.raftify.replication.stored.StoredField;
 import io.raftify.replication.stored.TableReference;
-import java.io.ByteArrayInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -89,8 +87,8 @@ public final class StateImage {
         for (BeanState bean : state.beans()) {
             for (StateField field : bean.fields()) {
                 List<String> formerly = new ArrayList<>(field.formerly());
-                if (!own.isEmpty()) {
-                    Defaults.replacedValues(field.type()).forEach(value -> formerly.add(Entry.REPLACED + value));
+                if (!own.isEmpty() && root == 0) {
+                    formerly.addAll(state.typeNotes());
                 }
                 // Only snapshots have library parts; a copy for a rollback never meets another version.
                 if (!own.isEmpty() && field.hasInitialValue(graph.sizeOf(root))) {
@@ -224,8 +222,7 @@ public final class StateImage {
                 state, snapshot, justWritten, tables, entries -> new ImagePlan(entries, state.beans(), own));
         ImageReader rest = image.plan().isComplete()
                 ? null
-                : new ImageReader(
-                        state, () -> new ByteArrayInputStream(state.beginning()), true, tables, image.plan()::rest);
+                : new ImageReader(state, ApplicationState.imageOf(state.beginning()), true, tables, image.plan()::rest);
         return new Replacement() {
             @Override
             public void putInPlace() throws IOException {

@@ -1,10 +1,10 @@
 package io.raftify.replication.stored;
 
 import io.raftify.replication.encoding.CborFormat;
-import io.raftify.replication.encoding.SealedTypes;
-import io.raftify.replication.encoding.WrittenField;
 import io.raftify.replication.kotlin.KotlinTypes;
-import io.raftify.replication.stored.keys.ValueClasses;
+import io.raftify.replication.types.Converter;
+import io.raftify.replication.types.TypeFold;
+import io.raftify.replication.types.ValueType;
 import java.io.ByteArrayOutputStream;
 import java.util.AbstractMap.SimpleEntry;
 import java.util.Arrays;
@@ -41,6 +41,11 @@ final class CanonicalForm extends ValueSerializerModifier {
 
     private static final long serialVersionUID = 1L;
 
+    private static final TypeFold<Boolean> FLOATING_POINT_KEYS = TypeFold.any(
+            ValueType::partTypes,
+            type -> type.kind() == ValueType.Kind.MAP
+                    && isFloatingPoint(type.parts().get(0).type()));
+
     private CanonicalForm() {}
 
     /** A writer whose output the format's own reader accepts. */
@@ -68,20 +73,13 @@ final class CanonicalForm extends ValueSerializerModifier {
     }
 
     static boolean hasFloatingPointKeys(ResolvableType type) {
-        if (SealedTypes.isSealed(type.toClass())) {
-            return SealedTypes.typesOf(type).anyMatch(CanonicalForm::hasFloatingPointKeys);
-        }
-        if (ValueClasses.isComposite(type.toClass())) {
-            return WrittenField.all(type).stream().anyMatch(field -> hasFloatingPointKeys(field.type()));
-        }
-        Class<?> key = type.asMap().getGeneric(0).toClass();
-        if (KotlinTypes.isValueClass(key)) {
-            key = ClassUtils.resolvePrimitiveIfNecessary(
-                    KotlinTypes.contentOf(key).getType());
-        }
-        return key == Double.class
-                || key == Float.class
-                || Arrays.stream(type.getGenerics()).anyMatch(CanonicalForm::hasFloatingPointKeys);
+        return FLOATING_POINT_KEYS.apply(ValueType.of(type));
+    }
+
+    private static boolean isFloatingPoint(ValueType key) {
+        Class<?> raw = ClassUtils.resolvePrimitiveIfNecessary(
+                KotlinTypes.isValueClass(key.raw()) ? key.content().raw() : key.raw());
+        return raw == Double.class || raw == Float.class;
     }
 
     private static void writeDouble(Double number, JsonGenerator out) {
@@ -111,7 +109,9 @@ final class CanonicalForm extends ValueSerializerModifier {
             CollectionType type,
             BeanDescription.Supplier description,
             ValueSerializer<?> serializer) {
-        return type.isTypeOrSubTypeOf(Set.class) ? new Sorted(type.getContentType(), serializer) : serializer;
+        return type.isTypeOrSubTypeOf(Set.class) && Converter.of(type.getRawClass()) == null
+                ? new Sorted(type.getContentType(), serializer)
+                : serializer;
     }
 
     @Override
@@ -120,7 +120,7 @@ final class CanonicalForm extends ValueSerializerModifier {
             MapType type,
             BeanDescription.Supplier description,
             ValueSerializer<?> serializer) {
-        return new Sorted(type.getKeyType(), serializer);
+        return Converter.of(type.getRawClass()) == null ? new Sorted(type.getKeyType(), serializer) : serializer;
     }
 
     /** Sorts the elements of a set, or the keys of a map, by their serialized bytes. */

@@ -1,5 +1,6 @@
 package io.raftify.replication.stored;
 
+import io.raftify.internal.FormatFeature;
 import io.raftify.node.ReadUnavailableException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
@@ -24,6 +25,8 @@ final class CommandChanges {
     private long commands;
     private int writes;
     private volatile @Nullable String failure;
+
+    private volatile int formatLevel = FormatFeature.highestLevel();
 
     CommandChanges(StateAccess access, MapSnapshots snapshots) {
         this.access = access;
@@ -145,5 +148,14 @@ final class CommandChanges {
         cleared.clear();
         undo = null;
         failure = null;
+    }
+
+    /** Whether the format level lets a row name the constants in it. */
+    boolean keepsConstants() {
+        return FormatFeature.EXACT_OBJECTS.isOn(formatLevel);
+    }
+
+    void useFormatLevel(int level) {
+        formatLevel = level;
     }
 }

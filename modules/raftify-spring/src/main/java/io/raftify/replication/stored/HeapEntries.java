@@ -1,8 +1,8 @@
 package io.raftify.replication.stored;
 
-import io.raftify.replication.encoding.SealedTypes;
 import io.raftify.replication.stored.index.IndexComponents;
 import io.raftify.replication.stored.keys.Keys;
+import io.raftify.replication.types.SealedTypes;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashMap;

@@ -1,12 +1,12 @@
 package io.raftify.replication.stored;
 
-import io.raftify.replication.encoding.SealedTypes;
 import io.raftify.replication.stored.Entries.Row;
 import io.raftify.replication.stored.index.IndexComponents;
 import io.raftify.replication.stored.index.IndexComponents.Source;
 import io.raftify.replication.stored.keys.KeyOutput;
 import io.raftify.replication.stored.keys.Keys;
 import io.raftify.replication.stored.keys.UnfitTypeException;
+import io.raftify.replication.types.SealedTypes;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Arrays;

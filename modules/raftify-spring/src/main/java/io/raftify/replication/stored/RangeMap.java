@@ -2,6 +2,7 @@ package io.raftify.replication.stored;
 
 import io.raftify.replication.stored.keys.Keys;
 import io.raftify.replication.stored.keys.ValueClasses;
+import io.raftify.replication.types.Converter;
 import java.time.ZonedDateTime;
 import java.util.AbstractMap;
 import java.util.Collection;
@@ -193,10 +194,12 @@ public class RangeMap<K, V> extends AbstractMap<K, V> implements NavigableMap<K,
     @Override
     public @Nullable Comparator<? super K> comparator() {
         Class<?> keyClass = entries().keyClass();
-        Comparator<Object> ascending =
-                keyClass == null || keyClass == ZonedDateTime.class || ValueClasses.isComposite(keyClass)
-                        ? Keys.ORDER
-                        : null;
+        Comparator<Object> ascending = keyClass == null
+                        || keyClass == ZonedDateTime.class
+                        || ValueClasses.isComposite(keyClass)
+                        || Converter.of(keyClass) != null
+                ? Keys.ORDER
+                : null;
         return range.descending() ? Collections.reverseOrder(ascending) : ascending;
     }
 

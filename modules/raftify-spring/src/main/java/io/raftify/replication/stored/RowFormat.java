@@ -3,29 +3,30 @@ package io.raftify.replication.stored;
 import io.raftify.node.StateTable;
 import io.raftify.replication.bytecode.ConstructorFingerprint;
 import io.raftify.replication.encoding.CborFormat;
-import io.raftify.replication.encoding.KotlinChanges;
+import io.raftify.replication.encoding.ConstantTags;
+import io.raftify.replication.encoding.Differences;
 import io.raftify.replication.encoding.Redacted;
 import io.raftify.replication.encoding.RepeatedReader;
-import io.raftify.replication.encoding.SealedTypes;
 import io.raftify.replication.encoding.StateSchema;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.ValueChecks;
-import io.raftify.replication.encoding.ValueClassInits;
-import io.raftify.replication.encoding.WrittenField;
 import io.raftify.replication.encoding.WrittenForms;
 import io.raftify.replication.stored.keys.KeyType;
 import io.raftify.replication.stored.keys.Keys;
 import io.raftify.replication.stored.keys.UnfitTypeException;
 import io.raftify.replication.stored.keys.ValueClasses;
+import io.raftify.replication.types.Constants;
+import io.raftify.replication.types.TypeFold;
+import io.raftify.replication.types.ValueType;
+import io.raftify.replication.types.kotlin.KotlinSchema;
+import io.raftify.replication.types.kotlin.ValueClassInits;
 import java.lang.reflect.Field;
-import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.core.ResolvableType;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.Version;
@@ -34,6 +35,14 @@ import tools.jackson.databind.ObjectWriter;
 
 /** How this version of the application serializes the entries of one map. Every row of its table is in this format. */
 final class RowFormat {
+
+    private static final Logger log = LoggerFactory.getLogger(RowFormat.class);
+    private static final long MAX_PATHS = 50_000;
+    private static final TypeFold<Long> PATHS = TypeFold.of(
+            ValueType::partTypes, group -> Math.min(MAX_PATHS, group.beyond().reduce(1L, Long::sum)));
+    private static final TypeFold<Long> CONSTRUCTORS = TypeFold.cached(type -> ConstructorFingerprint.of(type.raw()));
+    private static final TypeFold<Boolean> HAS_CONSTANTS =
+            TypeFold.any(ValueType::partTypes, type -> Constants.areDeclaredFor(type.raw()));
 
     private final ResolvableType keyType;
     private final ResolvableType valueType;
@@ -44,6 +53,8 @@ final class RowFormat {
     private final RepeatedReader values;
     private final long fingerprint;
     private final boolean needsCopies;
+    private final boolean hasConstants;
+    private volatile boolean warned;
 
     RowFormat(ResolvableType keyType, ResolvableType valueType, CborFormat cbor) {
         this.keyType = keyType;
@@ -54,6 +65,7 @@ final class RowFormat {
         needsCopies = ValueTypes.requireImmutable(valueType);
         writer = CanonicalForm.writer(cbor, valueType);
         reader = cbor.reader(valueType);
+        hasConstants = HAS_CONSTANTS.apply(ValueType.of(valueType));
         values = new RepeatedReader(cbor, valueType);
         // Another Jackson or constructor may give other bytes for the same entry, which would look like divergence.
         Version jackson = cbor.mapper().version();
@@ -73,16 +85,16 @@ final class RowFormat {
     }
 
     private static void requireSerializable(ResolvableType type, CborFormat cbor, String role, String fix) {
-        Optional<String> problem = cbor.problemWith(type);
-        if (problem.isPresent()) {
-            throw new UnfitMapException("its " + role + " cannot be serialized: " + problem.get(), fix);
+        List<String> problems = cbor.problemsWith(type, null);
+        if (!problems.isEmpty()) {
+            throw new UnfitMapException("its " + role + " cannot be serialized: " + String.join(";\n", problems), fix);
         }
     }
 
     private static String describe(ResolvableType type) {
-        return StateSchema.of(type)
+        return StateSchema.withAllFields(ValueType.of(type))
                 + argumentCode(type)
-                + records(type).map(ConstructorFingerprint::of).toList()
+                + records(type).map(ValueType::of).map(CONSTRUCTORS::apply).toList()
                 + records(type)
                         .flatMap(ValueClassInits::within)
                         .map(ConstructorFingerprint::ofValueClass)
@@ -92,8 +104,11 @@ final class RowFormat {
 
     /** Empty unless a constructor runs code of its arguments, so that other maps keep their released fingerprint. */
     private static String argumentCode(ResolvableType type) {
-        Set<Class<?>> parts = new LinkedHashSet<>();
-        addParts(type, parts, new HashSet<>());
+        List<Class<?>> parts = ValueType.reach(List.of(ValueType.of(type)), ValueType::partTypes)
+                .<Class<?>>map(ValueType::raw)
+                .filter(raw -> raw.isEnum() || ValueClasses.isComposite(raw))
+                .distinct()
+                .toList();
         return parts.stream()
                 .filter(ValueClasses::isComposite)
                 .map(owner -> ConstructorFingerprint.ofArguments(
@@ -103,41 +118,26 @@ final class RowFormat {
                 .collect(Collectors.joining());
     }
 
-    private static void addParts(ResolvableType type, Set<Class<?>> parts, Set<String> seen) {
-        Class<?> raw = type.toClass();
-        if (!seen.add(type.toString())) {
-            return;
-        }
-        if (raw.isEnum()) {
-            parts.add(raw);
-        } else if (SealedTypes.isSealed(raw)) {
-            SealedTypes.typesOf(type).forEach(subtype -> addParts(subtype, parts, seen));
-        } else if (ValueClasses.isComposite(raw)) {
-            parts.add(raw);
-            WrittenField.all(type).forEach(field -> addParts(field.type(), parts, seen));
-        } else {
-            Stream.of(type.getGenerics()).forEach(element -> addParts(element, parts, seen));
-        }
-    }
-
     /** Whether one of the changes is in the map of this name, or in a class of its entries. */
-    boolean isAffectedBy(String map, List<KotlinChanges.Change> changes) {
+    boolean isAffectedBy(String map, List<KotlinSchema.Change> changes) {
         return changes.stream()
                 .anyMatch(change -> change.owner() instanceof Field field
                         ? Stream.concat(records(keyType), records(valueType))
                                 .anyMatch(field.getDeclaringClass()::isAssignableFrom)
                         : change.owner().equals(map));
     }
+    /** The classes within a type. Released fingerprints repeat each on every path to it, which stays so within a bound. */
+    private static Stream<Class<?>> records(ResolvableType declared) {
+        ValueType root = ValueType.of(declared);
+        return (PATHS.apply(root) < MAX_PATHS
+                        ? onEveryPath(root)
+                        : ValueType.reach(List.of(root), ValueType::partTypes))
+                .<Class<?>>map(ValueType::raw)
+                .filter(ValueClasses::isComposite);
+    }
 
-    private static Stream<Class<?>> records(ResolvableType type) {
-        if (SealedTypes.isSealed(type.toClass())) {
-            return SealedTypes.typesOf(type).flatMap(RowFormat::records);
-        }
-        return ValueClasses.isComposite(type.toClass())
-                ? Stream.concat(
-                        Stream.of(type.toClass()),
-                        WrittenField.all(type).stream().flatMap(field -> records(field.type())))
-                : Stream.of(type.getGenerics()).flatMap(RowFormat::records);
+    private static Stream<ValueType> onEveryPath(ValueType type) {
+        return Stream.concat(Stream.of(type), type.partTypes().stream().flatMap(RowFormat::onEveryPath));
     }
 
     /** Equal in two versions if each can use the other's rows without checking them. */
@@ -151,7 +151,10 @@ final class RowFormat {
         return WrittenForms.hash(Stream.of(keyType, valueType)
                         .map(type -> StateSchema.layout(type)
                                 + argumentCode(type)
-                                + records(type).map(ConstructorFingerprint::of).toList())
+                                + records(type)
+                                        .map(ValueType::of)
+                                        .map(CONSTRUCTORS::apply)
+                                        .toList())
                         .toList()
                 + "," + jackson.getMajorVersion() + "." + jackson.getMinorVersion() + CanonicalForm.variant(valueType));
     }
@@ -178,7 +181,35 @@ final class RowFormat {
     }
 
     byte[] encode(Object value) {
-        return writer.writeValueAsBytes(value);
+        return encode(value, true);
+    }
+
+    /** Tags constants only if one would be lost, so that a row from a lower format level is converted to the same bytes. */
+    byte[] encode(Object value, boolean mayTagConstants) {
+        byte[] plain;
+        try {
+            plain = writer.writeValueAsBytes(value);
+        } catch (JacksonException failure) {
+            throw failure.getCause() instanceof UnfitValueException unfit ? unfit : failure;
+        }
+        if (!hasConstants || !losesConstant(value, plain)) {
+            return plain;
+        }
+        if (!mayTagConstants && !warned) {
+            warned = true;
+            log.warn(
+                    "A stored {} holds a constant, and comes back with a copy that does not equal it. Run 'raftify upgrade', or give the constant's class an equals method.",
+                    valueType);
+        }
+        return mayTagConstants ? ConstantTags.tagging(writer).writeValueAsBytes(value) : plain;
+    }
+
+    private boolean losesConstant(Object value, byte[] plain) {
+        try {
+            return Differences.of(value, reader.readValue(plain)).losesConstant();
+        } catch (JacksonException reportedByTheCheck) {
+            return false;
+        }
     }
 
     Object decode(byte[] value) {

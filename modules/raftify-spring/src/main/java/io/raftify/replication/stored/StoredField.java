@@ -2,12 +2,11 @@ package io.raftify.replication.stored;
 
 import io.raftify.node.StateTables;
 import io.raftify.replication.encoding.HashedOutput;
-import io.raftify.replication.encoding.SealedTypes;
 import io.raftify.replication.encoding.UnfitValueException;
-import io.raftify.replication.stored.keys.ValueClasses;
+import io.raftify.replication.types.ValueType;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -128,9 +127,8 @@ public final class StoredField {
     }
 
     private static boolean containsRecord(ResolvableType type) {
-        return ValueClasses.isComposite(type.toClass())
-                || SealedTypes.isSealed(type.toClass())
-                || Stream.of(type.getGenerics()).anyMatch(StoredField::containsRecord);
+        return ValueType.reach(List.of(ValueType.of(type)), ValueType::partTypes)
+                .anyMatch(each -> each.isObject() || each.kind() == ValueType.Kind.SEALED);
     }
 
     public RejectedRows rejectedRows() {

@@ -131,4 +131,9 @@ public final class StoredMaps {
     public void end() {
         changes.end();
     }
+
+    /** Takes the format level of the commands that follow. */
+    public void useFormatLevel(int level) {
+        changes.useFormatLevel(level);
+    }
 }

@@ -114,8 +114,9 @@ final class TableEntries implements Entries {
     @Override
     public @Nullable Object put(byte[] position, Object key, Object value) {
         changes.countValue(field, value);
-        byte[] bytes = format.encode(value);
+        byte[] bytes;
         try {
+            bytes = format.encode(value, changes.keepsConstants());
             format.check(key, value, bytes);
         } catch (UnfitValueException unfit) {
             throw new IllegalArgumentException(

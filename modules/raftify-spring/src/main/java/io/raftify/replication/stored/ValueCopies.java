@@ -1,10 +1,13 @@
 package io.raftify.replication.stored;
 
+import io.raftify.replication.encoding.ConvertedValues;
 import io.raftify.replication.encoding.Differences;
 import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.stored.keys.Keys;
 import io.raftify.replication.stored.keys.ValueClasses;
 import io.raftify.replication.types.ClassModel;
+import io.raftify.replication.types.Constants;
+import io.raftify.replication.types.Converter;
 import io.raftify.replication.types.FinalFields;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
@@ -60,10 +63,21 @@ final class ValueCopies {
         if (value instanceof Record) {
             return mayLackEquals(Keys.valuesOf(value));
         }
-        return value instanceof byte[] || (value != null && ValueClasses.isClass(value.getClass()));
+        return value instanceof byte[]
+                || (value != null && (ValueClasses.isClass(value.getClass()) || ConvertedValues.isConverted(value)));
     }
 
     private static Object copy(Object value, boolean freeze) {
+        Converter converter = Converter.of(value.getClass());
+        if (converter != null) {
+            Object stored = ConvertedValues.toStoredExactly(converter.target(), value);
+            // A library's list may be its own stored form.
+            return ConvertedValues.fromStored(converter.target(), copyContent(stored, true));
+        }
+        return copyContent(value, freeze);
+    }
+
+    private static Object copyContent(Object value, boolean freeze) {
         if (value instanceof byte[] bytes) {
             return bytes.clone();
         }
@@ -83,7 +97,7 @@ final class ValueCopies {
         if (value instanceof Map<?, ?> map) {
             return copyMap(map, freeze);
         }
-        return ValueClasses.isComposite(value.getClass()) ? copyComposite(value) : value;
+        return ValueClasses.isComposite(value.getClass()) && Constants.tagOf(value) == 0 ? copyComposite(value) : value;
     }
 
     private static Object copyMap(Map<?, ?> map, boolean freeze) {

@@ -1,9 +1,11 @@
 package io.raftify.replication.stored;
 
-import io.raftify.replication.encoding.SealedTypes;
-import io.raftify.replication.encoding.WrittenField;
+import io.raftify.replication.encoding.ConvertedValues;
 import io.raftify.replication.stored.keys.ValueClasses;
 import io.raftify.replication.types.ClassModel;
+import io.raftify.replication.types.Converter;
+import io.raftify.replication.types.TypeFold;
+import io.raftify.replication.types.ValueType;
 import java.lang.reflect.Field;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -45,45 +47,59 @@ public record ValueSize(int valueWidth, int elementWidth) {
         }
     };
 
+    private static final TypeFold<Integer> RECORD_WIDTH =
+            TypeFold.of(ValueSize::partsOf, group -> group.isCycle() ? 0 : recordWidth(group.first()));
+    private static final TypeFold<Integer> ELEMENT_WIDTH = TypeFold.of(ValueSize::partsOf, ValueSize::widestElement);
+
     /** Widens this estimate to cover values of the type. */
     public ValueSize covering(ResolvableType value) {
-        return new ValueSize(Math.max(valueWidth, recordWidth(value)), Math.max(elementWidth, widestElement(value)));
+        return new ValueSize(
+                Math.max(valueWidth, RECORD_WIDTH.apply(ValueType.of(value))),
+                Math.max(elementWidth, ELEMENT_WIDTH.apply(ValueType.of(value))));
     }
 
-    private static int recordWidth(ResolvableType type) {
-        if (type.toClass() == Optional.class) {
-            return recordWidth(type.getGeneric(0));
-        }
-        if (SealedTypes.isSealed(type.toClass())) {
-            return SealedTypes.subtypesOf(type).stream()
-                    .mapToInt(subtype -> subtype.tag().length() + recordWidth(subtype.type()))
-                    .max()
-                    .orElse(0);
-        }
-        return ValueClasses.isComposite(type.toClass())
-                ? WrittenField.all(type).stream()
-                        .mapToInt(component -> component.name().length() + 1 + width(component.type()))
-                        .sum()
-                : 0;
+    private static int recordWidth(ValueType type) {
+        return switch (type.kind()) {
+            case OPTIONAL -> RECORD_WIDTH.apply(type.content());
+            case SEALED ->
+                type.parts().stream()
+                        .mapToInt(subtype -> subtype.name().length() + RECORD_WIDTH.apply(subtype.type()))
+                        .max()
+                        .orElse(0);
+            default ->
+                isComposite(type.raw())
+                        ? (int) Math.min(
+                                Integer.MAX_VALUE / 2,
+                                type.parts().stream()
+                                        .mapToLong(part -> part.name().length() + 1L + width(part.type()))
+                                        .sum())
+                        : 0;
+        };
     }
 
-    private static int width(ResolvableType type) {
-        return ClassUtils.isPrimitiveOrWrapper(type.toClass()) ? NUMBER_WIDTH : Math.max(SHORT_TEXT, recordWidth(type));
+    private static int width(ValueType type) {
+        return ClassUtils.isPrimitiveOrWrapper(type.raw())
+                ? NUMBER_WIDTH
+                : Math.max(SHORT_TEXT, RECORD_WIDTH.apply(type));
     }
 
-    private static int widestElement(ResolvableType type) {
-        if (SealedTypes.isSealed(type.toClass())) {
-            return SealedTypes.typesOf(type)
-                    .mapToInt(ValueSize::widestElement)
-                    .max()
-                    .orElse(0);
+    private static int widestElement(TypeFold.Group<Integer> group) {
+        ValueType type = group.first();
+        Stream<Integer> own = type.isUnchanging() || isComposite(type.raw())
+                ? Stream.empty()
+                : partsOf(type).stream().map(RECORD_WIDTH::apply);
+        return Stream.concat(own, group.beyond()).reduce(0, Math::max);
+    }
+
+    private static List<ValueType> partsOf(ValueType type) {
+        if (type.kind() == ValueType.Kind.SEALED || isComposite(type.raw())) {
+            return type.partTypes();
         }
-        Stream<Integer> widths = ValueClasses.isComposite(type.toClass())
-                ? WrittenField.all(type).stream().map(component -> widestElement(component.type()))
-                : Stream.of(type.getGenerics())
-                        .map(part -> Math.max(
-                                type.toClass() == Optional.class ? 0 : recordWidth(part), widestElement(part)));
-        return widths.reduce(0, Math::max);
+        return type.kind() == ValueType.Kind.ARRAY ? List.of() : type.arguments();
+    }
+
+    private static boolean isComposite(Class<?> type) {
+        return ValueClasses.isComposite(type) || Converter.of(type) != null;
     }
 
     /** The estimate in bytes. */
@@ -94,7 +110,7 @@ public record ValueSize(int valueWidth, int elementWidth) {
     private static boolean isRecord(@Nullable Object value) {
         return value instanceof Optional<?> optional
                 ? isRecord(optional.orElse(null))
-                : value != null && ValueClasses.isComposite(value.getClass());
+                : value != null && isComposite(value.getClass());
     }
 
     private long element(@Nullable Object element) {
@@ -109,6 +125,10 @@ public record ValueSize(int valueWidth, int elementWidth) {
             bytes = Math.max(0, number.precision() - SHORT_TEXT);
         } else if (value instanceof byte[] raw) {
             bytes = raw.length;
+        } else if (value != null
+                && ConvertedValues.isConverted(value)
+                && !(value instanceof Collection<?> || value instanceof Map<?, ?>)) {
+            bytes = content(ConvertedValues.toStored(value.getClass(), value));
         } else if (value != null && ValueClasses.isComposite(value.getClass())) {
             for (Field component : COMPONENTS.get(value.getClass())) {
                 bytes += content(ReflectionUtils.getField(component, value));

@@ -2,19 +2,17 @@ package io.raftify.replication.stored;
 
 import io.raftify.replication.bytecode.DefensiveCopies;
 import io.raftify.replication.encoding.CborFormat;
-import io.raftify.replication.encoding.ImmutableTypes;
-import io.raftify.replication.encoding.SealedTypes;
-import io.raftify.replication.encoding.WrittenField;
 import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.stored.keys.UnfitTypeException;
 import io.raftify.replication.stored.keys.ValueClasses;
+import io.raftify.replication.types.ValueType;
 import java.lang.reflect.Field;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.function.SingletonSupplier;
 
@@ -23,7 +21,8 @@ final class ValueTypes {
 
     private static final Set<Class<?>> COPYABLE = Set.of(List.class, Set.class, Map.class);
 
-    private final Set<String> enclosing = new HashSet<>();
+    private final Set<ValueType> enclosing = new HashSet<>();
+    private final Set<ValueType> checked = new HashSet<>();
 
     /** Rows are deserialized as arguments are, through constructors, which the format of heap state does not check. */
     private final SingletonSupplier<CborFormat> trees = SingletonSupplier.of(CborFormat::new);
@@ -40,25 +39,32 @@ final class ValueTypes {
      */
     static boolean requireImmutable(ResolvableType type) {
         ValueTypes types = new ValueTypes();
-        types.check(type, "its value type " + type, Object.class);
+        ValueType root = ValueType.of(type);
+        types.check(root, "its value type " + type, Object.class);
+        if (CborFormat.hasCompositeKeys(root)) {
+            throw new UnfitMapException(
+                    "its values cannot be serialized: "
+                            + types.trees.obtain().problemWith(type).orElseThrow(),
+                    "Use a list of records, or a second StoredMap with a record key.");
+        }
         return types.needsCopies;
     }
 
     /** @param owner the composite that has a field with this type in it; {@code Object} if there is none */
-    private void check(ResolvableType type, String place, Class<?> owner) {
-        Class<?> raw = type.toClass();
-        if (ImmutableTypes.contains(type)) {
+    private void check(ValueType type, String place, Class<?> owner) {
+        Class<?> raw = type.raw();
+        if (type.isImmutable()) {
             return;
         }
         if (raw == byte[].class) {
             needsCopies = true;
         } else if (raw == Optional.class) {
-            check(type.getGeneric(0), place, owner);
-        } else if (SealedTypes.isSealed(raw)) {
-            SealedTypes.typesOf(type)
+            check(type.content(), place, owner);
+        } else if (type.kind() == ValueType.Kind.SEALED) {
+            type.partTypes()
                     .forEach(subtype ->
-                            check(subtype, "the subtype " + subtype.toClass().getSimpleName() + " of " + place, owner));
-        } else if (ValueClasses.isComposite(raw)) {
+                            check(subtype, "the subtype " + subtype.raw().getSimpleName() + " of " + place, owner));
+        } else if (ValueClasses.isComposite(raw) || type.kind() == ValueType.Kind.CONVERTED) {
             checkComposite(type);
         } else if (COPYABLE.contains(raw) && owner != Object.class && ValueCopies.freezesCollectionsOf(owner)) {
             needsCopies = true;
@@ -71,18 +77,27 @@ final class ValueTypes {
         }
     }
 
-    private void checkComposite(ResolvableType type) {
-        Class<?> raw = type.toClass();
-        if (!enclosing.add(type.toString())) {
+    private void checkComposite(ValueType type) {
+        if (checked.contains(type)) {
+            return;
+        }
+        Class<?> raw = type.raw();
+        if (!enclosing.add(type)) {
             throw new UnfitMapException(
                     (raw.isRecord() ? "the record " : "the class ") + raw.getSimpleName()
                             + " in its values contains itself",
                     "Store each one under its own key, and refer to it by that key.");
         }
-        WrittenField.all(type).forEach(component -> checkComponent(component, raw));
-        enclosing.remove(type.toString());
+        if (type.kind() == ValueType.Kind.CONVERTED) {
+            needsCopies = true;
+            check(type.content(), "the stored form of " + raw.getSimpleName(), raw);
+        } else {
+            type.parts().forEach(component -> checkComponent(component, raw));
+        }
+        checked.add(type);
+        enclosing.remove(type);
         Optional<String> problem =
-                raw.isRecord() ? Optional.empty() : trees.obtain().problemWith(type);
+                raw.isRecord() ? Optional.empty() : trees.obtain().problemWith(type.resolvable());
         if (problem.isPresent()) {
             throw new UnfitMapException(
                     "its values cannot be deserialized: " + problem.get(),
@@ -92,8 +107,8 @@ final class ValueTypes {
         }
     }
 
-    private void checkComponent(WrittenField component, Class<?> owner) {
-        Field field = component.field();
+    private void checkComponent(ValueType.Part component, Class<?> owner) {
+        Field field = Objects.requireNonNull(component.field());
         String name = field.getDeclaringClass().getSimpleName();
         String kind = KotlinTypes.isKotlin(owner) ? "property" : owner.isRecord() ? "component" : "field";
         String place = "the " + kind + " '" + field.getName() + "' of " + name;
@@ -116,8 +131,8 @@ final class ValueTypes {
         }
     }
 
-    private void checkElements(ResolvableType collection, String place, Class<?> owner) {
-        Stream.of(collection.getGenerics()).forEach(element -> check(element, "an element of " + place, owner));
+    private void checkElements(ValueType collection, String place, Class<?> owner) {
+        collection.arguments().forEach(element -> check(element, "an element of " + place, owner));
     }
 
     private static String fixFor(Class<?> mutable, Class<?> owner) {

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.objenesis.Objenesis;
 import org.springframework.objenesis.ObjenesisStd;
 import org.springframework.objenesis.instantiator.ObjectInstantiator;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.function.SingletonSupplier;
 
@@ -38,6 +39,7 @@ public final class ClassModel {
     private final List<Field> treeFields;
     private final List<Field> components;
     private final SingletonSupplier<Optional<Constructor<?>>> constructor = SingletonSupplier.of(this::findConstructor);
+    private final SingletonSupplier<Boolean> hasEquals;
     private final SingletonSupplier<ObjectInstantiator<?>> instantiator;
 
     private ClassModel(Class<?> type) {
@@ -57,6 +59,8 @@ public final class ClassModel {
                                 .filter(field -> field.getName().equals(component.getName())))
                         .toList()
                 : List.of();
+        hasEquals = SingletonSupplier.of(() -> !type.isInterface()
+                && ClassUtils.getMethod(type, "equals", Object.class).getDeclaringClass() != Object.class);
         instantiator = SingletonSupplier.of(() -> OBJENESIS.getInstantiatorOf(type));
     }
 
@@ -89,6 +93,11 @@ public final class ClassModel {
     public static boolean isJdk(Class<?> type) {
         ClassLoader loader = type.getClassLoader();
         return loader == null || loader.equals(ClassLoader.getPlatformClassLoader());
+    }
+
+    /** Whether the class or a superclass overrides {@code equals}. */
+    public boolean hasEquals() {
+        return hasEquals.obtain();
     }
 
     public Class<?> type() {

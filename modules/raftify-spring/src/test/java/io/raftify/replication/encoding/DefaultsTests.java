@@ -2,6 +2,7 @@ package io.raftify.replication.encoding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftify.replication.types.ValueType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +46,7 @@ class DefaultsTests {
 
     record Day(List<Visit> visits, int number) {}
 
-    private final Set<String> replaced = Defaults.replacedValues(ResolvableType.forClass(Day.class));
+    private final Set<String> replaced = Defaults.replacedValues(List.of(ValueType.of(Day.class)));
 
     @Test
     void anEmptyValueIsDataIfTheConstructorWithoutParametersSetsAnother() {

@@ -3,6 +3,7 @@ package io.raftify.replication.encoding;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.replication.encoding.SupportedValues.Supported;
+import io.raftify.replication.types.ValueType;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +22,7 @@ class SupportedValuesTests {
 
         assertThat(covered)
                 .doesNotHaveDuplicates()
-                .containsAll(EncodableTypes.SCALARS)
+                .containsAll(ValueType.SCALARS)
                 .containsAll(EncodableTypes.CONTAINERS);
     }
 

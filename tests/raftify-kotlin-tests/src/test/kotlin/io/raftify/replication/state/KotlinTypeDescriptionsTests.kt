@@ -1,6 +1,6 @@
 package io.raftify.replication.state
 
-import io.raftify.replication.encoding.KotlinSchema
+import io.raftify.replication.types.kotlin.KotlinSchema
 import io.raftify.replication.encoding.StateSchema
 import io.raftify.replication.encoding.ValueChecksum
 import io.raftify.replication.encoding.WrittenForms

@@ -71,7 +71,7 @@ class OlderOutcomeTests {
 
     @Test
     fun `an exception gets the defaults, and no other value`() {
-        val written = ExceptionFields.write(Refused(7))
+        val written = ExceptionFields.write(Refused(7), 3)
         fun read(type: Class<out Exception>) = ExceptionFields.create(type, "no", null, written)
 
         assertThat((read(Coded::class.java) as Coded).run { listOf(number, code, tags, note) }).containsExactly(7, "E1", listOf(7), null)

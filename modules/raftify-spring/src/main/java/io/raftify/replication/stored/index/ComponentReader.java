@@ -4,7 +4,9 @@ import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.stored.keys.KeyOutput;
 import io.raftify.replication.stored.keys.Keys;
 import io.raftify.replication.stored.keys.ValueClasses;
+import io.raftify.replication.types.Converter;
 import io.raftify.replication.types.SerializedNames;
+import io.raftify.replication.types.ValueType;
 import java.lang.reflect.Array;
 import java.util.HashMap;
 import java.util.List;
@@ -32,9 +34,9 @@ sealed interface ComponentReader {
 
     static ComponentReader of(ResolvableType type, CborFormat cbor) {
         Class<?> raw = type.toClass();
-        return ValueClasses.isComposite(raw)
-                ? new OfRecord(ValueClasses.components(type).stream()
-                        .map(field -> Map.entry(field.name(), of(field.type(), cbor)))
+        return ValueClasses.isComposite(raw) || Converter.of(raw) != null
+                ? new OfRecord(ValueClasses.components(ValueType.of(type)).stream()
+                        .map(field -> Map.entry(field.name(), of(field.type().resolvable(), cbor)))
                         .toList())
                 : new OfScalar(raw, cbor.reader(ResolvableType.forClass(IndexComponents.boxed(type))));
     }

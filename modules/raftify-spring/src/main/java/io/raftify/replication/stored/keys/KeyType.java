@@ -1,13 +1,16 @@
 package io.raftify.replication.stored.keys;
 
 import io.raftify.replication.bytecode.GeneratedEquals;
+import io.raftify.replication.encoding.ConvertedValues;
 import io.raftify.replication.encoding.Differences;
 import io.raftify.replication.encoding.RecordChecks;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.ValueChecks;
-import io.raftify.replication.encoding.ValueClassInits;
 import io.raftify.replication.kotlin.KotlinTypes;
+import io.raftify.replication.types.Converter;
 import io.raftify.replication.types.SerializedNames;
+import io.raftify.replication.types.ValueType;
+import io.raftify.replication.types.kotlin.ValueClassInits;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -40,6 +43,7 @@ public final class KeyType {
     private final Map<String, KeyType> components = new LinkedHashMap<>();
     private final @Nullable Constructor<?> constructor;
     private final boolean ownEquals;
+    private final boolean converted;
 
     /**
      * Analyzes a type.
@@ -55,7 +59,16 @@ public final class KeyType {
         raw = ClassUtils.resolvePrimitiveIfNecessary(type.toClass());
         constants = raw.isEnum() ? List.of(raw.getEnumConstants()) : List.of();
         boolean composite = ValueClasses.isComposite(raw);
-        if (composite) {
+        converted = Converter.of(raw) != null;
+        if (converted) {
+            ValueType.Part stored = ValueType.of(type).parts().get(0);
+            components.put(
+                    stored.name(),
+                    new KeyType(
+                            stored.type().resolvable(),
+                            " (the stored form of " + raw.getSimpleName() + ")",
+                            enclosing));
+        } else if (composite) {
             if (!enclosing.add(type.toString())) {
                 throw new UnfitValueException(raw.getName() + " contains itself, and cannot be in a key");
             }
@@ -164,13 +177,22 @@ public final class KeyType {
      * @throws UnfitValueException if it would come back as another key, or an equal key would not find it
      */
     public void check(@Nullable Object key) {
-        if (constructor != null && key != null) {
+        if ((constructor != null || converted) && key != null) {
             RecordChecks.beforeWriting(key);
             checkEqualsOf(key);
         }
     }
 
     private void checkEqualsOf(Object key) {
+        if (converted) {
+            components.values().iterator().next().check(ConvertedValues.toStoredExactly(raw, key));
+            if (!key.equals(decode(Keys.encode(key)))) {
+                ValueChecks.reject(
+                        "a key of " + raw.getName()
+                                + " would not equal the stored key; its class needs an equals method, and a BigDecimal in its stored form loses its scale");
+            }
+            return;
+        }
         if (!raw.isRecord()) {
             checkConstructorOf(key);
         }
@@ -183,7 +205,7 @@ public final class KeyType {
         Iterator<@Nullable Object> values = Keys.valuesOf(key).iterator();
         for (KeyType component : components.values()) {
             Object value = values.next();
-            if (value != null && component.constructor != null) {
+            if (value != null && (component.constructor != null || component.converted)) {
                 component.checkEqualsOf(value);
             }
         }
@@ -235,6 +257,9 @@ public final class KeyType {
         List<@Nullable Object> values = new ArrayList<>();
         for (KeyType component : components.values()) {
             values.add(component.read(in));
+        }
+        if (converted) {
+            return ConvertedValues.fromStored(raw, values.get(0));
         }
         Object key = Keys.create(Objects.requireNonNull(constructor), values);
         if (raw.isRecord()) {

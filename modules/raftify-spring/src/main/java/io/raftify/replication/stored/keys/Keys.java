@@ -1,6 +1,8 @@
 package io.raftify.replication.stored.keys;
 
 import io.raftify.node.StateTable;
+import io.raftify.replication.encoding.ConvertedValues;
+import io.raftify.replication.types.Converter;
 import io.raftify.replication.types.SerializedNames;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
@@ -20,7 +22,7 @@ import org.springframework.util.ReflectionUtils;
  * <pre>
  * key = 0                 a null component
  *     | 1 ordinal name    an enum constant
- *     | 2 key*            the components of a record or {@linkplain ValueClasses class}
+ *     | 2 key*            the components of a record or {@linkplain ValueClasses class}, or the stored form of a converted value
  *     | tag value         a {@link ScalarKey}
  * </pre>
  */
@@ -77,6 +79,11 @@ public final class Keys {
             KeyInput in = new KeyInput(encode(key));
             return ScalarKey.read(in.read(), in);
         }
+        Converter converter = Converter.of(key.getClass());
+        if (converter != null) {
+            return ConvertedValues.fromStored(
+                    converter.target(), asDecoded(ConvertedValues.toStored(converter.target(), key)));
+        }
         if (!ValueClasses.isOrdered(key.getClass())) {
             return key;
         }
@@ -127,6 +134,9 @@ public final class Keys {
             for (Field component : components(key.getClass())) {
                 write(ReflectionUtils.getField(component, key), out);
             }
+        } else if (ConvertedValues.isConverted(key)) {
+            out.write(RECORD);
+            write(ConvertedValues.toStored(key.getClass(), key), out);
         } else {
             ScalarKey<?> scalar = ScalarKey.of(key.getClass());
             if (scalar == null) {

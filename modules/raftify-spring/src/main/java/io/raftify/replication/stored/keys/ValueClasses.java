@@ -1,8 +1,9 @@
 package io.raftify.replication.stored.keys;
 
-import io.raftify.replication.encoding.WrittenField;
 import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.types.ClassModel;
+import io.raftify.replication.types.Converter;
+import io.raftify.replication.types.ValueType;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -14,7 +15,6 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.springframework.core.ResolvableType;
 
 /**
  * Recognizes the classes that a stored map treats as it does records: final classes with final fields. Heap state and results do not,
@@ -31,7 +31,8 @@ public final class ValueClasses {
     private static final ClassValue<Layout> LAYOUTS = new ClassValue<>() {
         @Override
         protected Layout computeValue(Class<?> type) {
-            if (!type.isRecord() && (!isApplicationClass(type) || problemWith(type) != null)) {
+            if (Converter.of(type) != null
+                    || (!type.isRecord() && (!isApplicationClass(type) || problemWith(type) != null))) {
                 return new Layout(false, List.of(), false);
             }
             List<Field> fields = ClassModel.of(type).stateFields();
@@ -65,11 +66,12 @@ public final class ValueClasses {
     }
 
     /** The fields of a key type, in the order in which it sorts by them. */
-    public static List<WrittenField> components(ResolvableType type) {
-        List<WrittenField> all = WrittenField.all(type);
-        return fields(type.toClass()).stream()
-                .flatMap(field -> all.stream().filter(each -> each.field().equals(field)))
-                .toList();
+    public static List<ValueType.Part> components(ValueType type) {
+        return type.kind() == ValueType.Kind.CONVERTED
+                ? type.parts()
+                : fields(type.raw()).stream()
+                        .flatMap(field -> type.parts().stream().filter(each -> field.equals(each.field())))
+                        .toList();
     }
 
     /** Whether it is a concrete class that is serialized by its fields. */

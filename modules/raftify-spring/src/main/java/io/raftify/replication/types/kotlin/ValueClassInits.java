@@ -1,4 +1,4 @@
-package io.raftify.replication.encoding;
+package io.raftify.replication.types.kotlin;
 
 import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.types.ClassModel;

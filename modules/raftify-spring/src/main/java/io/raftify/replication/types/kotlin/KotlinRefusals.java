@@ -1,4 +1,4 @@
-package io.raftify.replication.encoding;
+package io.raftify.replication.types.kotlin;
 
 import io.raftify.replication.kotlin.KotlinTypes;
 import java.lang.reflect.Field;
@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Why a Kotlin construct cannot be serialized, as a clause with a fix in Kotlin's terms. Each method returns null if it can. */
 @NullMarked
-final class KotlinRefusals {
+public final class KotlinRefusals {
 
     private KotlinRefusals() {}
 
-    static @Nullable String of(Class<?> type) {
+    public static @Nullable String of(Class<?> type) {
         String name = type.getName();
         if (name.startsWith("kotlin.jvm.functions.") || name.startsWith("kotlin.reflect.")) {
             return "a function or a reference to code cannot be serialized; use an enum or a sealed type that names it";
@@ -37,7 +37,7 @@ final class KotlinRefusals {
     }
 
     /** The properties of an {@code object} are static fields, which no snapshot holds. */
-    static @Nullable String ofState(Class<?> type) {
+    public static @Nullable String ofState(Class<?> type) {
         if (!KotlinTypes.isObject(type)) {
             return null;
         }
@@ -57,7 +57,7 @@ final class KotlinRefusals {
     }
 
     /** For a field whose type was refused. */
-    static @Nullable String of(Field field) {
+    public static @Nullable String of(Field field) {
         if (!KotlinTypes.isKotlin(field.getDeclaringClass())) {
             return null;
         }

@@ -1,4 +1,4 @@
-package io.raftify.replication.encoding;
+package io.raftify.replication.types;
 
 import io.raftify.annotation.Formerly;
 import java.lang.reflect.GenericArrayType;
@@ -7,17 +7,11 @@ import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;
 import java.lang.reflect.WildcardType;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -35,8 +29,8 @@ public final class SealedTypes {
     /** Deeper type arguments become {@code Object}, which ends a hierarchy whose arguments grow with each level. */
     private static final int MAX_GENERIC_DEPTH = 8;
 
-    /** Bounds the search through a class whose type arguments grow with each level, in types and in characters of one. */
-    private static final int MAX_TYPES = 5_000;
+    /** Bounds the search through a class whose type arguments grow with each level. */
+    private static final int MAX_TYPES = 50_000;
 
     private static final ResolvableType UNKNOWN = ResolvableType.forClass(Object.class);
 
@@ -69,7 +63,8 @@ public final class SealedTypes {
                 && type.isSealed()
                 && !type.isEnum()
                 && !type.getName().startsWith("java.")
-                && !isContainer(type);
+                && !isContainer(type)
+                && Converter.of(type) == null;
     }
 
     /** The subtypes at all levels of the hierarchy, each once, sorted by name; empty unless the type {@link #isSealed}. */
@@ -100,39 +95,18 @@ public final class SealedTypes {
      *
      * @param allArguments whether a class is assumed to hold values of its type arguments even if no field does
      */
-    public static List<ResolvableType> within(ResolvableType root, boolean allArguments) {
-        List<ResolvableType> found = new ArrayList<>();
-        Set<String> seen = new HashSet<>();
-        Deque<ResolvableType> pending = new ArrayDeque<>(List.of(root));
-        for (ResolvableType type = pending.poll(); type != null && seen.size() < MAX_TYPES; type = pending.poll()) {
-            Class<?> raw = type.toClass();
-            String description = type.toString();
-            if (EncodableTypes.isScalar(raw) || description.length() > MAX_TYPES || !seen.add(description)) {
-                continue;
-            }
-            boolean opaque = raw.getName().startsWith("java.") || isContainer(raw);
-            if (raw.isArray()) {
-                pending.add(type.getComponentType());
-            } else if (isSealed(raw)) {
-                found.add(type);
-                typesOf(type).forEach(pending::add);
-            } else if (!opaque) {
-                pending.addAll(fieldTypes(type));
-            }
-            if (opaque || allArguments) {
-                Collections.addAll(pending, type.getGenerics());
-            }
-        }
-        return found;
-    }
-
-    /** A library's class in the result of a query may have a field whose class is an absent optional dependency. */
-    private static List<ResolvableType> fieldTypes(ResolvableType type) {
-        try {
-            return WrittenField.of(type).stream().map(WrittenField::type).toList();
-        } catch (LinkageError | TypeNotPresentException absent) {
-            return List.of();
-        }
+    public static List<ValueType> within(ValueType root, boolean allArguments) {
+        return ValueType.reach(List.of(root), type -> switch (type.kind()) {
+                    case RECORD, CLASS, SEALED, CONVERTED ->
+                        Stream.concat(
+                                        type.treeTypes().stream(),
+                                        allArguments ? type.arguments().stream() : Stream.empty())
+                                .toList();
+                    default -> type.arguments();
+                })
+                .limit(MAX_TYPES)
+                .filter(type -> type.kind() == ValueType.Kind.SEALED)
+                .toList();
     }
 
     /** The class of a value. For an enum constant with a body, which has a class of its own, it is the enum. */
@@ -164,7 +138,7 @@ public final class SealedTypes {
     }
 
     /** Why the subtypes cannot be told apart or created, as a clause; null if they can. */
-    static @Nullable String problemWith(ResolvableType type) {
+    public static @Nullable String problemWith(ResolvableType type) {
         String sealed = type.toClass().getSimpleName();
         Map<String, Class<?>> byName = new HashMap<>();
         for (Subtype subtype : subtypesOf(type)) {
@@ -197,7 +171,8 @@ public final class SealedTypes {
         return Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type);
     }
 
-    private static String nameOf(Class<?> subtype) {
+    /** The name under which a subtype is stored. */
+    public static String nameOf(Class<?> subtype) {
         Formerly formerly = subtype.getAnnotation(Formerly.class);
         return formerly != null ? formerly.value() : subtype.getSimpleName();
     }
@@ -240,9 +215,18 @@ public final class SealedTypes {
                         Stream.ofNullable(subtype.getGenericSuperclass()), Stream.of(subtype.getGenericInterfaces()))
                 .filter(each -> each instanceof ParameterizedType generic && generic.getRawType() == parent.toClass())
                 .allMatch(each -> bind(each, parent, arguments));
-        if (!possible) {
-            return null;
-        }
+        return possible ? withArguments(subtype, arguments) : null;
+    }
+
+    /** The class with those type arguments that make the pattern, which uses its variables, match the actual type. */
+    static ResolvableType withArguments(Class<?> generic, Type pattern, ResolvableType actual) {
+        Map<Type, ResolvableType> arguments = new HashMap<>();
+        return generic.getTypeParameters().length > 0 && bind(pattern, actual, arguments)
+                ? withArguments(generic, arguments)
+                : ResolvableType.forClass(generic);
+    }
+
+    private static ResolvableType withArguments(Class<?> subtype, Map<Type, ResolvableType> arguments) {
         return ResolvableType.forClassWithGenerics(
                 subtype,
                 Stream.of(subtype.getTypeParameters())

@@ -1,0 +1,30 @@
+package io.raftify.convert;
+
+/**
+ * Stores a type that raftify does not support as one that it does. It applies to the type and its subtypes in every position.
+ *
+ * <pre>{@code
+ * class PathConverter implements ValueConverter<Path, String> {
+ *     public String toStored(Path path) { return path.toString(); }
+ *     public Path fromStored(String text) { return Path.of(text); }
+ * }
+ * }</pre>
+ *
+ * <p>List the class in {@code META-INF/spring.factories}, under the name of this interface. It needs a no-argument constructor, and
+ * must be deterministic and thread-safe. Neither method receives or may return null.
+ *
+ * <p>Each value is stored with a fingerprint of the converter's code, and other code does not read it. After an edit that keeps the
+ * meaning of stored values, add the {@link io.raftify.annotation.Formerly} annotation that the error shows.
+ *
+ * @param <T> the library's type
+ * @param <S> the stored form
+ * @since 0.1.0
+ */
+public interface ValueConverter<T, S> {
+
+    /** Returns the stored form, which must be equal for equal values. An exception rejects the value. */
+    S toStored(T value) throws Exception;
+
+    /** Returns a value that equals the one that was stored. An exception rejects the stored form. */
+    T fromStored(S stored) throws Exception;
+}

@@ -1,0 +1,5 @@
+/** Teaches raftify the types of other libraries. */
+@NullMarked
+package io.raftify.convert;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,203 @@
+package io.raftify.replication.bytecode;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.reflect.Field;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+import org.objectweb.asm.ClassReader;
+import org.objectweb.asm.Handle;
+import org.objectweb.asm.Opcodes;
+import org.objectweb.asm.Type;
+import org.objectweb.asm.tree.AbstractInsnNode;
+import org.objectweb.asm.tree.ClassNode;
+import org.objectweb.asm.tree.FieldInsnNode;
+import org.objectweb.asm.tree.IincInsnNode;
+import org.objectweb.asm.tree.IntInsnNode;
+import org.objectweb.asm.tree.InvokeDynamicInsnNode;
+import org.objectweb.asm.tree.JumpInsnNode;
+import org.objectweb.asm.tree.LabelNode;
+import org.objectweb.asm.tree.LdcInsnNode;
+import org.objectweb.asm.tree.LookupSwitchInsnNode;
+import org.objectweb.asm.tree.MethodInsnNode;
+import org.objectweb.asm.tree.MethodNode;
+import org.objectweb.asm.tree.TableSwitchInsnNode;
+import org.objectweb.asm.tree.TypeInsnNode;
+import org.objectweb.asm.tree.VarInsnNode;
+import org.springframework.util.ClassUtils;
+
+/** What the model of types needs to know of a class's bytecode. */
+public final class ClassCode {
+
+    /** Calls that one compiler emits and another does not. */
+    private static final Pattern COMPILER_CALLS = Pattern.compile(
+            "java/lang/String.valueOf\\(Ljava/lang/Object;.*|java/util/Objects.requireNonNull\\(.*|kotlin/jvm/internal/Intrinsics.check.*");
+
+    private final Class<?> converter;
+    private final String target;
+    private final Map<String, ClassNode> classes = new HashMap<>();
+    private final List<MethodNode> methods = new ArrayList<>();
+
+    private ClassCode(Class<?> converter, Class<?> target) {
+        this.converter = converter;
+        this.target = Type.getInternalName(target);
+    }
+
+    /**
+     * Hashes the instructions of a converter and of the application's methods that it calls, without the names of those classes and
+     * methods. The converted class is not included. Part of the stored format.
+     */
+    public static String fingerprint(Class<?> converter, Class<?> target) {
+        ClassCode code = new ClassCode(converter, target);
+        for (String name : List.of("toStored", "fromStored", "<init>")) {
+            code.follow(Type.getInternalName(converter), name, "");
+        }
+        CRC32C hash = new CRC32C();
+        for (int i = 0; i < code.methods.size(); i++) {
+            List<LabelNode> labels = new ArrayList<>();
+            code.methods.get(i).instructions.forEach(each -> {
+                if (each instanceof LabelNode label) {
+                    labels.add(label);
+                }
+            });
+            for (AbstractInsnNode instruction : code.methods.get(i).instructions) {
+                hash.update(code.describe(instruction, labels).getBytes(StandardCharsets.UTF_8));
+            }
+        }
+        return HexFormat.of().toHexDigits((int) hash.getValue());
+    }
+
+    private String describe(AbstractInsnNode instruction, List<LabelNode> labels) {
+        int opcode = instruction.getOpcode();
+        if (instruction instanceof MethodInsnNode call) {
+            return COMPILER_CALLS
+                            .matcher(call.owner + "." + call.name + call.desc)
+                            .matches()
+                    ? ""
+                    : describeCall(
+                            call.owner,
+                            call.name,
+                            call.desc,
+                            opcode == Opcodes.INVOKESTATIC || opcode == Opcodes.INVOKESPECIAL);
+        }
+        if (opcode == Opcodes.CHECKCAST || opcode == Opcodes.DUP || opcode == Opcodes.POP || opcode == Opcodes.NOP) {
+            return "";
+        }
+        return opcode + " " + operandOf(instruction, labels) + ";";
+    }
+
+    private Object operandOf(AbstractInsnNode instruction, List<LabelNode> labels) {
+        if (instruction instanceof FieldInsnNode field) {
+            if (field.getOpcode() == Opcodes.GETSTATIC) {
+                follow(field.owner, "<clinit>", "");
+            }
+            return field.name;
+        } else if (instruction instanceof InvokeDynamicInsnNode dynamic) {
+            return Stream.of(dynamic.bsmArgs)
+                    .filter(each -> !(each instanceof Type))
+                    .map(each -> each instanceof Handle handle
+                            ? describeCall(
+                                    handle.getOwner(),
+                                    handle.getName(),
+                                    handle.getDesc(),
+                                    handle.getTag() == Opcodes.H_INVOKESTATIC)
+                            : each)
+                    .toList();
+        } else if (instruction instanceof LdcInsnNode constant) {
+            return constant.cst;
+        } else if (instruction instanceof IntInsnNode number) {
+            return number.operand;
+        } else if (instruction instanceof VarInsnNode variable) {
+            return variable.var;
+        } else if (instruction instanceof IincInsnNode increment) {
+            return List.of(increment.var, increment.incr);
+        } else if (instruction instanceof JumpInsnNode jump) {
+            return labels.indexOf(jump.label);
+        } else if (instruction instanceof TableSwitchInsnNode table) {
+            return List.of(table.min, table.labels.stream().map(labels::indexOf).toList());
+        } else if (instruction instanceof LookupSwitchInsnNode lookup) {
+            return List.of(
+                    lookup.keys, lookup.labels.stream().map(labels::indexOf).toList());
+        }
+        return instruction instanceof TypeInsnNode test && test.getOpcode() == Opcodes.INSTANCEOF ? test.desc : "";
+    }
+
+    /** Compilers disagree on the owner of an inherited method, so only that of a static method or a constructor counts. */
+    private String describeCall(String owner, String name, String descriptor, boolean exact) {
+        int number = follow(owner, name, descriptor);
+        if (number >= 0 && !exact && !name.startsWith("lambda$")) {
+            // The converter may override what its superclass calls.
+            follow(Type.getInternalName(converter), name, descriptor);
+        }
+        return (number >= 0 ? "#" + number : (exact ? owner : "") + "." + name + descriptor) + ";";
+    }
+
+    /** Adds the application's methods with this name and descriptor prefix, and returns the number of the last; negative if there is none. */
+    private int follow(String owner, String name, String descriptor) {
+        String own = Type.getInternalName(converter);
+        boolean ofTarget = owner.equals(target) || owner.startsWith(target + "$");
+        if (!owner.equals(own)
+                && (ofTarget
+                        || owner.startsWith("[")
+                        || !haveSameVendor(owner.replace('/', '.'), converter.getName()))) {
+            return -1;
+        }
+        ClassNode node = classes.computeIfAbsent(owner, unused -> read(converter, owner));
+        int number = -1;
+        for (MethodNode method : node.methods) {
+            if (method.name.equals(name) && method.desc.startsWith(descriptor)) {
+                if (!methods.contains(method)) {
+                    methods.add(method);
+                }
+                number = methods.indexOf(method);
+            }
+        }
+        return number >= 0 ? number : follow(node.superName, name, descriptor);
+    }
+
+    /** Whether code in the field's source file assigns it outside the constructors of its class; true if that is unknown. */
+    public static boolean isReassigned(Field field) {
+        Class<?> owner = field.getDeclaringClass();
+        try {
+            return Stream.of(owner.getNestMembers())
+                    .anyMatch(member -> read(member, Type.getInternalName(member)).methods.stream()
+                            .filter(method -> member != owner || !method.name.equals("<init>"))
+                            .flatMap(method -> Stream.of(method.instructions.toArray()))
+                            .anyMatch(each -> each instanceof FieldInsnNode write
+                                    && write.getOpcode() == Opcodes.PUTFIELD
+                                    && write.name.equals(field.getName())
+                                    && write.owner.equals(Type.getInternalName(owner))));
+        } catch (IllegalStateException unreadable) {
+            return true;
+        }
+    }
+
+    /** Whether the packages of two class names begin with the same two segments. */
+    public static boolean haveSameVendor(String one, String other) {
+        return vendorOf(one).equals(vendorOf(other));
+    }
+
+    private static List<String> vendorOf(String name) {
+        return Stream.of(ClassUtils.getPackageName(name).split("\\.")).limit(2).toList();
+    }
+
+    private static ClassNode read(Class<?> neighbor, String name) {
+        try (InputStream in = neighbor.getResourceAsStream("/" + name + ".class")) {
+            ClassNode node = new ClassNode();
+            new ClassReader(in).accept(node, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
+            return node;
+        } catch (IOException | IllegalArgumentException unreadable) {
+            throw new IllegalStateException(
+                    "The class file of " + name + " cannot be read, so a change of " + neighbor.getName()
+                            + " would go unnoticed. Compile it for a Java version that raftify supports.",
+                    unreadable);
+        }
+    }
+}

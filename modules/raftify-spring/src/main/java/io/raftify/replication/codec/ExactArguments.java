@@ -1,0 +1,135 @@
+package io.raftify.replication.codec;
+
+import io.raftify.internal.FormatFeature;
+import io.raftify.replication.ReplicatedMethod;
+import io.raftify.replication.encoding.Differences;
+import io.raftify.replication.encoding.Losses;
+import io.raftify.replication.encoding.UnfitValueException;
+import io.raftify.replication.support.Compatibility;
+import io.raftify.replication.types.ValueType;
+import java.lang.reflect.Type;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Serializes each argument as a tree if that keeps it as it is, and otherwise as an object graph. Thread-safe. */
+final class ExactArguments {
+
+    private static final Logger log = LoggerFactory.getLogger(ExactArguments.class);
+    private static final int MAX_SHOWN = 5;
+
+    private final CborCommandCodec codec;
+    private final boolean lenient;
+
+    /** Bounded by the application's code, because a warning names only commands, classes and fields. */
+    private final SortedSet<String> warnings = new ConcurrentSkipListSet<>();
+
+    ExactArguments(CborCommandCodec codec, Compatibility compatibility) {
+        this.codec = codec;
+        this.lenient = compatibility.isPreview3();
+    }
+
+    /** See {@link Codecs#encodeExactly}. */
+    byte[] encode(
+            ReplicatedMethod method, @Nullable Object[] arguments, Codecs.Tolerance tolerance, boolean graphsAllowed) {
+        IllegalArgumentException asTree = null;
+        try {
+            byte[] payload = codec.encodeCall(method, arguments);
+            if (areExact(arguments, codec.decodeCall(method, payload))) {
+                return payload;
+            }
+        } catch (IllegalArgumentException noTree) {
+            asTree = noTree;
+        }
+
+        @Nullable Object[] trees = Arrays.copyOf(arguments, arguments.length, Object[].class);
+        List<byte @Nullable []> graphs = new ArrayList<>();
+        for (int i = 0; i < method.argumentTypes().size(); i++) {
+            Type type = method.argumentTypes().get(i);
+            Losses losses = codec.lossesOfArgument(type, arguments[i]);
+            graphs.add(null);
+            if (losses != null
+                    && (losses.isEmpty()
+                            || (losses.difference() != null && isTolerated(method, i, arguments[i], tolerance)))) {
+                continue;
+            }
+            String argument = "Argument " + (i + 1) + " of " + method;
+            String change = losses == null
+                    ? null
+                    : losses.difference() != null || lenient ? losses.difference() : losses.content();
+            try {
+                graphs.set(i, graphOf(ValueType.of(type), arguments[i], graphsAllowed));
+                trees[i] = losses == null || losses.difference() != null ? CallPayload.NO_TREE : trees[i];
+            } catch (UnfitValueException noGraph) {
+                String obstacle = Objects.requireNonNull(noGraph.getMessage());
+                if (losses == null) {
+                    String failure = asTree != null
+                                    && String.valueOf(asTree.getMessage()).startsWith(argument)
+                            ? asTree.getMessage()
+                            : argument + " cannot be encoded";
+                    throw new IllegalArgumentException(
+                            failure + obstacle, asTree != null ? asTree.getCause() : noGraph);
+                } else if (change != null) {
+                    throw new IllegalArgumentException(
+                            argument + " would not arrive as it is: " + change + obstacle,
+                            new UnfitValueException(change));
+                }
+                warn(argument + " was accepted, although "
+                        + (losses.content() != null ? losses.content() : losses.behavior()) + obstacle + ".");
+            }
+        }
+        byte[] payload = CallPayload.join(codec.format(), codec.encodeCall(method, trees), graphs);
+        var unused = codec.decodeCall(method, payload);
+        return payload;
+    }
+
+    private static boolean areExact(@Nullable Object[] given, @Nullable Object[] decoded) {
+        for (int i = 0; i < decoded.length; i++) {
+            if (!Differences.of(given[i], decoded[i]).isEmpty()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean isTolerated(
+            ReplicatedMethod method, int argument, @Nullable Object given, Codecs.Tolerance tolerance) {
+        Object copy = codec.copyAsTree(method.argumentTypes().get(argument), given);
+        return given != null && copy != null && tolerance.accepts(method, argument, given, copy);
+    }
+
+    /** The message of its exception continues that about the tree. An immutable value is a tree within a graph too. */
+    private byte[] graphOf(ValueType type, @Nullable Object value, boolean allowed) {
+        if (type.isImmutable()) {
+            throw new UnfitValueException("");
+        }
+        byte[] graph;
+        try {
+            graph = codec.argumentGraphs().write(type, value);
+        } catch (UnfitValueException unfit) {
+            throw new UnfitValueException(". It cannot be sent as an object graph either: " + unfit.getMessage());
+        }
+        if (!allowed) {
+            throw new UnfitValueException(". It is sent exactly from format level "
+                    + FormatFeature.EXACT_OBJECTS.level() + " on; run 'raftify upgrade'");
+        }
+        return graph;
+    }
+
+    private void warn(String message) {
+        if (warnings.add(message)) {
+            log.warn("{}", message);
+        }
+    }
+
+    @Nullable String warning() {
+        return warnings.isEmpty() ? null : warnings.stream().limit(MAX_SHOWN).collect(Collectors.joining(" "));
+    }
+}

@@ -1,0 +1,136 @@
+package io.raftify.replication.encoding;
+
+import io.raftify.replication.types.ClassModel;
+import io.raftify.replication.types.Constants;
+import io.raftify.replication.types.FinalFields;
+import java.io.Externalizable;
+import java.io.ObjectOutputStream;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * What a value loses when it is serialized as a tree. Each clause names a field and contains no value. Released versions look only for
+ * the {@link #difference}, so nothing else may decide the outcome of a command.
+ *
+ * @since 0.1.0
+ */
+public final class Losses {
+
+    @Nullable String difference;
+
+    private @Nullable String content;
+    private @Nullable String behavior;
+    private boolean constant;
+
+    Losses() {}
+
+    /** As {@link Differences#between}. */
+    public @Nullable String difference() {
+        return difference;
+    }
+
+    /** Content that the copy lacks or does not find, although its serialized fields are the same. */
+    public @Nullable String content() {
+        return content;
+    }
+
+    /** An identity or an order that the copy lacks, which matters only to some commands. */
+    public @Nullable String behavior() {
+        return behavior;
+    }
+
+    public boolean losesConstant() {
+        return constant;
+    }
+
+    public boolean isEmpty() {
+        return difference == null && content == null && behavior == null;
+    }
+
+    void compareContainers(Object original, Object copy, @Nullable Field in) {
+        if (original instanceof List<?>) {
+            return;
+        }
+        Comparator<?> comparator = Comparators.behind(original);
+        if (Comparators.ignoresCase(original) && !Comparators.ignoresCase(copy)) {
+            behavior = Differences.describe("a set or map", in) + " would no longer ignore the case of its keys";
+            // A command may just read the argument itself, but an object's field is there to be searched.
+            content = in != null ? behavior : content;
+        } else if (comparator != null
+                && !comparator.equals(Comparator.naturalOrder())
+                && Comparators.behind(copy) == null) {
+            behavior = Differences.describe("a sorted collection", in) + " would lose its comparator";
+        } else if (in != null
+                && !in.getDeclaringClass().isRecord()
+                && Comparators.isSorted(original)
+                && !Comparators.isSorted(copy)) {
+            behavior = Differences.describe("a sorted collection", in) + " would no longer sort what is added to it";
+        }
+    }
+
+    void compareObjects(Object original, Object copy) {
+        if (Constants.needsIdentity(original)) {
+            constant = true;
+            behavior = "a constant of " + original.getClass().getName()
+                    + ", which has no equals method, would become a copy";
+        }
+        ClassModel model = ClassModel.of(original.getClass());
+        if (model.treeFields().size() < model.stateFields().size() && losesTransientContent(model, original, copy)) {
+            content = inTransientFields(model.type());
+        }
+    }
+
+    /** Whether a class serializes itself, and has nothing that a tree would hold. */
+    public static boolean hasOnlyTransientContent(Class<?> type) {
+        ClassModel model = ClassModel.of(type);
+        return model.treeFields().isEmpty() && !model.stateFields().isEmpty() && writesItself(type);
+    }
+
+    /** The clause for a class whose transient fields are more than a cache. */
+    public static String inTransientFields(Class<?> type) {
+        return type.getSimpleName() + " keeps its content in transient fields, and would arrive without it; "
+                + TypeProblems.converterFor(type);
+    }
+
+    private static boolean writesItself(Class<?> type) {
+        return Externalizable.class.isAssignableFrom(type)
+                || ReflectionUtils.findMethod(type, "writeObject", ObjectOutputStream.class) != null;
+    }
+
+    /** Transient fields are content if the class serializes them itself, or if they alone make two objects unequal. */
+    private static boolean losesTransientContent(ClassModel model, Object original, Object copy) {
+        if (!model.instanceFields().stream().allMatch(Field::trySetAccessible)) {
+            return false;
+        }
+        List<Field> omitted = model.stateFields().stream()
+                .filter(field -> Modifier.isTransient(field.getModifiers())
+                        && !areEqual(ReflectionUtils.getField(field, original), ReflectionUtils.getField(field, copy)))
+                .toList();
+        if (omitted.isEmpty() || !model.hasEquals()) {
+            return !omitted.isEmpty() && writesItself(model.type());
+        }
+        Object probe = model.newInstance();
+        model.instanceFields()
+                .forEach(field -> FinalFields.set(field, probe, ReflectionUtils.getField(field, original)));
+        boolean equalBefore = areEqual(original, probe);
+        model.instanceFields()
+                .forEach(field -> FinalFields.set(
+                        field,
+                        probe,
+                        ReflectionUtils.getField(field, Modifier.isTransient(field.getModifiers()) ? copy : original)));
+        return equalBefore && !areEqual(original, probe);
+    }
+
+    private static boolean areEqual(@Nullable Object one, @Nullable Object other) {
+        try {
+            return Objects.deepEquals(one, other);
+        } catch (RuntimeException | StackOverflowError incomplete) {
+            return false;
+        }
+    }
+}

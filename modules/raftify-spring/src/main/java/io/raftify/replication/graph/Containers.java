@@ -1,0 +1,85 @@
+package io.raftify.replication.graph;
+
+import io.raftify.replication.encoding.Comparators;
+import io.raftify.replication.encoding.ContainerKind;
+import io.raftify.replication.encoding.UnfitValueException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Decides as what kind a captured collection or map is restored. */
+public enum Containers {
+
+    /** As what it is, unless it has a comparator. Releases below format level 4 read no more. */
+    WITHOUT_COMPARATORS,
+
+    /** As what it is. */
+    EXACT,
+
+    /** As a tree would restore it, unless it is sorted: modifiable, and iterating in the same order on every member. */
+    OF_A_CALL;
+
+    /** The container to capture. {@code List.of()} is one object in all places, and must not become one modifiable list. */
+    Object toCapture(Shape shape, Object value) {
+        if (this != OF_A_CALL
+                || (shape.kind() != Shape.Kind.MAP && shape.kind() != Shape.Kind.COLLECTION)
+                || !isPlain(value)
+                || ContainerKind.isChangeable(value)) {
+            return value;
+        }
+        return value instanceof Map<?, ?> map
+                ? new LinkedHashMap<>(map)
+                : value instanceof Set<?> set ? new LinkedHashSet<>(set) : new ArrayList<>((Collection<?>) value);
+    }
+
+    private static boolean isPlain(Object container) {
+        return !Comparators.isSorted(container)
+                && Comparators.behind(container) == null
+                && !Comparators.ignoresCase(container);
+    }
+
+    /**
+     * The stored number of its kind and comparator.
+     *
+     * @throws UnfitValueException if it cannot be created again
+     */
+    int kindOf(Shape shape, Object container) {
+        Comparator<?> comparator = Comparators.behind(container);
+        ContainerKind kind =
+                this == OF_A_CALL ? inCall(shape, container, comparator) : ContainerKind.apartFromComparator(container);
+        int order = comparator == null ? 0 : shape.orders().numberOf(comparator);
+        // Released versions accept a wrapper without the comparator behind it.
+        boolean needsOrder = comparator != null && (this == OF_A_CALL || Comparators.isSorted(container));
+        if (kind == null || (needsOrder && order == 0)) {
+            throw new UnfitValueException(ContainerKind.problemWith(container));
+        }
+        if (needsOrder && this == WITHOUT_COMPARATORS) {
+            throw new UnfitValueException(
+                    "a " + container.getClass().getName()
+                            + " with a comparator of its own cannot be created again at the cluster's format level; run 'raftify upgrade', and then any command");
+        }
+        return kind.number() | (this == WITHOUT_COMPARATORS ? 0 : order << Orders.KIND_BITS);
+    }
+
+    private static @Nullable ContainerKind inCall(Shape shape, Object container, @Nullable Comparator<?> comparator) {
+        boolean map = shape.kind() == Shape.Kind.MAP;
+        ContainerKind exact = ContainerKind.apartFromComparator(container);
+        if (Comparators.isSorted(container) || comparator != null) {
+            ContainerKind sorted = map ? ContainerKind.TREE_MAP : ContainerKind.TREE_SET;
+            return sorted.is(shape.raw()) && !(container instanceof Queue<?>) ? sorted : exact;
+        }
+        if (Comparators.ignoresCase(container)) {
+            return null;
+        }
+        ContainerKind ordered = map
+                ? ContainerKind.LINKED_HASH_MAP
+                : container instanceof Set<?> ? ContainerKind.LINKED_HASH_SET : ContainerKind.ARRAY_LIST;
+        return ordered.is(shape.raw()) && (exact == null || !ContainerKind.isOrdered(container)) ? ordered : exact;
+    }
+}

@@ -1,0 +1,92 @@
+package io.raftify.replication.scan;
+
+import io.raftify.convert.ValueConverter;
+import io.raftify.node.RaftNode;
+import io.raftify.replication.ReplicatedMethod;
+import io.raftify.replication.codec.CborCommandCodec;
+import io.raftify.replication.codec.Codecs;
+import io.raftify.replication.encoding.Losses;
+import io.raftify.replication.state.ApplicationState;
+import io.raftify.replication.types.ClassModel;
+import io.raftify.replication.types.Constants;
+import io.raftify.replication.types.Converter;
+import io.raftify.replication.types.ValueType;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+
+/** Checks the converters, and warns of the classes whose values work only with restrictions. */
+final class ModelCheck {
+
+    private static final Logger log = LoggerFactory.getLogger(ModelCheck.class);
+    private static final int MAX_SHOWN = 5;
+
+    private ModelCheck() {}
+
+    static void checkConverters(ConfigurableListableBeanFactory beanFactory) {
+        Converter.check(
+                Objects.requireNonNullElse(beanFactory.getBeanClassLoader(), ModelCheck.class.getClassLoader()),
+                Stream.of(beanFactory.getBeanNamesForType(ValueConverter.class, true, false))
+                        .<Class<?>>flatMap(name -> Stream.ofNullable(beanFactory.getType(name, false)))
+                        .toList());
+    }
+
+    static void warn(
+            ApplicationState state, Collection<ReplicatedMethod> commands, Codecs codecs, BeanFactory beanFactory) {
+        List<ValueType> roots = new ArrayList<>(state.types());
+        for (ReplicatedMethod command :
+                codecs.primary() instanceof CborCommandCodec ? commands : List.<ReplicatedMethod>of()) {
+            command.argumentTypes().forEach(type -> roots.add(ValueType.of(type)));
+            roots.add(ValueType.of(command.resultType()));
+        }
+        List<Class<?>> classes = ValueType.reach(roots, ValueType::treeTypes)
+                .filter(type -> type.kind() == ValueType.Kind.CLASS)
+                .<Class<?>>map(ValueType::raw)
+                .distinct()
+                .toList();
+        List<String> warnings = classes.stream()
+                .flatMap(type -> Stream.ofNullable(warningFor(type, state)))
+                .toList();
+        warnings.forEach(warning -> log.warn("{}", warning));
+        List<String> aggregates = classes.stream()
+                .filter(type -> ClassModel.of(type).instanceFields().stream().anyMatch(ClassModel::holdsDomainEvents))
+                .map(Class::getSimpleName)
+                .limit(MAX_SHOWN)
+                .toList();
+        if (!aggregates.isEmpty()) {
+            log.warn(
+                    "The domain events of {} are not replicated, and no repository publishes them. Let the command that registers them pass them to CommandContext.publish, and clear them.",
+                    aggregates);
+        }
+        String shown =
+                warnings.isEmpty() ? null : warnings.stream().limit(MAX_SHOWN).collect(Collectors.joining(" "));
+        beanFactory.getBeanProvider(RaftNode.class).ifAvailable(node -> {
+            node.addWarning("inexactValues", () -> shown);
+            node.addWarning("inexactValues", codecs::warning);
+            node.addWarning("largeInitialValues", state::beginningWarning);
+        });
+    }
+
+    private static @Nullable String warningFor(Class<?> type, ApplicationState state) {
+        if (Losses.hasOnlyTransientContent(type) && !state.supports(ValueType.of(type))) {
+            return "Calls with such a value are rejected: " + Losses.inTransientFields(type) + ".";
+        }
+        List<String> constants =
+                Constants.areDeclaredFor(type) && !ClassModel.of(type).hasEquals()
+                        ? Constants.of(type).mutable()
+                        : List.of();
+        return constants.isEmpty()
+                ? null
+                : "The constants " + constants
+                        + " are mutable, so an argument or a restart turns them into copies that equal no constant. Make the fields of "
+                        + type.getSimpleName() + " final, or give it an equals method.";
+    }
+}

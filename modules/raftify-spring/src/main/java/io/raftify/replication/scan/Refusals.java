@@ -1,0 +1,67 @@
+package io.raftify.replication.scan;
+
+import io.raftify.replication.ReplicatedBeanException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Collects the problems of several checks, so that one start names all of them. */
+final class Refusals {
+
+    private static final int MAX_LISTED = 100;
+    private static final String CONVERTER = "; write a converter for ";
+    private static final String FIELD = "its field ";
+
+    /** Many commands and fields may lead to one faulty field or missing converter, which is named once. */
+    private final Map<String, ReplicatedBeanException> found = new LinkedHashMap<>();
+
+    void attempt(Runnable check) {
+        try {
+            check.run();
+        } catch (ReplicatedBeanException refusal) {
+            add(refusal);
+        }
+    }
+
+    void add(ReplicatedBeanException refusal) {
+        List<ReplicatedBeanException> parts = Stream.of(refusal.getSuppressed())
+                .filter(ReplicatedBeanException.class::isInstance)
+                .map(ReplicatedBeanException.class::cast)
+                .toList();
+        for (ReplicatedBeanException each : parts.isEmpty() ? List.of(refusal) : parts) {
+            found.putIfAbsent(keyOf(each), each);
+        }
+    }
+
+    private static String keyOf(ReplicatedBeanException refusal) {
+        String problem = refusal.problem();
+        int start = problem.contains(CONVERTER) ? problem.indexOf(CONVERTER) : problem.lastIndexOf(FIELD);
+        return start < 0 || problem.contains("\n") ? String.valueOf(refusal.getMessage()) : problem.substring(start);
+    }
+
+    /** Throws the first problem. If there are more, its remedy lists them, and it suppresses one exception for each. */
+    void throwIfAny() {
+        if (found.isEmpty()) {
+            return;
+        }
+        List<ReplicatedBeanException> all =
+                found.values().stream().limit(MAX_LISTED).toList();
+        ReplicatedBeanException first = all.get(0);
+        if (all.size() == 1) {
+            throw first;
+        }
+        String others =
+                all.stream().skip(1).map(each -> "\n- " + each.getMessage()).collect(Collectors.joining());
+        ReplicatedBeanException together = new ReplicatedBeanException(
+                first.beanName(),
+                first.beanClass(),
+                first.method(),
+                first.problem(),
+                first.remedy() + "\n\nAlso correct these:" + others
+                        + (all.size() == MAX_LISTED ? "\nOnly the first " + MAX_LISTED + " are listed." : ""));
+        all.forEach(together::addSuppressed);
+        throw together;
+    }
+}

@@ -1,0 +1,5 @@
+/** What Kotlin declares of a type beyond its Java fields. */
+@NullMarked
+package io.raftify.replication.types.kotlin;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,180 @@
+package io.raftify.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftify.replication.outcome.ExceptionFields;
+import io.raftify.replication.types.Converter;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.beans.BeanUtils;
+import org.springframework.core.ResolvableType;
+import org.springframework.test.util.ReflectionTestUtils;
+import tools.jackson.databind.json.JsonMapper;
+
+@NullMarked
+@Tag("extended")
+class ValueConverterTests {
+
+    private static final String SHOP = """
+        public static class Span {
+            long millis;
+            Span(long millis) { this.millis = millis; }
+            public boolean equals(Object other) { return other instanceof Span span && millis == span.millis; }
+            public int hashCode() { return (int) millis; }
+            public String toString() { return millis + "ms"; }
+        }
+        #MARK static class Spans implements ValueConverter<Span, Long> {
+            public Long toStored(Span span) { return span.millis / #UNIT; }
+            public Span fromStored(Long stored) { return new Span(stored * #UNIT); }
+        }
+        record Trip(Span span) {}
+        public static class Late extends RuntimeException { Span by; }
+        public static class Heap {
+            @ReplicatedState Span span;
+            @ReplicatedCommand("set") public Span set(Span given) { span = given; return span; }
+            @ReplicatedCommand("make") public void make(long millis) { span = of(millis); }
+            @ReplicatedQuery public Span get() { return span; }
+            static Span of(long millis) { return new Span(millis); }
+        }
+        public static class Stored {
+            @ReplicatedState final StoredMap<Span, Trip> trips = StoredMap.create();
+            final StoredIndex<Trip, Span, Trip> bySpan = trips.index(Trip.class);
+            @ReplicatedCommand("put") public void put(long key, long value) {
+                trips.put(new Span(key), new Trip(new Span(value)));
+                trips.get(new Span(key)).span().millis++;
+            }
+            @ReplicatedQuery public String find(long value) {
+                return trips.keySet() + " " + bySpan.get(new Trip(new Span(value))).toList();
+            }
+        }
+        """;
+
+    @TempDir
+    @SuppressWarnings("NullAway.Init")
+    Path directory;
+
+    private CompiledApp version(String unit, String mark) throws IOException {
+        return new CompiledApp(directory, SHOP.replace("#UNIT", unit).replace("#MARK", mark), "Spans");
+    }
+
+    @Test
+    void convertsInEveryPosition() throws IOException {
+        CompiledApp app = version("10", "");
+        Object span = app.call("Heap", "of", 20L);
+        app.run("Heap", member -> {
+            assertThat(member.call("set", span)).isEqualTo(span);
+            ReflectionTestUtils.setField(member.call("get"), "millis", 30L);
+            member.node().restore(member.node().writeSnapshot());
+            assertThat(member.call("get")).isEqualTo(span);
+            JsonCalls json =
+                    new JsonCalls(member.context().getBean(ReplicatedBeans.class), member.context(), new JsonMapper());
+            assertThat(json.command("set", "[7]", "")).isEqualTo("7");
+            assertThat(member.call("get")).hasToString("70ms");
+        });
+        app.run("Stored", member -> {
+            for (CompiledApp.Running trips : List.of(
+                    member,
+                    new CompiledApp.Running(
+                            member.context(), member.node(), BeanUtils.instantiateClass(app.type("Stored"))))) {
+                trips.call("put", 100L, 10L);
+                trips.call("put", -20L, 30L);
+                member.node().restore(member.node().writeSnapshot());
+                assertThat(trips.call("find", 30L)).isEqualTo("[-20ms, 100ms] [-20ms=Trip[span=30ms]]");
+            }
+        });
+        Exception late = (Exception) BeanUtils.instantiateClass(app.type("Late"));
+        ReflectionTestUtils.setField(late, "by", span);
+        assertThat(ExceptionFields.create(late.getClass(), null, null, ExceptionFields.write(late, 4)))
+                .hasFieldOrPropertyWithValue("by", span);
+    }
+
+    @Test
+    void valueThatTheConverterChangesIsRejected() throws IOException {
+        CompiledApp app = version("10", "");
+        String reason = "Spans would restore another Span";
+        app.run("Heap", member -> {
+            assertThatThrownBy(() -> member.call("set", app.call("Heap", "of", 25L)))
+                    .isInstanceOf(UnsupportedArgumentException.class)
+                    .hasMessageContaining(reason);
+            member.call("make", 25L);
+            assertThatThrownBy(member.node()::writeSnapshot).hasMessageContaining(reason);
+        });
+        app.run("Stored", member -> {
+            assertThatThrownBy(() -> member.call("put", 25L, 10L)).hasMessageContaining(reason);
+            assertThatThrownBy(() -> member.call("put", 10L, 25L)).hasMessageContaining(reason);
+            assertThat(member.call("find", 10L)).isEqualTo("[] []");
+        });
+    }
+
+    @Test
+    void editedOrRemovedConverterReadsNothingUntilTheEditIsConfirmed() throws Exception {
+        CompiledApp first = version("10", "");
+        CompiledApp edited = version("5 / 2", "");
+        CompiledApp removed =
+                new CompiledApp(directory, SHOP.replace("#UNIT", "10").replace("#MARK", ""));
+        String mark = "@Formerly(\"" + fingerprint(first) + ", now " + fingerprint(edited) + "\")";
+        CompiledApp confirmed = version("5 / 2", mark);
+        for (TypePositions.Position position : TypePositions.Position.values()) {
+            if (position == TypePositions.Position.ARGUMENT_KEY) {
+                continue;
+            }
+            TypePositions.Data data = position.declare(spanOf(first)).write(first.call("Heap", "of", 0L));
+
+            assertThatThrownBy(() -> position.declare(spanOf(edited)).read(data), "%s", position)
+                    .hasMessageContaining(mark);
+            assertThat(position.declare(spanOf(confirmed)).read(data)).hasToString("0ms");
+            if (position.allows(spanOf(removed))) {
+                assertThatThrownBy(() -> position.declare(spanOf(removed)).read(data), "%s", position)
+                        .hasMessageContaining(
+                                position == TypePositions.Position.RESULT ? "cannot be decoded" : "now has none");
+                TypePositions.Data plain = position.declare(spanOf(removed)).write(removed.call("Heap", "of", 0L));
+                assertThatThrownBy(() -> position.declare(spanOf(first)).read(plain), "%s", position)
+                        .hasMessageContaining("without the converter");
+            }
+        }
+        version("1000", mark)
+                .context("Heap")
+                .run(context ->
+                        assertThat(context).getFailure().hasMessageContaining("was edited since its @Formerly"));
+    }
+
+    /** The value is in stored data, so it must not change. */
+    @Test
+    void fingerprintIgnoresNamesAndLines() throws IOException {
+        CompiledApp renamed = new CompiledApp(
+                directory,
+                SHOP.replace("#UNIT", "\n10")
+                        .replace("#MARK", "")
+                        .replace("Spans", "Other")
+                        .replace("stored", "number"),
+                "Other");
+
+        assertThat(fingerprint(renamed))
+                .isEqualTo(fingerprint(version("10", "")))
+                .isEqualTo("b723f1de");
+    }
+
+    @Test
+    void converterThatIsOnlyABeanFailsTheStart() throws IOException {
+        new CompiledApp(directory, SHOP.replace("#UNIT", "10").replace("#MARK", ""))
+                .context("Heap", "Spans")
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("META-INF/spring.factories"));
+    }
+
+    private static ResolvableType spanOf(CompiledApp app) {
+        return ResolvableType.forClass(app.type("Span"));
+    }
+
+    private static String fingerprint(CompiledApp app) {
+        return Objects.requireNonNull(Converter.of(app.type("Span")))
+                .storedName()
+                .substring(1);
+    }
+}
