@@ -54,6 +54,9 @@ final class Failover<T> {
     private @Nullable Failed rejection;
     private @Nullable Future<?> timer;
 
+    /** The last answer of a member, if it was that the call must wait for a deployment. */
+    private @Nullable Failed unsupported;
+
     /**
      * Creates a request that is not yet sent.
      *
@@ -299,6 +302,7 @@ final class Failover<T> {
         void failed(Throwable cause, String type) {
             Status status = Status.fromThrowable(cause);
             String message = member().answered(cause);
+            Failed reason = new Failed(Fate.NOT_DONE, message, cause, type);
             boolean retry;
             synchronized (Failover.this) {
                 if (ended || !inFlight.remove(this)) {
@@ -306,11 +310,18 @@ final class Failover<T> {
                 }
                 maybeApplied |= sent && !NOT_APPLIED.contains(status.getCode());
                 long now = System.nanoTime();
+                if (sent || !RETRYABLE.contains(status.getCode())) {
+                    unsupported = type.equals("UnsupportedCommandException") ? reason : null;
+                } else if (unsupported != null) {
+                    // A member that is down, as in every deployment, is not why the call fails.
+                    reason = unsupported;
+                }
                 // A rejection says more than another attempt that the deadline cuts short.
-                boolean tooLate = end - now - PAUSE_NANOS <= (maybeApplied ? 0 : now - begun);
+                long needed = Math.max(now - begun, unsupported == null ? 0 : share / 2);
+                boolean tooLate = end - now - PAUSE_NANOS <= (maybeApplied ? 0 : needed);
                 retry = RETRYABLE.contains(status.getCode()) && !(tooLate && inFlight.isEmpty());
                 if (retry) {
-                    rejection = new Failed(Fate.NOT_DONE, message, cause, type);
+                    rejection = reason;
                     nextStart = tooLate ? end : now + PAUSE_NANOS;
                     wakeAt(nextStart, now);
                 }
@@ -323,7 +334,7 @@ final class Failover<T> {
                     report(new Failed(Fate.THROWN, String.valueOf(status.getDescription()), cause, type));
                 }
             } else if (!retry) {
-                fail(message, cause, type);
+                fail(reason.message(), reason.cause(), reason.type());
             }
         }
     }

@@ -133,6 +133,38 @@ class ClusterConnectionTests {
         }
     }
 
+    @Tag("extended")
+    @Test
+    void unsupportedCallStaysUnsupportedWhenNoMemberCanBeReachedAfterwards() {
+        assertThat(invoke("1").join().hasJson()).isTrue();
+        second.close();
+        first.failWith(Code.ABORTED, "UnsupportedCommandException");
+        var reject = first.script;
+        first.script = (stream, call) -> {
+            first.refusal = Status.UNAVAILABLE;
+            reject.accept(stream, call);
+            stream.end(Status.OK);
+        };
+
+        assertThat(failure(Duration.ofSeconds(3)).getType()).isEqualTo("UnsupportedCommandException");
+    }
+
+    @Tag("extended")
+    @Test
+    void unsupportedCallIsNotRepeatedJustBeforeItsDeadline() {
+        assertThat(invoke("1").join().hasJson()).isTrue();
+        first.failWith(Code.ABORTED, "UnsupportedCommandException");
+        var reject = first.script;
+        first.script = (stream, call) -> {
+            if (call.getTimeoutMillis() > 250) {
+                reject.accept(stream, call);
+            }
+        };
+        second.script = first.script;
+
+        assertThat(failure(Duration.ofSeconds(4)).getType()).isEqualTo("UnsupportedCommandException");
+    }
+
     @Test
     void callThatWasNeverWrittenIsNotApplied() {
         first.accepting = new CompletableFuture<>();
