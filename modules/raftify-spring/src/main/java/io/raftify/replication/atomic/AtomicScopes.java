@@ -42,6 +42,7 @@ public final class AtomicScopes {
     private final Map<String, ApplicationState> libraries = new HashMap<>();
     private final Footprint marked;
     private final Map<String, Scope> byCommand = new ConcurrentHashMap<>();
+    private final Map<RollbackScope, RollbackCopy> copies = new HashMap<>();
     private final Scope everything;
 
     public AtomicScopes(ApplicationState whole, Collection<ReplicatedBean> beans, CommandAnalysis analysis) {
@@ -75,7 +76,9 @@ public final class AtomicScopes {
             CommandReach.Result reach = analysis.of(bean, method);
             RollbackScope beans =
                     RollbackScope.newBuilder().addAllBeans(reach.beans()).build();
-            byCommand.put(method.command(), new Scope(beans, copyOf(beans), reach.assumptions()));
+            byCommand.put(
+                    method.command(),
+                    new Scope(beans, copies.computeIfAbsent(beans, this::copyOf), reach.assumptions()));
             if (reach.beans().size() > 1) {
                 log.info(
                         "Atomic command '{}' copies the heap state of {}: it uses these beans, or they can share mutable objects",

@@ -26,13 +26,15 @@ import org.springframework.util.ReflectionUtils;
 public record BeanFootprint(
         ReplicatedBean bean, Footprint marked, Footprint streamed, Map<Field, Object> customContainers) {
 
+    private static final int MAX_TYPES_OF_ALL = 200_000;
+
     public static BeanFootprint of(ReplicatedBean bean) {
         return of(bean, new Footprint(), new Footprint());
     }
 
     /** The union for all beans, in which each type is visited once. */
     public static Footprint ofAll(Collection<ReplicatedBean> beans, boolean withStreamed) {
-        Footprint all = new Footprint();
+        Footprint all = new Footprint(MAX_TYPES_OF_ALL);
         beans.stream()
                 .filter(BeanFootprint::isReachable)
                 .forEach(bean -> of(bean, all, withStreamed ? all : new Footprint()));

@@ -12,6 +12,7 @@ import io.raftify.replication.bytecode.UnknownReachException;
 import io.raftify.replication.model.CommandAwareClock;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.scan.ReplicatedMethodAdvisor;
+import io.raftify.replication.types.ClassModel;
 import io.raftify.replication.types.ValueType;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -32,7 +33,6 @@ import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.interceptor.ExposeInvocationInterceptor;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
-import org.springframework.util.ReflectionUtils;
 
 /**
  * Finds the beans whose state a command can change. It follows the command's code, the objects in the fields that this code reads,
@@ -75,6 +75,9 @@ public final class CommandReach {
     private final List<Assumption> assumptions = new ArrayList<>();
     private final Footprint footprint = new Footprint();
 
+    /** That one, and those of the reached beans. Merging them would copy a linked model for each bean and command. */
+    private final List<Footprint> footprints = new ArrayList<>(List.of(footprint));
+
     /** Whether it can change something outside replicated state, which any streamed bean might serialize. */
     private boolean changesUnmarkedState;
 
@@ -101,6 +104,7 @@ public final class CommandReach {
                 // Nothing passes between a library bean and any other.
                 if (!ReplicatedBean.isLibrary(method.beanClass())
                         && !ReplicatedBean.isLibrary(bean.bean().type())
+                        && !reach.reached.contains(bean.bean().name())
                         && reach.mayShareWith(bean)) {
                     reach.addObject(bean.bean().target());
                 }
@@ -115,17 +119,17 @@ public final class CommandReach {
     }
 
     private boolean mayShareWith(BeanFootprint bean) {
-        return footprint.overlaps(bean.marked())
-                || footprint.overlaps(bean.streamed())
+        return footprints.stream().anyMatch(own -> own.overlaps(bean.marked()) || own.overlaps(bean.streamed()))
                 || bean.marked().isOpen()
                 || (bean.isStreamed() && changesUnmarkedState)
-                || (bean.streamed().isOpen() && (reachesStreamedState || footprint.hasReplaceableObjects()));
+                || (bean.streamed().isOpen()
+                        && (reachesStreamedState || footprints.stream().anyMatch(Footprint::hasReplaceableObjects)));
     }
 
     /** Deserialization creates new objects, but leaves transient fields as their constructor set them. */
     private void addArgument(ResolvableType type) {
         for (Class<?> each : addValuesOf(type).classes()) {
-            ReflectionUtils.doWithFields(each, field -> {
+            ClassModel.of(each).instanceFields().forEach(field -> {
                 if (Modifier.isTransient(field.getModifiers())
                         && !ValueType.of(ResolvableType.forField(field)).isImmutable()) {
                     throw unknown(field, "which is transient");
@@ -170,8 +174,8 @@ public final class CommandReach {
         }
         reached.add(bean.bean().name());
         reachesStreamedState |= bean.isStreamed();
-        footprint.addAll(bean.marked());
-        footprint.addAll(bean.streamed());
+        footprints.add(bean.marked());
+        footprints.add(bean.streamed());
         instantiate(bean.marked(), bean.bean().name());
         bean.customContainers().forEach((field, container) -> {
             if (LibraryCode.contains(container.getClass())) {

@@ -5,6 +5,7 @@ import io.raftify.replication.StoredMap;
 import io.raftify.replication.bytecode.LibraryCode;
 import io.raftify.replication.graph.AtomicHolder;
 import io.raftify.replication.types.SealedTypes;
+import io.raftify.replication.types.TypeFold;
 import io.raftify.replication.types.ValueType;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -20,7 +21,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
@@ -32,7 +32,13 @@ import org.springframework.core.ResolvableType;
 @NullMarked
 public final class Footprint {
 
+    /** Bounds the work for each bean and command, since each may reach the whole of a linked model. */
     private static final int MAX_TYPES = 2_000;
+
+    /** What one type adds, without the types that it leads to. */
+    private record Step(@Nullable String replaceableKind, List<ValueType> next, boolean open, boolean hasCode) {}
+
+    private static final TypeFold<Step> STEPS = TypeFold.cached(Footprint::stepOf);
 
     private static final Pattern PLAIN = Pattern.compile(
             "java\\.util\\.((concurrent\\.(atomic\\.)?)?\\w+|ImmutableCollections\\$(List|Set|Map)\\w+)");
@@ -52,10 +58,19 @@ public final class Footprint {
     /** The kinds of all other objects. A rollback replaces those by copies. */
     private final Set<String> replaceable = new HashSet<>();
 
-    private final Set<String> visited = new HashSet<>();
+    private final Set<ValueType> visited = new HashSet<>();
     private final Set<Class<?>> classes = new LinkedHashSet<>();
     private final Set<Class<?>> types = new HashSet<>();
+    private final int maxTypes;
     private boolean open;
+
+    Footprint() {
+        this(MAX_TYPES);
+    }
+
+    Footprint(int maxTypes) {
+        this.maxTypes = maxTypes;
+    }
 
     static boolean isInert(Class<?> type) {
         return INERT.matcher(type.getName()).matches();
@@ -135,58 +150,60 @@ public final class Footprint {
 
     /** Adds any object of the type, and all that it refers to. */
     void add(ResolvableType type) {
-        Deque<ResolvableType> pending = new ArrayDeque<>(List.of(type));
+        Deque<ValueType> pending = new ArrayDeque<>(List.of(ValueType.of(type)));
         while (!pending.isEmpty()) {
             visit(pending.remove(), pending);
         }
     }
 
-    private void visit(ResolvableType type, Deque<ResolvableType> pending) {
-        Class<?> raw = type.toClass();
-        types.add(raw);
-        if (raw == StoredIndex.class) {
-            addImmutable(List.of(type.getGenerics()));
-        }
-        if (raw.isPrimitive() || isInert(raw) || !visited.add(raw.getName() + type)) {
+    private void visit(ValueType type, Deque<ValueType> pending) {
+        if (!visited.add(type)) {
             return;
         }
-        boolean immutable = ValueType.of(type).isImmutable();
+        types.add(type.raw());
+        if (type.raw() == StoredIndex.class) {
+            addImmutable(List.of(type.resolvable().getGenerics()));
+        }
+        Step step = STEPS.apply(type);
+        if (step.replaceableKind() != null) {
+            replaceable.add(step.replaceableKind());
+        }
+        if (step.hasCode()) {
+            classes.add(type.raw());
+        }
+        open |= step.open() || visited.size() > maxTypes;
+        if (visited.size() <= maxTypes) {
+            pending.addAll(step.next());
+        }
+    }
+
+    private static Step stepOf(ValueType value) {
+        Class<?> raw = value.raw();
+        if (raw.isPrimitive() || isInert(raw)) {
+            return new Step(null, List.of(), false, false);
+        }
+        ResolvableType type = value.resolvable();
+        String kind = value.isImmutable() ? null : kindOf(type);
         List<ResolvableType> elements = elementsOf(type);
-        if (!immutable) {
-            replaceable.add(kindOf(type));
-        }
-        if (visited.size() > MAX_TYPES) {
-            open = true;
-        } else if (!elements.isEmpty()) {
-            pending.addAll(elements);
+        if (!elements.isEmpty()) {
+            return new Step(kind, elements.stream().map(ValueType::of).toList(), false, false);
         } else if (SealedTypes.isSealed(raw)) {
-            for (SealedTypes.Subtype subtype : SealedTypes.subtypesOf(type)) {
-                open |= subtype.isOpen();
-                pending.add(subtype.type());
-            }
-        } else if (!immutable && (raw == Object.class || Modifier.isAbstract(raw.getModifiers()))) {
-            open = true;
-        } else if (LibraryCode.contains(raw)) {
-            Stream.of(type.getGenerics()).forEach(pending::add);
-        } else {
-            classes.add(raw);
-            if (!raw.isEnum()) {
-                ValueType.of(type).partTypes().forEach(part -> pending.add(part.resolvable()));
-            }
+            return new Step(
+                    kind,
+                    SealedTypes.typesOf(type).map(ValueType::of).toList(),
+                    SealedTypes.subtypesOf(type).stream().anyMatch(SealedTypes.Subtype::isOpen),
+                    false);
+        } else if (kind != null && (raw == Object.class || Modifier.isAbstract(raw.getModifiers()))) {
+            return new Step(kind, List.of(), true, false);
         }
+        return LibraryCode.contains(raw)
+                ? new Step(kind, value.arguments(), false, false)
+                : new Step(kind, value.partTypes(), false, true);
     }
 
     /** Adds one object, without what it refers to. */
     void addObject(Object object) {
         fixed.put(object, kindOf(ResolvableType.forClass(object.getClass())));
-    }
-
-    void addAll(Footprint other) {
-        fixed.putAll(other.fixed);
-        replaceable.addAll(other.replaceable);
-        classes.addAll(other.classes);
-        types.addAll(other.types);
-        open |= other.open;
     }
 
     boolean overlaps(Footprint other) {

@@ -58,6 +58,16 @@ public final class CallGraph {
         }
     };
 
+    private static final ClassValue<Set<String>> INSTANCE_METHODS = new ClassValue<>() {
+        @Override
+        protected Set<String> computeValue(Class<?> type) {
+            return Stream.of(type.getDeclaredMethods())
+                    .filter(method -> !Modifier.isStatic(method.getModifiers()))
+                    .map(method -> method.getName() + Type.getMethodDescriptor(method))
+                    .collect(Collectors.toSet());
+        }
+    };
+
     /** Something that leads to code. */
     sealed interface Node {}
 
@@ -192,6 +202,9 @@ public final class CallGraph {
     void holdCallbacksOf(Field field) {
         Class<?> owner = field.getDeclaringClass();
         for (MethodNode method : files.of(owner).methods) {
+            if (Stream.of(method.instructions.toArray()).noneMatch(CallGraph::mayCreateCallback)) {
+                continue;
+            }
             boolean createsConstants =
                     owner.isEnum() && !Modifier.isStatic(field.getModifiers()) && method.name.equals("<clinit>");
             for (AbstractInsnNode instruction :
@@ -199,6 +212,13 @@ public final class CallGraph {
                 holdCallback(new Access(field, false), new Callback(new Body(owner, method), instruction));
             }
         }
+    }
+
+    private static boolean mayCreateCallback(AbstractInsnNode instruction) {
+        return instruction instanceof InvokeDynamicInsnNode
+                || (instruction instanceof TypeInsnNode created
+                        && created.getOpcode() == Opcodes.NEW
+                        && !created.desc.startsWith("java/"));
     }
 
     private void holdCallback(Node holder, Callback callback) {
@@ -244,13 +264,14 @@ public final class CallGraph {
         instantiated.add(type);
         receive(type, named -> true);
         // Library code can call whatever a library type declares.
-        Set<String> declared = new HashSet<>();
-        ownLevels(type).forEach(level -> files.of(level).methods.forEach(method -> declared.add(method.name)));
-        SUPERTYPES.get(type).stream()
-                .filter(isLibrary)
-                .flatMap(library -> Stream.of(library.getDeclaredMethods()))
-                .filter(method -> !Modifier.isStatic(method.getModifiers()) && declared.contains(method.getName()))
-                .forEach(method -> dispatch(new Instance(type), signatureOf(type, method), type));
+        for (Class<?> level : SUPERTYPES.get(type)) {
+            if (!isLibrary.test(level)) {
+                files.of(level).methods.stream()
+                        .filter(method -> isDeclaredByLibrary(type, method))
+                        .forEach(method -> dispatch(
+                                new Instance(type), new Signature(type, method.name, method.desc, true), type));
+            }
+        }
         if (type.isEnum() && !Modifier.isFinal(type.getModifiers())) {
             if (type.isSealed()) {
                 Stream.of(type.getPermittedSubclasses()).forEach(this::instantiate);
@@ -264,6 +285,15 @@ public final class CallGraph {
                         .forEach(this::instantiate);
             }
         }
+    }
+
+    private boolean isDeclaredByLibrary(Class<?> type, MethodNode method) {
+        for (Class<?> level : SUPERTYPES.get(type)) {
+            if (isLibrary.test(level) && INSTANCE_METHODS.get(level).contains(method.name + method.desc)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Reads all methods that have become reachable. */

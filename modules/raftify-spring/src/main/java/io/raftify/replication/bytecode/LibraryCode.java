@@ -40,6 +40,14 @@ public final class LibraryCode {
             Pattern.compile("kotlin\\.([^.]+|(collections|comparisons|coroutines|enums"
                     + "|jvm\\.(functions|internal)|math|properties|random|ranges|sequences|text|time|uuid)\\..*)");
 
+    private static final ClassValue<Boolean> CONTAINED = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            return (type.getModule().isNamed() && JDK.matcher(type.getName()).lookingAt())
+                    || TRUSTED.matcher(type.getName()).matches();
+        }
+    };
+
     private LibraryCode() {}
 
     /** Includes Kotlin's standard library, whose code is not read although the fields of its objects are. */
@@ -48,8 +56,7 @@ public final class LibraryCode {
     }
 
     public static boolean contains(Class<?> type) {
-        return (type.getModule().isNamed() && JDK.matcher(type.getName()).lookingAt())
-                || TRUSTED.matcher(type.getName()).matches();
+        return CONTAINED.get(type);
     }
 
     /** Whether a library method can reach the application only through its receiver and arguments. */

@@ -30,6 +30,7 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.annotation.Bean;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
+import org.springframework.util.function.SingletonSupplier;
 
 /** Shows the beans of a context to the analysis, without creating any. */
 @NullMarked
@@ -81,15 +82,16 @@ final class ContextObjects implements Application {
 
     /** Includes views of the state, but not the other beans that a streamed state uses. */
     private static Set<Field> stateOf(ReplicatedBean bean, ClassFiles files) {
-        Set<String> mutable = StateAccessors.stateFields(files, bean.type(), StreamedState.class);
+        SingletonSupplier<Set<String>> mutable =
+                SingletonSupplier.of(() -> StateAccessors.stateFields(files, bean.type(), StreamedState.class));
         Set<Field> state = new LinkedHashSet<>();
         ReflectionUtils.doWithFields(
                 bean.type(),
                 state::add,
                 field -> field.isAnnotationPresent(ReplicatedState.class)
-                        || (mutable.contains(field.getName())
-                                && (Collection.class.isAssignableFrom(field.getType())
-                                        || Map.class.isAssignableFrom(field.getType()))));
+                        || ((Collection.class.isAssignableFrom(field.getType())
+                                        || Map.class.isAssignableFrom(field.getType()))
+                                && mutable.obtain().contains(field.getName())));
         return state;
     }
 
