@@ -9,6 +9,7 @@ import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.node.ClusterClock;
 import io.raftify.node.RaftNode;
+import jakarta.validation.Validator;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
@@ -140,6 +141,10 @@ class ApplicationAnalysisTests {
         @Autowired
         ObjectProvider<Domain.Audit> audit;
 
+        @Autowired
+        ObjectProvider<Validator> validator;
+
+        private final Domain.Audit silent = text -> {};
         private final Domain.WallTime time = new Domain.WallTime(Clock.systemUTC());
 
         @ReplicatedCommand("statics")
@@ -149,7 +154,8 @@ class ApplicationAnalysisTests {
         }
 
         @ReplicatedCommand("injected")
-        public boolean injected() {
+        public boolean injected(Domain.Booking booking) {
+            silent.note("valid: " + Domain.isValid(validator.getObject(), booking));
             last = counter.next() + sequence.getAsLong();
             audit.getObject().note(time.now().toString());
             return rules.stream().allMatch(rule -> rule.allows(1));

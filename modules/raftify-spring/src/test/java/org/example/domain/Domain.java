@@ -2,6 +2,8 @@ package org.example.domain;
 
 import io.raftify.annotation.Derived;
 import io.raftify.annotation.Deterministic;
+import jakarta.validation.Validator;
+import jakarta.validation.constraints.FutureOrPresent;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -57,6 +59,12 @@ public final class Domain {
         Collections.sort(distinct);
         return distinct.get(0);
     }
+
+    public static boolean isValid(Validator validator, Booking booking) {
+        return validator.validate(booking).isEmpty(); // the constraint on Booking.day
+    }
+
+    public record Booking(@FutureOrPresent LocalDate day) {}
 
     public static void requireCurrent(long time) {
         if (time > System.currentTimeMillis()) { // the deserialization of Stamp

@@ -77,15 +77,20 @@ public final class NestedAdvice {
             case TRANSACTION, RESILIENCE ->
                 skipping(advice, type, method -> !external.getOrDefault(method, !replicated.contains(method)));
             case CACHE -> new CacheUpdates((CacheInterceptor) advice, type);
-            case VALIDATION ->
-                validations
-                        .computeIfAbsent(
-                                advice,
-                                unused -> Optional.ofNullable(CommandValidation.of(
-                                        advice, new CommandAwareClock(InstantSource.system(), gate))))
-                        .orElse(null);
+            case VALIDATION -> validationFor(advice);
             case SECURITY, HARMLESS, UNKNOWN -> null;
         };
+    }
+
+    /** Creating the validator may create other beans, so no lock is held meanwhile. */
+    private @Nullable MethodInterceptor validationFor(MethodInterceptor advice) {
+        Optional<MethodInterceptor> known = validations.get(advice);
+        if (known == null) {
+            known = Optional.ofNullable(
+                    CommandValidation.of(advice, new CommandAwareClock(InstantSource.system(), gate)));
+            validations.put(advice, known);
+        }
+        return known.orElse(null);
     }
 
     private static MethodInterceptor skipping(MethodInterceptor advice, Class<?> type, Predicate<Method> skipped) {

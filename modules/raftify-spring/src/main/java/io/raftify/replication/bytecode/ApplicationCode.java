@@ -1,17 +1,17 @@
 package io.raftify.replication.bytecode;
 
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * Decides which classes are the application's: all but those of the JDK, raftify and well-known libraries. Neither the package nor
- * the jar can tell, since an application has many of both. Not thread-safe.
+ * the jar can tell, since an application has many of both. Thread-safe.
  */
 @NullMarked
 public final class ApplicationCode {
@@ -31,7 +31,7 @@ public final class ApplicationCode {
     private final Set<String> namespaces = new HashSet<>();
     private final Set<String> roots = new HashSet<>();
     private final Set<String> sources = new HashSet<>();
-    private final Map<Class<?>, Boolean> known = new HashMap<>();
+    private final Map<Class<?>, Boolean> known = new ConcurrentHashMap<>();
 
     /** Takes the classes of the replicated beans. */
     public ApplicationCode(Collection<Class<?>> beans) {

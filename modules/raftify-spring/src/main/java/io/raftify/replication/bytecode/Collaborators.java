@@ -13,6 +13,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.beans.factory.ObjectFactory;
 import org.springframework.core.ResolvableType;
 
 /** Resolves the calls of commands and queries to the beans that were injected, or that they look up. */
@@ -50,29 +53,49 @@ final class Collaborators implements HeldObjects.Guide {
         }
         state.valueClasses().filter(Collaborators::hasKnownObjects).forEach(graph::hold);
         entries.forEach(graph::call);
-        Set<Signature> lookedUp = new HashSet<>();
+        Set<Object> lookedUp = new HashSet<>();
         int before;
         do {
             objects.complete();
             before = lookedUp.size();
+            for (Field field : objects.usedFields()) {
+                if (objects.valuesOf(field).stream().anyMatch(Collaborators::isDeferred) && lookedUp.add(field)) {
+                    ResolvableType type = ResolvableType.forField(field);
+                    Class<?> wanted = (ObjectFactory.class.isAssignableFrom(field.getType())
+                                    ? type.getGeneric(0)
+                                    : type)
+                            .toClass();
+                    if (code.contains(wanted)) {
+                        addBeans(new CallGraph.Access(field, false), wanted, objects);
+                    }
+                }
+            }
             graph.callsWithoutReceiver().stream().filter(lookedUp::add).forEach(call -> lookUp(call, objects));
         } while (lookedUp.size() > before);
         return new Reach(files, objects, entries);
     }
 
-    /** The receiver comes from an {@code ObjectProvider}, a lazy proxy, a static field or a library. */
-    private void lookUp(Signature call, HeldObjects objects) {
-        List<Object> beans = application.beansOf(call.owner());
-        for (Object bean : beans) {
+    private static boolean isDeferred(Object injected) {
+        return injected instanceof ObjectFactory<?>
+                || (injected instanceof Advised && AopProxyUtils.getSingletonTarget(injected) == null);
+    }
+
+    private void addBeans(CallGraph.Node holder, Class<?> type, HeldObjects objects) {
+        for (Object bean : application.beansOf(type)) {
             if (bean instanceof Class<?> notYetCreated) {
                 objects.graph().hold(notYetCreated);
             } else {
-                objects.add(call, bean);
+                objects.add(holder, bean);
             }
         }
+    }
+
+    /** The receiver comes from the application context, a static field or a library. */
+    private void lookUp(Signature call, HeldObjects objects) {
+        addBeans(call, call.owner(), objects);
         if (call.owner().isEnum()) {
             objects.graph().instantiate(call.owner());
-        } else if (beans.isEmpty()) {
+        } else if (application.beansOf(call.owner()).isEmpty()) {
             objects.graph().hold(call.owner());
         }
     }

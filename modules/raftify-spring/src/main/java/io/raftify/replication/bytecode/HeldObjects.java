@@ -11,8 +11,8 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -69,7 +69,7 @@ public final class HeldObjects {
     private final Guide guide;
     private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
     private final Map<Field, Object> statics = new HashMap<>();
-    private final Set<Field> used = new HashSet<>();
+    private final Set<Field> used = new LinkedHashSet<>();
     private final Deque<Held> pending = new ArrayDeque<>();
 
     /** Both by the class that declares the fields. */
@@ -132,6 +132,10 @@ public final class HeldObjects {
         return owners.getOrDefault(field.getDeclaringClass(), List.of()).stream()
                 .flatMap(owner -> Stream.ofNullable(valueOf(field, owner)))
                 .toList();
+    }
+
+    List<Field> usedFields() {
+        return List.copyOf(used);
     }
 
     boolean hasObjectsOf(Class<?> type) {

@@ -19,6 +19,7 @@ import org.jspecify.annotations.NullMarked;
 import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
 import org.objectweb.asm.tree.AbstractInsnNode;
+import org.objectweb.asm.tree.FieldInsnNode;
 import org.objectweb.asm.tree.LdcInsnNode;
 import org.objectweb.asm.tree.MethodInsnNode;
 import org.objectweb.asm.tree.VarInsnNode;
@@ -82,11 +83,14 @@ final class InputRule {
         Field field = reach.field(site);
         if (site instanceof Call call) {
             checkCall(call);
+            checkValidation(call);
             HashOrder.seenBy(call, reach::sources).forEach(seen -> checkOrder(call, seen));
         } else if (field != null
                 && !state.contains(field)
                 && (site.opcode() == Opcodes.GETFIELD || site.opcode() == Opcodes.GETSTATIC)) {
             checkRead(site, field);
+        } else if (site.instruction() instanceof FieldInsnNode shared && shared.owner.equals("kotlin/random/Random")) {
+            findings.add(reach, Cause.KOTLIN_RANDOM, site, "Random.Default");
         }
     }
 
@@ -105,6 +109,25 @@ final class InputRule {
         findings.add(reach, cause, call, call.describe());
         if (cause == Cause.IO || cause == Cause.EVENT || cause == Cause.GENERATED) {
             external.add(call);
+        }
+    }
+
+    /** A validator that the code calls itself has this member's clock. */
+    private void checkValidation(Call call) {
+        if (call.owner().equals("jakarta/validation/Validator") && call.name().startsWith("validate")) {
+            state.valueClasses()
+                    .flatMap(type -> Stream.of(type.getDeclaredFields()))
+                    .filter(field -> Stream.of(field.getAnnotations())
+                            .anyMatch(constraint -> constraint
+                                    .annotationType()
+                                    .getName()
+                                    .matches("jakarta\\.validation\\.constraints\\.(Future|Past).*")))
+                    .findFirst()
+                    .ifPresent(field -> findings.add(
+                            reach,
+                            Cause.CLOCK,
+                            call,
+                            call.describe() + ", for the constraint on " + WriteRule.nameOf(field)));
         }
     }
 

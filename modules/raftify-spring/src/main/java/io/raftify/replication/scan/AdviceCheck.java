@@ -36,7 +36,7 @@ final class AdviceCheck {
     }
 
     /** Installs the rules in the bean's proxies, and returns what they leave open. */
-    synchronized List<Finding> apply(Object bean) {
+    List<Finding> apply(Object bean) {
         Class<?> type = ClassUtils.getUserClass(Proxies.target(bean));
         if (!code.contains(type)) {
             return List.of();

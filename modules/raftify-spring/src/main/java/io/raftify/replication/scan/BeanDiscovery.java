@@ -180,7 +180,7 @@ public final class BeanDiscovery {
         addWarning("checkSkipped", message);
     }
 
-    /** Only warns, because a cache is harmless if callers accept stale results . */
+    /** Only warns, because a cache is harmless if callers accept stale results. */
     private void checkCaching(ReplicatedBean bean, Set<Method> methods) {
         CacheOperationSource caching = new AnnotationCacheOperationSource(false);
         for (Method method : methods) {

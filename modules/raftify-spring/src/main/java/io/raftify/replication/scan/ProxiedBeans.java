@@ -27,15 +27,15 @@ public final class ProxiedBeans implements InstantiationAwareBeanPostProcessor {
     private final Map<String, Class<?>> instantiated = new HashMap<>();
     private final Map<Class<?>, Boolean> annotated = new ConcurrentReferenceHashMap<>();
 
-    private final List<Object> proxies = new ArrayList<>();
-    private Consumer<Object> proxyListener = proxies::add;
+    private final List<Object> proxies = Collections.synchronizedList(new ArrayList<>());
+    private volatile Consumer<Object> proxyListener = proxies::add;
     private boolean started;
 
     /** Returns the proxies of any kind that were created so far, and passes later ones to the listener. */
     synchronized List<Object> takeProxies(Consumer<Object> later) {
+        proxyListener = later;
         List<Object> earlier = List.copyOf(proxies);
         proxies.clear();
-        proxyListener = later;
         return earlier;
     }
 
@@ -60,12 +60,17 @@ public final class ProxiedBeans implements InstantiationAwareBeanPostProcessor {
                 && !Mocks.isMock(target);
     }
 
-    /** A mock is handed out without its proxies: it is to be told what to answer, which must not go through the log. */
     @Override
-    public synchronized Object postProcessAfterInitialization(Object bean, String beanName) {
+    public Object postProcessAfterInitialization(Object bean, String beanName) {
         if (bean instanceof Advised) {
+            // Without the lock, because the listener may create other beans.
             proxyListener.accept(bean);
         }
+        return register(bean, beanName);
+    }
+
+    /** A mock is handed out without its proxies: it is to be told what to answer, which must not go through the log. */
+    private synchronized Object register(Object bean, String beanName) {
         if (ProxyCheck.layer(bean) == null) {
             if (!isAnnotated(bean)) {
                 return bean;
