@@ -1,5 +1,6 @@
 package io.raftify.benchmarks.harness;
 
+import io.raftify.actuate.Readiness;
 import io.raftify.benchmarks.contender.Measurement;
 import java.io.File;
 import java.io.IOException;
@@ -68,9 +69,26 @@ public final class BeanCluster implements Target, AutoCloseable {
         return (System.nanoTime() - started) / 1e9;
     }
 
+    /** Restarts a member gracefully with another class for its bean. Returns the seconds from the shutdown until it is ready. */
+    public double replace(int index, Class<?> build) throws Exception {
+        long started = System.nanoTime();
+        members.get(index).run(Host::shutDown);
+        members.get(index).kill();
+        HostProcess member = launch(index, false, build);
+        members.set(index, member);
+        Await.until(
+                "a replaced member to be ready; see " + directory(index) + ".log",
+                () -> member.call(host -> Readiness.of(host.node().status()).ready()));
+        return (System.nanoTime() - started) / 1e9;
+    }
+
     private HostProcess launch(int index, boolean join) throws IOException {
+        return launch(index, join, bean);
+    }
+
+    private HostProcess launch(int index, boolean join, Class<?> build) throws IOException {
         List<String> arguments = new ArrayList<>(List.of(
-                bean.getName(),
+                build.getName(),
                 "--raftify.node-id=n" + index,
                 "--raftify.data-dir=" + directory(index),
                 "--raftify.cluster.join=" + join));

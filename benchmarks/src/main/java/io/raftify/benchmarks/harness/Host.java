@@ -126,6 +126,10 @@ public final class Host {
         callers = Callers.start(count, call);
     }
 
+    public void startPacedCallers(int count, int perSecond, Runnable call) {
+        callers = Callers.paced(count, perSecond, call);
+    }
+
     public Measurement stopCallersAfter(Duration time) throws InterruptedException {
         return Objects.requireNonNull(callers).stopAfter(time);
     }

@@ -1,0 +1,198 @@
+package io.raftify.benchmarks.deploy;
+
+import io.raftify.benchmarks.contender.Measurement;
+import io.raftify.benchmarks.harness.Baseline;
+import io.raftify.benchmarks.harness.BeanCluster;
+import io.raftify.benchmarks.harness.HostProcess;
+import io.raftify.benchmarks.harness.Results;
+import io.raftify.benchmarks.harness.Settings;
+import io.raftify.benchmarks.harness.Side;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The entry point of {@code benchmarks/run-deploy}. */
+public final class DeployBenchmark {
+
+    private static final String USAGE = """
+            benchmarks/run-deploy [options]
+              --rows A,B    any of throughput, unchanged, changed (all)
+              --entries N   in the stored map (10000000)
+              --rate N      commands per second during a rollout (500)
+              --callers N   concurrent callers on a member (64)
+              --rounds N    measurements of each row; rollouts alternate between forward and back (4)
+              --seconds N   length of a measurement of throughput, and of the pause after each replaced member (10)
+              --warm-up N   seconds of unmeasured load on each cluster (60)
+              --jvm OPTION  for the members, after -Xmx256m; repeatable, and -D sets a property
+              --work DIR    parent of the run's directory (benchmarks/target/deploy)
+            With BENCHMARKS_BASELINE set to a compiled checkout, throughput and unchanged also measure that.
+            """;
+
+    private static final List<String> ROWS = List.of("throughput", "unchanged", "changed");
+    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration PAUSE = Duration.ofSeconds(2);
+
+    private final Settings settings;
+    private final List<String> rows;
+    private final int rate;
+    private final Results table = new Results();
+
+    /** This checkout's cluster, and then the baseline's. */
+    private final List<BeanCluster> clusters = new ArrayList<>();
+
+    private DeployBenchmark(Settings settings, List<String> rows, int rate) {
+        this.settings = settings;
+        this.rows = rows;
+        this.rate = rate;
+    }
+
+    public static void main(String[] arguments) throws Exception {
+        if (List.of(arguments).contains("--help")) {
+            System.out.print(USAGE);
+            return;
+        }
+        DeployBenchmark benchmark;
+        try {
+            benchmark = parse(arguments);
+        } catch (IllegalArgumentException invalid) {
+            System.err.print(invalid.getMessage() + "\n" + USAGE);
+            System.exit(2);
+            return;
+        }
+        Locale.setDefault(Locale.ROOT);
+        HostProcess.killChildrenAtExit();
+        benchmark.table.add(
+                "Setup",
+                "Java %s, %d cores, %s"
+                        .formatted(Runtime.version(), Runtime.getRuntime().availableProcessors(), List.of(arguments)));
+        benchmark.run();
+    }
+
+    private static DeployBenchmark parse(String[] arguments) {
+        List<String> shared = new ArrayList<>(
+                List.of("--rounds", "4", "--seconds", "10", "--warm-up", "60", "--work", "benchmarks/target/deploy"));
+        List<String> rows = ROWS;
+        int rate = 500;
+        for (int i = 0; i < arguments.length; i += 2) {
+            String option = arguments[i];
+            if (i + 1 == arguments.length) {
+                throw new IllegalArgumentException(option + " needs a value.");
+            }
+            String value = arguments[i + 1];
+            switch (option) {
+                case "--rows" -> rows = List.of(value.split(",", -1));
+                case "--rate" -> rate = Settings.number(option, value);
+                case "--entries", "--callers", "--rounds", "--seconds", "--warm-up", "--jvm", "--work" ->
+                    shared.addAll(List.of(option, value));
+                default -> throw new IllegalArgumentException("Unknown option " + option + ".");
+            }
+        }
+        if (!ROWS.containsAll(rows)) {
+            throw new IllegalArgumentException("--rows accepts only " + ROWS + ".");
+        }
+        return new DeployBenchmark(Settings.parse(shared.toArray(String[]::new)), rows, rate);
+    }
+
+    private void run() throws Exception {
+        Baseline baseline = Baseline.fromEnvironment().orElse(null);
+        Files.createDirectories(settings.work());
+        try {
+            start("current", HostProcess.CLASS_PATH);
+            if (baseline != null && !rows.equals(List.of("changed"))) {
+                start("baseline", classPathOf(baseline));
+            }
+            if (rows.contains("throughput")) {
+                List<Side> sides = clusters.stream()
+                        .map(cluster -> new Side(cluster.name(), time -> saturate(cluster, time)))
+                        .toList();
+                measure("One build", sides);
+                report("One build: commands/s", sides, "%,.0f", Measurement::throughput);
+            }
+            if (rows.contains("unchanged")) {
+                rollouts("Same results", new Builds.Refactored());
+            }
+            if (rows.contains("changed")) {
+                closeAllBut(1);
+                rollouts("Changed rule", new Builds.Edited());
+            }
+        } finally {
+            closeAllBut(0);
+            table.write(settings.work().resolve("results.md"));
+        }
+    }
+
+    private static String classPathOf(Baseline baseline) {
+        return Stream.concat(
+                        baseline.classPath(
+                                "jraft", "core", "lmdb", "client", "spring", "autoconfigure", "coordination"),
+                        Stream.of(HostProcess.CLASS_PATH.split(File.pathSeparator, -1))
+                                .filter(entry -> !new File(entry).getName().startsWith("raftify-")))
+                .collect(Collectors.joining(File.pathSeparator));
+    }
+
+    private void start(String name, String classPath) throws Exception {
+        BeanCluster cluster = new BeanCluster(
+                name,
+                Builds.Original.class,
+                classPath,
+                settings,
+                "--raftify.election.timeout=" + ELECTION_TIMEOUT.toMillis() + "ms");
+        clusters.add(cluster);
+        cluster.start(3);
+        cluster.growTo(settings.entries());
+        cluster.members().forEach(Rollout::warmUp);
+        saturate(cluster, settings.warmUp());
+    }
+
+    private Measurement saturate(BeanCluster cluster, Duration time) throws Exception {
+        int callers = settings.callers();
+        int entries = settings.entries();
+        return cluster.leader().call(host -> {
+            host.startCallers(callers, Rollout.payments(host, entries));
+            return host.stopCallersAfter(time);
+        });
+    }
+
+    private void rollouts(String row, Payments next) throws Exception {
+        List<Side> sides = new ArrayList<>();
+        for (BeanCluster cluster : clusters) {
+            Rollout rollout = new Rollout(cluster, settings, rate);
+            List<Measurement> done = new ArrayList<>();
+            sides.add(new Side(
+                    cluster.name(), time -> rollout.to(done.size() % 2 == 0 ? next : new Builds.Original()), done));
+        }
+        measure(row, sides);
+        report(
+                row + ": longest call / election timeout",
+                sides,
+                "%.2f",
+                calls -> calls.micros(100) * 1e3 / ELECTION_TIMEOUT.toNanos());
+        report(row + ": p99 in ms", sides, "%.0f", calls -> calls.micros(99) / 1e3);
+        report(row + ": seconds, with the pauses", sides, "%.0f", Measurement::seconds);
+    }
+
+    private void measure(String row, List<Side> sides) throws Exception {
+        Side.interleave(sides, settings, PAUSE);
+        sides.forEach(side -> table.add(row + ": failed calls, " + side.label(), Long.toString(side.failures())));
+    }
+
+    private void report(String name, List<Side> sides, String format, ToDoubleFunction<Measurement> figure) {
+        sides.forEach(side -> table.add(name + ", " + side.label(), side.spread(format, figure)));
+        if (sides.size() == 2) {
+            table.add(name + ", current / baseline", sides.get(0).over(sides.get(1), figure));
+        }
+    }
+
+    private void closeAllBut(int kept) throws IOException {
+        while (clusters.size() > kept) {
+            clusters.remove(clusters.size() - 1).close();
+        }
+    }
+}
