@@ -33,6 +33,7 @@
     <module>tests/raftify-chaos</module>
     <module>sample-app</module>
     <module>tests/raftify-system-tests</module>
+    <module>tests/raftify-deployment-tests</module>
     <module>examples/tutorial</module>
     <module>examples/sample-kotlin</module>
     <module>tests/raftify-kotlin-tests</module>

@@ -103,6 +103,7 @@ jobs:
             **/target/failsafe-reports/
             tests/raftify-system-tests/target/drills/**/*.log
             tests/raftify-compatibility/target/rolling-upgrade/*.log
+            tests/raftify-deployment-tests/target/deployments/*/*.*
             tests/raftify-compatibility/target/publication/*.log
 
   mutations:

@@ -1,0 +1,22 @@
+package io.raftify.deployment;
+
+/** A change of the ledger's source. Those that change behavior put their name into the answer or the booked line. */
+enum Edit {
+    /** Payments above 50 throw. */
+    LIMIT,
+    /** Payments have another result and another effect. */
+    FEE,
+    /** Payments have another result, but the same effect. */
+    RESULT,
+    /** A void command changes the heap differently. */
+    SILENT_HEAP,
+    /** A void command writes another key and value to a stored map. */
+    SILENT_STORED,
+    /** A timer books another line, and schedules another effect. */
+    TIMER,
+    ARGUMENT_FIELD,
+    STATE_FIELD,
+    NEW_COMMAND,
+    /** Payments have version 2 and an upcaster. */
+    VERSION
+}

@@ -1,0 +1,140 @@
+package io.raftify.deployment;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftify.member.FreePorts;
+import io.raftify.testing.JavaProcess;
+import java.io.File;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A member or client process of the ledger. One thread starts and stops it; any may call it. */
+final class Instance {
+
+    record Status(boolean started, boolean ready, @Nullable String leader, String reason) {}
+
+    private static final HttpClient HTTP = HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .proxy(HttpClient.Builder.NO_PROXY)
+            .build();
+
+    final String name;
+    final JavaProcess process;
+
+    private final int port = FreePorts.one();
+    private final List<String> properties;
+    private final ReadWriteLock rotation = new ReentrantReadWriteLock(true);
+    private volatile boolean inRotation;
+    private volatile Build build;
+
+    Instance(String name, Build build, List<String> properties, Path work) {
+        this.name = name;
+        this.build = build;
+        this.properties = properties;
+        this.process = new JavaProcess(work.resolve(name + ".log"), LedgerCluster.PATIENCE);
+    }
+
+    Build build() {
+        return build;
+    }
+
+    void start(Build next) {
+        build = next;
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx256m",
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-Dsun.net.httpserver.nodelay=true",
+                "com.example.ledger.LedgerApplication",
+                "--ledger.port=" + port));
+        properties.forEach(property -> command.add("--" + property));
+        ProcessBuilder builder = new ProcessBuilder(command);
+        builder.environment().put("CLASSPATH", libraries() + File.pathSeparator + next.classes());
+        process.start(builder);
+        inRotation = true;
+    }
+
+    /** Leaves out test classes, with their logging settings. */
+    private static String libraries() {
+        return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+                .filter(entry -> !entry.isEmpty() && !entry.matches(".*(test-classes|-tests\\.jar).*"))
+                .collect(Collectors.joining(File.pathSeparator));
+    }
+
+    /** Stops new calls and waits for the open ones, as a load balancer does, and then sends SIGTERM. */
+    void drainAndTerminate() {
+        rotation.writeLock().lock();
+        try {
+            inRotation = false;
+        } finally {
+            rotation.writeLock().unlock();
+        }
+        process.terminate();
+    }
+
+    void ifInRotation(Runnable call) {
+        rotation.readLock().lock();
+        try {
+            if (inRotation) {
+                call.run();
+            }
+        } finally {
+            rotation.readLock().unlock();
+        }
+    }
+
+    Status status() {
+        Answer answer = ask("status");
+        if (!answer.returned()) {
+            return new Status(false, false, null, answer.text());
+        }
+        String[] parts = answer.text().split(" ", 4);
+        return new Status(
+                Boolean.parseBoolean(parts[0]),
+                Boolean.parseBoolean(parts[1]),
+                parts[2].equals("null") ? null : parts[2],
+                parts[3]);
+    }
+
+    /** The result of a request that must succeed. */
+    String require(String request) {
+        Answer answer = ask(request);
+        assertThat(answer.returned()).as("%s on %s: %s", request, name, answer).isTrue();
+        return answer.text();
+    }
+
+    Answer ask(String request) {
+        // The HTTP client would repeat a GET after a broken connection.
+        HttpRequest post = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port))
+                .timeout(Duration.ofMinutes(1))
+                .POST(HttpRequest.BodyPublishers.ofString(request))
+                .build();
+        try {
+            return Answer.parse(
+                    HTTP.send(post, HttpResponse.BodyHandlers.ofString()).body());
+        } catch (IOException down) {
+            return new Answer(Answer.Kind.UNKNOWN, down.toString());
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("Interrupted during " + request + " on " + name, interrupted);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return name;
+    }
+}

@@ -1,0 +1,166 @@
+package io.raftify.deployment;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftify.member.FreePorts;
+import io.raftify.test.network.Relay;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.springframework.util.FileSystemUtils;
+
+/** Three member processes and their clients. Members reach each other through relays, so partitions need no privileges. */
+final class LedgerCluster implements AutoCloseable {
+
+    static final Duration PATIENCE = Duration.ofMinutes(2);
+
+    private static final List<String> NAMES = List.of("n1", "n2", "n3");
+
+    final Path work;
+    final List<Instance> members = new ArrayList<>();
+    final List<Instance> clients = new ArrayList<>();
+
+    /** The members that are partitioned from the others. */
+    final Set<String> isolated = ConcurrentHashMap.newKeySet();
+
+    private final List<Integer> raftPorts = FreePorts.find(NAMES.size());
+    private final List<Integer> servicePorts = FreePorts.find(NAMES.size());
+    private final List<Relay> relays = new ArrayList<>();
+    private final List<String> common;
+    private final Path mail;
+
+    /** @param name of the directory that keeps the data and logs */
+    LedgerCluster(String name, String... properties) throws IOException {
+        work = Path.of("target/deployments", name).toAbsolutePath();
+        FileSystemUtils.deleteRecursively(work);
+        mail = Files.createFile(Files.createDirectories(work).resolve("mail.txt"));
+        common = new ArrayList<>(List.of(properties));
+        common.addAll(
+                List.of("ledger.mail=" + mail, "spring.main.web-application-type=none", "spring.main.banner-mode=off"));
+    }
+
+    /** Starts the members, and one client of each further build. */
+    void start(Build build, Build... ofClients) {
+        NAMES.forEach(name -> members.add(new Instance(name, build, memberProperties(name), work)));
+        members.forEach(member -> member.start(build));
+        members.forEach(this::awaitReady);
+        List<String> properties = new ArrayList<>(common);
+        properties.add("spring.grpc.server.enabled=false");
+        properties.add("raftify.client.members="
+                + servicePorts.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(",")));
+        for (Build each : ofClients) {
+            Instance client = new Instance("c" + (clients.size() + 1), each, properties, work);
+            clients.add(client);
+            client.start(each);
+        }
+        clients.forEach(this::awaitReady);
+    }
+
+    private List<String> memberProperties(String name) {
+        List<String> properties = new ArrayList<>(common);
+        properties.addAll(List.of(
+                "raftify.node-id=" + name,
+                "raftify.data-dir=" + work.resolve(name),
+                "raftify.cluster.name=ledger",
+                "raftify.service.enabled=true",
+                "raftify.service.coordination=true",
+                "spring.grpc.server.address=127.0.0.1",
+                "spring.grpc.server.port=" + servicePorts.get(NAMES.indexOf(name))));
+        NAMES.forEach(peer -> properties.add("raftify.cluster.peers." + peer + "=" + route(name, peer)));
+        return properties;
+    }
+
+    private String route(String from, String to) {
+        int port = raftPorts.get(NAMES.indexOf(to));
+        if (from.equals(to)) {
+            return "127.0.0.1:" + port;
+        }
+        Relay relay = new Relay(from + "-" + to, () -> port, () -> isolated.contains(from) == isolated.contains(to));
+        relays.add(relay);
+        return relay.address();
+    }
+
+    List<Instance> instances() {
+        return Stream.concat(members.stream(), clients.stream()).toList();
+    }
+
+    Instance leader() {
+        List<Instance> leaders = new ArrayList<>();
+        await("one leader", () -> {
+            leaders.clear();
+            members.stream()
+                    .filter(member -> member.name.equals(member.status().leader()))
+                    .forEach(leaders::add);
+            return leaders.size() == 1;
+        });
+        return leaders.get(0);
+    }
+
+    void awaitReady(Instance instance) {
+        await(instance, "is ready", Instance.Status::ready);
+    }
+
+    void awaitJoined(Instance member) {
+        await(member, "knows a leader", status -> status.leader() != null);
+    }
+
+    private void await(Instance instance, String what, Predicate<Instance.Status> condition) {
+        await(instance + " " + what, () -> {
+            assertThat(instance.process.isAlive())
+                    .as("%s runs; see %s", instance, instance.process.log())
+                    .isTrue();
+            return condition.test(instance.status());
+        });
+    }
+
+    void await(String what, BooleanSupplier condition) {
+        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        while (!condition.getAsBoolean()) {
+            if (System.nanoTime() - deadline > 0) {
+                throw new AssertionError("Timed out waiting for: " + what + ". See " + work
+                        + members.stream()
+                                .map(member ->
+                                        "\n" + member + " " + member.build().edits() + " " + member.status() + " "
+                                                + member.ask("warnings").text())
+                                .collect(Collectors.joining()));
+            }
+            LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
+        }
+    }
+
+    /** The ids with which each effect ran, by its key. */
+    Map<String, List<String>> mail() {
+        try {
+            return Files.readAllLines(mail).stream()
+                    .map(line -> line.split(" ", 2))
+                    .collect(Collectors.groupingBy(
+                            parts -> parts[0], Collectors.mapping(parts -> parts[1], Collectors.toList())));
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    void log(String event) {
+        System.out.println(Instant.now() + " " + work.getFileName() + ": " + event);
+    }
+
+    @Override
+    public void close() {
+        instances().forEach(instance -> instance.process.kill());
+        relays.forEach(Relay::close);
+        instances().forEach(instance -> instance.process.awaitExit());
+    }
+}

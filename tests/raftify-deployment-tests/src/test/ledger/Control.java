@@ -1,0 +1,121 @@
+package com.example.ledger;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.raftify.actuate.Readiness;
+import io.raftify.coordination.Lease;
+import io.raftify.coordination.RaftLocks;
+import io.raftify.node.NodeStatus;
+import io.raftify.node.ProposalRejectedException;
+import io.raftify.node.RaftException;
+import io.raftify.node.RaftNode;
+import io.raftify.replication.UnsupportedCommandException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.stereotype.Component;
+
+/** Makes the test's calls. It answers before the member starts, so that the test can see each phase of a deployment. */
+@Component
+class Control implements SmartInitializingSingleton {
+
+    volatile boolean started;
+
+    private final Ledger ledger;
+    private final RaftLocks locks;
+    private final ObjectProvider<RaftNode> member;
+    private final HttpServer server;
+    private final Map<String, Lease> leases = new ConcurrentHashMap<>();
+
+    Control(Ledger ledger, RaftLocks locks, ObjectProvider<RaftNode> member, @Value("${ledger.port}") int port) throws IOException {
+        this.ledger = ledger;
+        this.locks = locks;
+        this.member = member;
+        this.server = HttpServer.create(new InetSocketAddress("127.0.0.1", port), 0);
+    }
+
+    @Override
+    public void afterSingletonsInstantiated() {
+        server.createContext("/", this::handle);
+        server.setExecutor(Executors.newCachedThreadPool());
+        server.start();
+    }
+
+    private void handle(HttpExchange exchange) throws IOException {
+        try (exchange) {
+            String request = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+            byte[] answer = answer(request.split(" ")).getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(200, answer.length);
+            exchange.getResponseBody().write(answer);
+        }
+    }
+
+    private String answer(String[] request) {
+        try {
+            return "RETURNED " + call(request);
+        } catch (ArithmeticException rule) {
+            return "THREW " + rule.getMessage();
+        } catch (UnsupportedCommandException unsupported) {
+            return "UNSUPPORTED " + unsupported;
+        } catch (ProposalRejectedException rejected) {
+            return "REJECTED " + rejected;
+        } catch (RaftException unknown) {
+            return "UNKNOWN " + unknown;
+        } catch (Exception unexpected) {
+            unexpected.printStackTrace();
+            return "UNEXPECTED " + unexpected;
+        }
+    }
+
+    private Object call(String[] request) throws InterruptedException {
+        String subject = request.length > 1 ? request[1] : "";
+        return switch (request[0]) {
+            case "PAY" -> ledger.pay(new Ledger.Payment(subject, Integer.parseInt(request[2]))); // -ARGUMENT_FIELD
+            case "PAY" -> ledger.pay(new Ledger.Payment(subject, Integer.parseInt(request[2]), null)); // +ARGUMENT_FIELD
+            case "REFUND" -> ledger.refund(subject); // +NEW_COMMAND
+            case "NOTE" -> run(() -> ledger.note(subject));
+            case "STAMP" -> run(() -> ledger.stamp(subject));
+            case "REMIND" -> run(() -> ledger.remind(subject, null));
+            case "READ" -> summary(ledger.lines(subject));
+            case "lines" -> String.join("\n", ledger.lines(subject));
+            case "lock" -> lock(subject);
+            case "holds" -> leases.get(subject).valid();
+            case "unlock" -> run(leases.remove(subject)::close);
+            case "status" -> status();
+            case "warnings" -> member.getObject().warnings();
+            default -> throw new IllegalArgumentException(request[0]);
+        };
+    }
+
+    private static String run(Runnable call) {
+        call.run();
+        return "";
+    }
+
+    private static String summary(List<String> lines) {
+        return lines.size() + " " + lines.hashCode();
+    }
+
+    private boolean lock(String name) throws InterruptedException {
+        locks.acquire(name, Duration.ofSeconds(20), Duration.ZERO).ifPresent(lease -> leases.put(name, lease));
+        return leases.containsKey(name);
+    }
+
+    private String status() {
+        RaftNode node = member.getIfAvailable();
+        if (node == null) {
+            return started + " " + started + " null client";
+        }
+        NodeStatus status = node.status();
+        Readiness readiness = Readiness.of(status);
+        return started + " " + (started && readiness.ready()) + " " + status.leaderId() + " " + readiness.reason();
+    }
+}

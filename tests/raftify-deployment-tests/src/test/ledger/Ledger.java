@@ -1,0 +1,101 @@
+package com.example.ledger;
+
+import io.raftify.annotation.CommandContext;
+import io.raftify.annotation.ReplicatedCommand;
+import io.raftify.annotation.ReplicatedQuery;
+import io.raftify.annotation.ReplicatedState;
+import io.raftify.annotation.ReplicatedTimer;
+import io.raftify.replication.StoredMap;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.springframework.stereotype.Component;
+
+/** Append-only books of lines that start with a call's id. A line marked +EDIT is compiled only with that edit, and -EDIT only without. */
+@Component
+public class Ledger {
+
+    public record Payment(String id, int amount) {} // -ARGUMENT_FIELD
+    public record Payment(String id, int amount, String note) {} // +ARGUMENT_FIELD
+
+    record Row(String line) {} // -STATE_FIELD
+    record Row(String line, String remark) {} // +STATE_FIELD
+
+    @ReplicatedState
+    private final List<String> payments = new ArrayList<>();
+
+    @ReplicatedState
+    private final StoredMap<Integer, Row> receipts = StoredMap.create();
+
+    @ReplicatedState
+    private final List<Row> notes = new ArrayList<>();
+
+    @ReplicatedState
+    private final StoredMap<Integer, Row> stamps = StoredMap.create();
+
+    @ReplicatedState
+    private final List<String> reminders = new ArrayList<>();
+
+    @ReplicatedCommand("ledger.pay") // -VERSION
+    @ReplicatedCommand(value = "ledger.pay", version = 2) // +VERSION
+    public String pay(Payment payment) {
+        if (payment.amount() > 50) throw new ArithmeticException("LIMIT"); // +LIMIT
+        String line = payment.id() + ":" + payment.amount();
+        line += ":FEE"; // +FEE
+        String result = book(line);
+        result += " RESULT"; // +RESULT
+        return result;
+    }
+
+    @ReplicatedCommand("ledger.refund") // +NEW_COMMAND
+    public String refund(String id) { return book(id); } // +NEW_COMMAND
+
+    private String book(String line) {
+        payments.add(line);
+        receipts.put(receipts.size(), row(line));
+        return payments.size() + " " + line;
+    }
+
+    @ReplicatedCommand("ledger.note")
+    public void note(String line) {
+        line += ":SILENT_HEAP"; // +SILENT_HEAP
+        notes.add(row(line));
+    }
+
+    @ReplicatedCommand("ledger.stamp")
+    public void stamp(String line) {
+        int key = 2 * stamps.size();
+        line += ":SILENT_STORED"; // +SILENT_STORED
+        key++; // +SILENT_STORED
+        stamps.put(key, row(line));
+    }
+
+    @ReplicatedCommand("ledger.remind")
+    public void remind(String id, CommandContext context) {
+        context.schedule("ledger.due", id, Duration.ofSeconds(1));
+    }
+
+    @ReplicatedTimer("ledger.due")
+    void due(String line, CommandContext context) {
+        line += ":TIMER"; // +TIMER
+        context.schedule("ledger.mail", line, Duration.ZERO);
+        reminders.add(line);
+    }
+
+    @ReplicatedQuery
+    public List<String> lines(String book) {
+        return switch (book) {
+            case "PAYMENTS" -> List.copyOf(payments);
+            case "RECEIPTS" -> receipts.values().stream().map(Row::line).toList();
+            case "NOTES" -> notes.stream().map(Row::line).toList();
+            case "STAMPS" -> stamps.values().stream().map(Row::line).toList();
+            case "REMINDERS" -> List.copyOf(reminders);
+            default -> throw new IllegalArgumentException(book);
+        };
+    }
+
+    private static Row row(String line) {
+        return new Row(line); // -STATE_FIELD
+        return new Row(line, null); // +STATE_FIELD
+    }
+}
