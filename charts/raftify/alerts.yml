@@ -173,6 +173,15 @@ groups:
           summary: "{{ $labels.instance }} needs an operator. Its console and health details say why."
           runbook_url: docs/troubleshooting.md#a-member-shows-a-warning
 
+      - alert: RaftifyDeploymentUnfinished
+        expr: raftify_deployment_unfinished > 0
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has seen different builds for 30 minutes. Finish the deployment, or roll it back."
+          runbook_url: docs/troubleshooting.md#a-deployment-does-not-finish
+
       - alert: RaftifyClockWrong
         expr: abs(raftify_clock_skew_seconds) > 1 or raftify_clock_lead_seconds > 1
         for: 5m

@@ -321,6 +321,21 @@ tests:
           - labels: '{alertname="RaftifyOperatorNeeded",job="shop"}'
             value: 1
 
+  - name: RaftifyDeploymentUnfinished
+    interval: 1m
+    input_series:
+      - series: 'raftify_deployment_unfinished{job="shop",instance="a"}'
+        values: 1x19 0x9 1x40
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 65m
+        exp_samples:
+          - labels: '{alertname="RaftifyDeploymentUnfinished",job="shop"}'
+            value: 1
+
   - name: RaftifyClockWrong
     interval: 1m
     input_series:

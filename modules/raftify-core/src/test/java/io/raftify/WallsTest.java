@@ -34,6 +34,7 @@ class WallsTest {
             "membership",
             "recovery",
             "compaction",
+            "standby",
             "running",
             "repair");
 

@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.raftify.node.DeploymentStatus;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeListener;
@@ -75,8 +76,16 @@ public final class ClusterMetrics implements MeterBinder {
         Gauge.builder("raftify.commands.pending", node, RaftNode::pendingProposals)
                 .description("Commands in flight on this member, including forwarded ones")
                 .register(registry);
-        Gauge.builder("raftify.warnings", node, each -> each.warnings().size())
+        Gauge.builder("raftify.warnings", node, each -> (double) each.warnings().keySet().stream()
+                        .filter(name -> !name.equals(DeploymentStatus.WARNING))
+                        .count())
                 .description("Conditions that need an operator, which the health details name")
+                .register(registry);
+        Gauge.builder(
+                        "raftify.deployment.unfinished",
+                        node,
+                        each -> each.deployment().waitingFor() == null ? 0 : 1)
+                .description("1 while the members run different builds of the application")
                 .register(registry);
         FunctionCounter.builder("raftify.leader.changes", leaderChanges, AtomicLong::doubleValue)
                 .description("Leaders that this member has seen elected after its first")

@@ -1,6 +1,7 @@
 package io.raftify.actuate;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.raftify.node.DeploymentStatus;
 import io.raftify.node.FormatStatus;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -31,10 +32,26 @@ public final class RaftEndpointWebExtension {
     /** The descriptor's fields, followed by the additional ones. */
     public record Status(@JsonUnwrapped RaftDescriptor member, FormatStatus format, Map<String, String> warnings) {}
 
-    /** All fields of the response. */
+    /** Adds the tables. */
     public record FullStatus(@JsonUnwrapped Status status, TablesDescriptor tables) {}
 
+    /**
+     * All fields of the response.
+     *
+     * @since 0.1.0
+     */
+    public record Response(@JsonUnwrapped FullStatus status, DeploymentStatus deployment) {}
+
+    /**
+     * The status as it is served.
+     *
+     * @since 0.1.0
+     */
     @ReadOperation
+    public Response response() {
+        return new Response(fullStatus(), endpoint.node().deployment());
+    }
+
     public FullStatus fullStatus() {
         return new FullStatus(raft(), TablesDescriptor.of(endpoint.node(), mapEntries.get(), mapBytes.get()));
     }

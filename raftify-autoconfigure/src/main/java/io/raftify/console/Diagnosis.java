@@ -2,6 +2,7 @@ package io.raftify.console;
 
 import io.raftify.actuate.Quorum;
 import io.raftify.console.ActivityHistory.Sample;
+import io.raftify.node.DeploymentStatus;
 import io.raftify.node.FormatStatus;
 import io.raftify.node.Impairment;
 import io.raftify.node.NodeStatus;
@@ -142,6 +143,8 @@ final class Diagnosis {
                         warning,
                         "",
                         "A member does not catch up after recovery");
+            } else if (name.equals(DeploymentStatus.WARNING)) {
+                add(Severity.WARNING, null, "A deployment is unfinished", warning, "", "A deployment does not finish");
             } else if (!name.equals(DIVERGED)) { // checkMember reports that.
                 add(Severity.WARNING, self, self + " needs an operator", warning, "", "A member shows a warning");
             }

@@ -3,6 +3,7 @@ package io.raftify.console;
 import io.raftify.actuate.Quorum;
 import io.raftify.actuate.Readiness;
 import io.raftify.actuate.TablesDescriptor;
+import io.raftify.node.DeploymentStatus;
 import io.raftify.node.Impairment;
 import io.raftify.node.InvalidSettingException;
 import io.raftify.node.NodeStatus;
@@ -88,6 +89,7 @@ public final class RaftConsoleEndpoint {
             long snapshotIndex,
             List<Diagnosis.Finding> findings,
             List<MemberCard> members,
+            DeploymentStatus deployment,
             long now,
             List<ActivityHistory.Sample> samples,
             List<RecentCommands.Row> commands,
@@ -175,6 +177,7 @@ public final class RaftConsoleEndpoint {
                 status.snapshotIndex(),
                 diagnosis.findings(),
                 members(status),
+                node.deployment(),
                 history.now(),
                 samples,
                 commands.upTo(status.appliedIndex()),

@@ -100,6 +100,11 @@ function showFindings({findings: ofMember, failuresTolerated, links}) {
   show('findings', ...(findings.length > 0 ? findings : [healthy]).map(each => findingCard(each, links.troubleshooting)));
 }
 
+function build(id, {builds, deciding, standbys, waitingFor}) {
+  const part = standbys.includes(id) ? ' (stands by)' : waitingFor && builds[id] === deciding ? ' (decides)' : '';
+  return (builds[id] ?? 'Unknown') + part;
+}
+
 function memberCard(member, data) {
   const self = member.id === data.self;
   const up = self ? data.ready : member.available;
@@ -113,6 +118,7 @@ function memberCard(member, data) {
   return element('div', `card member ${tone}`,
     element('h3', '', member.id, role, tag(tone, up ? whenUp : whenDown), self ? element('small', '', 'this member') : null),
     facts([
+      ['Build', build(member.id, data.deployment)],
       ['Term', whole(member.term)],
       ['Applied', whole(member.applied)],
       [self ? 'Lag' : 'Lag of last report', counted(member.lag, 'entry', 'entries')],

@@ -63,7 +63,8 @@ class ActuatorOverHttpTests {
             "commands",
             "format",
             "warnings",
-            "tables");
+            "tables",
+            "deployment");
     private static final List<String> PEER = List.of(
             "nodeId",
             "voter",

@@ -64,7 +64,7 @@ class EditedCommandTests {
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "SETTING_.*")
     void twoEditedMembersDoNotOverruleTheLeaderThatAnswered(Edit edit) throws Exception {
-        try (Members members = start()) {
+        try (Members members = start(Members.NO_STANDBYS)) {
             String leader = payWhileBothFollowersAreEdited(members, edit);
 
             for (String follower : members.others(leader)) {
@@ -119,7 +119,7 @@ class EditedCommandTests {
 
     @Test
     void queryOnAnEditedMemberNeverMissesAnAcknowledgedPayment() {
-        try (Members members = start()) {
+        try (Members members = start(Members.NO_STANDBYS)) {
             String leader = members.leader();
             String edited = members.follower();
             ledger(members, leader).pay(10);
@@ -148,10 +148,9 @@ class EditedCommandTests {
 
             startAs(members, decider, Edit.THROWS);
 
-            await().atMost(DEADLINE)
-                    .until(() -> node(members, decider).divergedPeers().size() == 2);
-            await().atMost(DEADLINE).until(() -> members.status(decider).leading());
-            assertThat(ledger(members, decider).total()).isEqualTo(110);
+            catchUp(members, decider);
+            assertTotalEverywhere(members, 110);
+            assertThat(ledger(members, leader).pay(1)).isEqualTo(111);
         }
     }
 
@@ -268,7 +267,7 @@ class EditedCommandTests {
 
     @Test
     void divergedMemberThatIsElectedHandsOver() {
-        try (Members members = start()) {
+        try (Members members = start(Members.NO_STANDBYS)) {
             String leader = members.leader();
             List<String> followers = members.others(leader);
             String edited = followers.get(0);

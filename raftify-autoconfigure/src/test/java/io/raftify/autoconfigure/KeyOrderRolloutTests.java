@@ -45,7 +45,7 @@ class KeyOrderRolloutTests {
 
     @Test
     void pollingDuringTheRolloutDeliversNoJobTwice() throws IOException {
-        try (Members members = new Members(3, directory, Before.class).start()) {
+        try (Members members = new Members(3, directory, Before.class, Members.NO_STANDBYS).start()) {
             List<String> delivered = new ArrayList<>();
             fill(members);
             members.stop("n3");
@@ -73,8 +73,24 @@ class KeyOrderRolloutTests {
     }
 
     @Test
-    void rolloutWithoutCallsNeedsNoRepair() {
+    void withStandbysTheOrderChangesAtTheSwitch() {
         try (Members members = new Members(3, directory, Before.class).start()) {
+            fill(members);
+            List<String> delivered = new ArrayList<>();
+
+            for (String id : List.of("n3", "n2", "n1")) {
+                deploy(members, id, Reordered.class);
+                delivered.add(members.bean("n3", Jobs.class).poll());
+                delivered.add(members.bean("n1", Jobs.class).poll());
+            }
+
+            assertThat(delivered).containsExactly("job0", "job2", "job1", "job3", "job5", "job4");
+        }
+    }
+
+    @Test
+    void rolloutWithoutCallsNeedsNoRepair() {
+        try (Members members = new Members(3, directory, Before.class, Members.NO_STANDBYS).start()) {
             fill(members);
 
             deploy(members, "n3", Reordered.class);
@@ -97,7 +113,7 @@ class KeyOrderRolloutTests {
 
     @Test
     void appendedConstantHoldsNothingBackAndKeepsTheDigestsOn() {
-        try (Members members = new Members(3, directory, Before.class).start()) {
+        try (Members members = new Members(3, directory, Before.class, Members.NO_STANDBYS).start()) {
             fill(members);
             deploy(members, "n3", AppendedButWrong.class);
             assertThat(warnings(members, "n3")).doesNotContainKeys("keyOrder", "partialDigests");
@@ -112,7 +128,7 @@ class KeyOrderRolloutTests {
 
     @Test
     void sizesAreComparedWhereDigestsCannotBe() {
-        try (Members members = new Members(3, directory, Before.class).start()) {
+        try (Members members = new Members(3, directory, Before.class, Members.NO_STANDBYS).start()) {
             fill(members);
             deploy(members, "n3", InsertedButWrong.class);
             for (String id : members.ids()) {

@@ -35,6 +35,9 @@ final class Members implements AutoCloseable {
             "raftify.proposal.timeout", "30s",
             "raftify.read.timeout", "30s");
 
+    /** The rules that also apply beside a member of preview 4. */
+    static final String NO_STANDBYS = "raftify.deployment.standby=false";
+
     private final Map<String, Integer> ports = new LinkedHashMap<>();
     private final Map<String, ConfigurableApplicationContext> contexts = new ConcurrentHashMap<>();
     private final Map<String, List<String>> ownProperties = new ConcurrentHashMap<>();

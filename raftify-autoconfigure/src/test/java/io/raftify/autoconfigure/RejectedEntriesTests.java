@@ -292,7 +292,7 @@ class RejectedEntriesTests {
 
     @Test
     void versionsDoNotDivergeDuringADeployment() {
-        try (Members members = new Members(3, directory, App.class)) {
+        try (Members members = new Members(3, directory, App.class, Members.NO_STANDBYS)) {
             List.of("n1", "n2", "n3").forEach(id -> members.with(id, List.of("prices=" + Lax.class.getName())));
             Lax old = members.start().bean("n1", Lax.class);
             old.fill();

@@ -40,7 +40,7 @@ class RollingEditTests {
 
     @BeforeEach
     void start() {
-        members = new Members(3, directory, Inventories.App.class, "raftify.election.timeout=1s");
+        members = new Members(3, directory, Inventories.App.class, Members.NO_STANDBYS, "raftify.election.timeout=1s");
         IDS.forEach(id -> Inventories.deploy(members, id, Original.class));
         members.start();
         IDS.forEach(id -> awaitPens(id, 0));

@@ -47,7 +47,8 @@ class RollingUpgradeTests {
     void membersAreUpgradedOneByOneAndANewCommandWaitsForTheLast(CapturedOutput output) {
         // With snapshots, so that some members begin from what the former build made of an entry and others apply it
         // again.
-        try (Members members = new Members(3, directory, OldBuild.class, "raftify.snapshot.entries=3").start()) {
+        try (Members members =
+                new Members(3, directory, OldBuild.class, Members.NO_STANDBYS, "raftify.snapshot.entries=3").start()) {
             assertThat(accepted(() -> members.bean("n1", OldInventory.class).add("a", 2)))
                     .isEqualTo(2);
 
@@ -132,8 +133,9 @@ class RollingUpgradeTests {
     @Test
     void afterTheFirstNewCommandTheFormerBuildParksAndTheOthersGoOn() {
         // Without a shutdown snapshot, so that the former build meets the entry itself.
-        try (Members members =
-                new Members(3, directory, NewBuild.class, "raftify.snapshot.shutdown-timeout=0").start()) {
+        try (Members members = new Members(
+                        3, directory, NewBuild.class, Members.NO_STANDBYS, "raftify.snapshot.shutdown-timeout=0")
+                .start()) {
             NewInventory inventory = members.bean("n1", NewInventory.class);
             assertThat(accepted(() -> inventory.add("a", 2, "main"))).isEqualTo(2);
             assertThat(inventory.remove("a", 1)).isEqualTo(1);
@@ -178,7 +180,7 @@ class RollingUpgradeTests {
 
     @Test
     void whatWasAppliedStaysAllowedWhileOneMemberIsDownAndANewCommandNamesIt() {
-        try (Members members = new Members(3, directory, NewBuild.class)) {
+        try (Members members = new Members(3, directory, NewBuild.class, Members.NO_STANDBYS)) {
             members.start();
             assertThat(accepted(() -> members.bean("n1", NewInventory.class).add("a", 1, "main")))
                     .isEqualTo(1);

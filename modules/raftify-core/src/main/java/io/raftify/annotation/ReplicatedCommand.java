@@ -40,10 +40,9 @@ public @interface ReplicatedCommand {
     String value();
 
     /**
-     * The version of the command's arguments and of what it does with them. Give a changed command the next number, and
-     * an upcaster for entries of the former one; members that do not know it yet hold it back. Entries of the former
-     * version must go on doing what they did: some members have applied them with the former build, others will with this
-     * one.
+     * The version of the command's parameters. An edited body or a new nullable field needs no new one. Increment it, and add an
+     * upcaster, if the parameters change in another way or a call must never run on older code. Calls of a new version are rejected
+     * until a majority of the voters has it.
      */
     int version() default 1;
 

@@ -52,6 +52,7 @@ final class EngineStateMachine extends StateMachineAdapter implements AutoClosea
 
     EngineStateMachine(String self, Replica replica, LeaderLease lease, EngineLog storedLog, SnapshotHooks hooks) {
         this.hooks = hooks;
+        hooks.position().follow(replica);
         this.storedLog = storedLog;
         this.self = self;
         this.replica = replica;
@@ -125,6 +126,7 @@ final class EngineStateMachine extends StateMachineAdapter implements AutoClosea
             }
             long start = System.nanoTime();
             Replica.SnapshotWriter state = replica.snapshotWriter();
+            hooks.position().require(state.stoppedAt());
             replica.timed(Step.SNAPSHOT_CAPTURE, System.nanoTime() - start);
             snapshots.execute(() -> write(writer, state, done));
         } catch (IOException none) {

@@ -37,6 +37,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -187,7 +188,16 @@ final class JRaftConsensus implements Consensus {
 
     @Override
     public @Nullable Entry entry(long index) {
-        LogEntry entry = parts.store().log().getEntry(index);
+        return entryOf(parts.store().log().getEntry(index));
+    }
+
+    @Override
+    public @Nullable Entry givenEntry(long index) {
+        return entryOf(
+                Objects.requireNonNull(EngineInternals.log(node).getEntry(index), "an entry that was passed over"));
+    }
+
+    private static @Nullable Entry entryOf(@Nullable LogEntry entry) {
         return entry == null || entry.getType() != EnumOutter.EntryType.ENTRY_TYPE_DATA
                 ? null
                 : new Entry(entry.getId().getTerm(), entry.getData().duplicate());

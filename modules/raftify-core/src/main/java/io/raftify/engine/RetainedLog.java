@@ -38,6 +38,10 @@ final class RetainedLog {
         announce(meta.getLastIncludedIndex() == loaded ? Long.MAX_VALUE : needed);
     }
 
+    synchronized long newest() {
+        return newest;
+    }
+
     synchronized void retain(long index) {
         needed = index;
         announce(index);

@@ -14,23 +14,28 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /** Redirects three calls of the engine's snapshot executor, which has no extension point for them. */
-record SnapshotHooks(SnapshotRequests requests, RetainedLog retained) {
+record SnapshotHooks(SnapshotRequests requests, RetainedLog retained, SnapshotPosition position) {
 
     SnapshotHooks() {
-        this(new SnapshotRequests(), new RetainedLog());
+        this(new RetainedLog());
+    }
+
+    private SnapshotHooks(RetainedLog retained) {
+        this(new SnapshotRequests(), retained, new SnapshotPosition(retained));
     }
 
     /** Call while the executor creates its storage: it has its collaborators by then, and has not used them. */
     void install(NodeImpl node, LongSupplier appliedIndex) {
         try {
             Object executor = field(node, "snapshotExecutor").get(node);
+            position.use((LogManager) field(executor, "logManager").get(executor));
             requests.watch((FSMCaller) field(executor, "fsmCaller").get(executor));
             wrap(
                     executor,
                     "fsmCaller",
                     FSMCaller.class,
                     caller -> (proxy, method, arguments) -> method.getName().equals("onSnapshotSave")
-                            ? requests.submit(caller, (SaveSnapshotClosure) arguments[0])
+                            ? requests.submit(caller, position.correcting((SaveSnapshotClosure) arguments[0]))
                             : forward(caller, method, arguments));
             wrap(executor, "logManager", LogManager.class, log -> (proxy, method, arguments) -> {
                 switch (method.getName()) {

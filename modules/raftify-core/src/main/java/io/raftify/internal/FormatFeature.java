@@ -30,6 +30,12 @@ public enum FormatFeature {
     /** A command that exceeds the limit of its writes to stored maps fails, instead of causing a warning. */
     WRITE_LIMIT(3),
 
+    /** A member that has not been heard from is known to stand by at a command that it lacks, so it holds none back. */
+    UNHEARD_STANDBYS(4),
+
+    /** A new idempotency key stands for its arguments without their null fields, which earlier releases would not match. */
+    SPARSE_KEY_DIGESTS(4),
+
     /** Advice such as {@code @Async} and {@code @Cacheable} follows its rule for calls inside a command. */
     NESTED_ADVICE(4),
 

@@ -16,6 +16,7 @@ import io.raftify.node.CallKey;
 import io.raftify.node.ClusterChange;
 import io.raftify.node.CommittedCommand;
 import io.raftify.node.CompactionReport;
+import io.raftify.node.DeploymentStatus;
 import io.raftify.node.FormatStatus;
 import io.raftify.node.Impairment;
 import io.raftify.node.KeyBudget;
@@ -319,6 +320,11 @@ final class Member implements RaftNode {
     public Set<String> divergedPeers() {
         RunningMember member = runs.running();
         return member == null ? Set.of() : member.divergedPeers();
+    }
+
+    @Override
+    public DeploymentStatus deployment() {
+        return stateMachine.standby().status();
     }
 
     @Override

@@ -332,6 +332,15 @@ public interface RaftNode extends AutoCloseable {
     }
 
     /**
+     * Which builds of the application the members run, and how far a deployment has come.
+     *
+     * @since 0.1.0
+     */
+    default DeploymentStatus deployment() {
+        return DeploymentStatus.UNKNOWN;
+    }
+
+    /**
      * Accepts the commands again that were disabled because they made members diverge. The other members follow within seconds.
      *
      * @return whether any command was disabled

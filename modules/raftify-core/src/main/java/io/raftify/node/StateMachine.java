@@ -90,6 +90,15 @@ public interface StateMachine {
         return LeaderNotes.NONE;
     }
 
+    /**
+     * The same object at every call.
+     *
+     * @since 0.1.0
+     */
+    default Standby standby() {
+        return Standby.NONE;
+    }
+
     /** How this state compares with that of the other members. Called from any thread. */
     default StateAgreement agreement() {
         return StateAgreement.NO_DIFFERENCE;

@@ -30,4 +30,14 @@ public interface StoredSnapshot {
     default int formatLevel() {
         return 1;
     }
+
+    /**
+     * For a copy that a {@link Standby} has asked for, the tables that the bytes refer to. {@link #tables()} are then the ones in use, and
+     * changes to those that exist are not undone by a failure. Null for any other snapshot.
+     *
+     * @since 0.1.0
+     */
+    default @Nullable PeerTables peerTables() {
+        return null;
+    }
 }

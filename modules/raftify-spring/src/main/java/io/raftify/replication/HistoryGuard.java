@@ -3,6 +3,8 @@ package io.raftify.replication;
 import io.raftify.internal.DaemonThreads;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.admission.CommandAdmission;
+import io.raftify.replication.deploy.Deployment;
+import io.raftify.replication.deploy.Deployments;
 import io.raftify.replication.divergence.Divergence;
 import io.raftify.replication.divergence.DivergenceWatch;
 import io.raftify.replication.replay.CommandRate;
@@ -31,6 +33,7 @@ public final class HistoryGuard implements AutoCloseable {
     private final BeanFactory context;
     private final Divergence divergence;
     private final CommandAdmission admission;
+    private final Deployments deployments;
     private final Supplier<HistorySettings> settings;
     private final ScheduledExecutorService timer = DaemonThreads.executor("raftify-history", 1);
 
@@ -47,10 +50,12 @@ public final class HistoryGuard implements AutoCloseable {
             BeanFactory context,
             Divergence divergence,
             CommandAdmission admission,
+            Deployments deployments,
             Supplier<HistorySettings> settings) {
         this.context = context;
         this.divergence = divergence;
         this.admission = admission;
+        this.deployments = deployments;
         this.settings = settings;
     }
 
@@ -69,8 +74,10 @@ public final class HistoryGuard implements AutoCloseable {
                 record.close();
             });
         };
-        context.getBeanProvider(DivergenceWatch.class)
-                .ifAvailable(watch -> started.announce(watch, machine::lastCommand));
+        context.getBeanProvider(DivergenceWatch.class).ifAvailable(watch -> {
+            started.announce(watch, machine::lastCommand);
+            machine.allowDeployments(context.getBean(RaftNode.class), watch.versions(), started);
+        });
         context.getBeanProvider(RaftNode.class).ifAvailable(node -> {
             started.addWarningsTo(node);
             node.addWarning(
@@ -123,12 +130,14 @@ public final class HistoryGuard implements AutoCloseable {
 
     /** Writes a snapshot, so that the next version does not replay this version's commands. A failure is logged. */
     public void snapshotForShutdown() {
+        deployments.ifPresent(Deployment::decideNoMore);
         shutdownSnapshot.run();
     }
 
     @Override
     public void close() {
         timer.shutdownNow();
+        deployments.ifPresent(Deployment::close);
         closeRecord.run();
     }
 }

@@ -5,7 +5,11 @@ import io.raftify.replication.admission.CommandAdmission;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a new command out of the log until every member is known to run a build of the application that can apply it. It
+ * Tells whether a command can be called during a deployment. A new command or version can as soon as a majority of the voters has it.
+ * The following stricter rules apply while a member cannot stand by: it runs preview 4 or earlier, or has {@code
+ * raftify.deployment.standby=false}.
+ *
+ * <p>Keeps a new command out of the log until every member is known to run a build of the application that can apply it. It
  * spares users a member that parks; it is not what keeps members alike: a member that goes back to an older build just after
  * it was asked parks at the entry, and never skips it.
  *

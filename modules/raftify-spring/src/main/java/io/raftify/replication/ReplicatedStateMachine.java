@@ -6,6 +6,9 @@ import io.raftify.internal.DaemonThreads;
 import io.raftify.node.CommittedCommand;
 import io.raftify.node.LeaderNotes;
 import io.raftify.node.MigratedKeys;
+import io.raftify.node.PeerTables;
+import io.raftify.node.RaftNode;
+import io.raftify.node.Standby;
 import io.raftify.node.StateAgreement;
 import io.raftify.node.StateMachine;
 import io.raftify.node.StateSnapshot;
@@ -18,11 +21,17 @@ import io.raftify.replication.apply.CommandApplication;
 import io.raftify.replication.apply.CommandEffects;
 import io.raftify.replication.apply.CommandReader;
 import io.raftify.replication.apply.MigratedCommands;
+import io.raftify.replication.call.QueryCaller;
+import io.raftify.replication.deploy.Deployment;
+import io.raftify.replication.deploy.Deployments;
+import io.raftify.replication.deploy.LocalState;
 import io.raftify.replication.divergence.Answers;
 import io.raftify.replication.divergence.Checkpoints;
 import io.raftify.replication.divergence.Divergence;
+import io.raftify.replication.divergence.PeerVersions;
+import io.raftify.replication.divergence.Verification;
 import io.raftify.replication.encoding.Waiver;
-import io.raftify.replication.events.AfterApply;
+import io.raftify.replication.events.HeldEvents;
 import io.raftify.replication.model.StateGate;
 import io.raftify.replication.observe.CallerTrace;
 import io.raftify.replication.observe.CommandWatch;
@@ -33,15 +42,18 @@ import io.raftify.replication.replay.StateOrigin;
 import io.raftify.replication.state.ApplicationState;
 import io.raftify.replication.state.StateDigests;
 import io.raftify.replication.state.StateImage;
+import io.raftify.replication.stored.StoredMaps;
 import io.raftify.replication.timers.TimerTable;
 import io.raftify.replication.upgrade.AppliedCommands;
 import io.raftify.replication.upgrade.AppliedCommands.Applied;
 import io.raftify.replication.wire.CommandEnvelope;
 import io.raftify.replication.wire.CommandOutcome;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -84,7 +96,9 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
     private final RejectedEntryCheck rejectedEntries;
     private final Waiver waiver;
     private final CommandWatch watch;
-    private final AfterApply afterApply;
+    private final HeldEvents events;
+    private final Deployments deployments;
+    private final Supplier<QueryCaller> queries;
     private final Supplier<RetiredBeans> retired;
     private final BiFunction<StateDigests, Checkpoints, History> histories;
     private final CommandReader reader;
@@ -109,7 +123,9 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         this.rejectedEntries = parts.admission.rejectedEntries();
         this.waiver = parts.codecs.waiver();
         this.watch = parts.watch;
-        this.afterApply = parts.afterApply;
+        this.events = parts.heldEvents;
+        this.deployments = parts.deployments;
+        this.queries = parts.queryCaller;
         this.retired = parts::retired;
         this.histories = parts::history;
         this.dataLoss = parts.dataLoss;
@@ -128,6 +144,27 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         history = guarded;
         answers.onComparison(() -> ifIdle(guarded::compare));
         return guarded;
+    }
+
+    void allowDeployments(RaftNode member, PeerVersions versions, History guarded) {
+        if (deployments.isEnabled() && answers.isActive()) {
+            Deployment deployment = new Deployment(
+                    member,
+                    guarded.version().identity(),
+                    gate.verification(),
+                    answers,
+                    checkpoints,
+                    versions,
+                    new Deployed(guarded),
+                    events::release);
+            answers.use(deployment);
+            deployments.begin(deployment);
+        }
+    }
+
+    @Override
+    public Standby standby() {
+        return Objects.requireNonNullElse(deployments.current(), Standby.NONE);
     }
 
     long lastCommand() {
@@ -175,7 +212,8 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
     @Override
     public boolean canSnapshot() {
         History guarded = history;
-        return guarded == null || !guarded.isUnverified();
+        return (guarded == null || !guarded.isUnverified())
+                && gate.verification().contradiction() == null;
     }
 
     @Override
@@ -229,7 +267,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
     public synchronized byte[] apply(CommittedCommand command) {
         CommandEffects effects = new CommandEffects();
         byte[] outcome = applyOrStop(command, effects);
-        afterApply.applied(command.index(), effects.events());
+        events.applied(command.index(), effects.events(), deployments.test(Deployment::isInDoubt));
         return outcome;
     }
 
@@ -255,6 +293,13 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         } catch (UnsupportedEntryException unsupported) {
             // Unless a replay was rejected, what is here is whole, only behind, and LOCAL queries may go on reading it.
             gate.releaseStaleQueries();
+            if (deployments.test(Deployment::isInDoubt)) {
+                gate.verification()
+                        .contradict(new Verification.Contradiction(
+                                command.index(),
+                                "it cannot apply entry " + command.index() + ": " + unsupported.getMessage(),
+                                true));
+            }
             throw unsupported;
         } catch (RuntimeException | Error failure) {
             gate.condemn("applying entry " + command.index() + " failed: " + failure.getMessage());
@@ -312,8 +357,11 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         if (skipped != null) {
             return skipped;
         }
-        CommandReader.Prepared command = reader.prepare(committed.index(), committed.proposer(), envelope);
-        rejectedEntries.before(committed.index(), envelope, formatLevel, history != null && history.isUnverified());
+        // What the proposer's build would have done does not matter where this one decides.
+        boolean decides = answers.isOwnDecision() && deployments.test(Deployment::wasOn);
+        CommandReader.Prepared command = reader.prepare(committed.index(), committed.proposer(), envelope, decides);
+        rejectedEntries.before(
+                committed.index(), envelope, formatLevel, decides || (history != null && history.isUnverified()));
         ReplicatedMethod method = command.method();
         appliedCommands.add(
                 new Applied(method.command(), envelope.getVersion(), envelope.getCodec(), method.beanName()),
@@ -322,7 +370,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
                 new AppliedContext(committed, envelope.getSeed().toByteArray(), effects);
         CommandOutcome outcome = CallerTrace.within(envelope, () -> application.run(command, context));
         String disputed = rejectedEntries.after(committed.index(), envelope, formatLevel);
-        if (disputed != null) {
+        if (disputed != null && !decides) {
             gate.condemn(disputed);
             throw new UnsupportedEntryException(disputed);
         }
@@ -367,6 +415,11 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
      */
     @Override
     public synchronized void restore(StoredSnapshot snapshot) throws IOException {
+        PeerTables peer = snapshot.peerTables();
+        if (peer != null) {
+            restoreCopy(snapshot, peer);
+            return;
+        }
         StateImage.Replacement state;
         try {
             state = image.read(snapshot);
@@ -379,7 +432,41 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
             throw unsupported;
         }
         boolean another = invalidated || applicationState.isBegun();
+        events.discard();
         gate.alone(() -> replace(state));
+        replaced(snapshot, state, another);
+    }
+
+    /** Throws an {@link IOException} or {@link UnsupportedEntryException} only if nothing has changed. */
+    private void restoreCopy(StoredSnapshot copy, PeerTables peer) throws IOException {
+        StateImage.Replacement state;
+        Runnable otherTables;
+        try {
+            state = image.read(copy);
+            dataLoss.snapshot(state);
+            otherTables = peer.stage(name -> !StoredMaps.ownsTable(name));
+        } catch (UncheckedIOException transfer) {
+            throw transfer.getCause();
+        } catch (IOException unfit) {
+            throw new UnsupportedEntryException(String.valueOf(unfit.getMessage()), unfit);
+        }
+        events.discard();
+        try {
+            gate.alone(() -> {
+                // Meters read the timers' tables under this monitor alone.
+                synchronized (timers) {
+                    otherTables.run();
+                    replace(state);
+                }
+                replaced(copy, state, true);
+                return Boolean.TRUE;
+            });
+        } catch (IOException halfway) {
+            throw new UncheckedIOException(halfway);
+        }
+    }
+
+    private void replaced(StoredSnapshot snapshot, StateImage.Replacement state, boolean another) throws IOException {
         applicationState.storedMaps().restored(snapshot);
         timers.tablesRestored();
         restored = true;
@@ -392,7 +479,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         }
         // Whatever was wrong with the state that was here, it is another one now.
         divergence.replaced(another);
-        afterApply.restored();
+        events.restored();
     }
 
     private Boolean replace(StateImage.Replacement state) throws IOException {
@@ -402,6 +489,55 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         } catch (IOException | RuntimeException | Error halfway) {
             gate.condemn("it was only partly restored: " + halfway.getMessage());
             throw halfway;
+        }
+    }
+
+    private final class Deployed implements LocalState {
+
+        /** A digest or a copy of this many values takes some tens of milliseconds. */
+        private static final long LARGE_VALUES = 100_000;
+
+        private final History guarded;
+
+        Deployed(History guarded) {
+            this.guarded = guarded;
+        }
+
+        @Override
+        public long lastCommand() {
+            return origin.lastCommand();
+        }
+
+        @Override
+        public @Nullable String refusal() {
+            return ReplicatedStateMachine.this.refusal();
+        }
+
+        @Override
+        public boolean isLarge() {
+            return guarded.heapValues() > LARGE_VALUES || image.isStreamed();
+        }
+
+        @Override
+        public void takeDigest() {
+            ifIdle(guarded::compare);
+        }
+
+        @Override
+        public void resync() {
+            events.restored();
+        }
+
+        @Override
+        public @Nullable String problemWith(CommandEnvelope command) {
+            return retired.get().skips(command.getCommand())
+                    ? null
+                    : reader.problemWith(command, deployments.test(Deployment::isUnderWay));
+        }
+
+        @Override
+        public CommandOutcome query(CommandEnvelope query) {
+            return queries.get().answerPeer(query);
         }
     }
 }

@@ -5,6 +5,7 @@ import io.raftify.node.RaftNode;
 import io.raftify.replication.bytecode.ClassFiles;
 import io.raftify.replication.codec.CborCommandCodec;
 import io.raftify.replication.codec.Codecs;
+import io.raftify.replication.deploy.Deployments;
 import io.raftify.replication.divergence.DivergenceWatch;
 import io.raftify.replication.divergence.LeaderRepair;
 import io.raftify.replication.encoding.CborFormat;
@@ -182,7 +183,8 @@ public final class ReplicationConfiguration {
     @Bean
     static HistoryGuard raftHistoryGuard(ConfigurableListableBeanFactory beanFactory, ReplicatedBeans beans) {
         ReplicationParts parts = beans.parts();
-        return new HistoryGuard(beanFactory, parts.divergence, parts.admission, parts::historySettings);
+        return new HistoryGuard(
+                beanFactory, parts.divergence, parts.admission, parts.deployments, parts::historySettings);
     }
 
     @Bean
@@ -230,6 +232,7 @@ public final class ReplicationConfiguration {
                 proxied,
                 new RollbackPolicy(environment),
                 compatibility,
+                new Deployments(environment),
                 ReplicatedStateMachine.class));
     }
 }

@@ -17,17 +17,20 @@ import io.raftify.replication.call.BeanCalls;
 import io.raftify.replication.call.CallRules;
 import io.raftify.replication.call.CommandCaller;
 import io.raftify.replication.call.CommandWriter;
+import io.raftify.replication.call.ForwardedQueries;
 import io.raftify.replication.call.OutcomeResolver;
 import io.raftify.replication.call.QueryCaller;
 import io.raftify.replication.call.ReplicatedMethodInterceptor;
 import io.raftify.replication.client.ClientCalls;
 import io.raftify.replication.client.RemoteCluster;
 import io.raftify.replication.codec.Codecs;
+import io.raftify.replication.deploy.Deployments;
 import io.raftify.replication.divergence.Answers;
 import io.raftify.replication.divergence.Checkpoints;
 import io.raftify.replication.divergence.Divergence;
 import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.events.AfterApply;
+import io.raftify.replication.events.HeldEvents;
 import io.raftify.replication.isolation.StateExits;
 import io.raftify.replication.model.BeanCatalog;
 import io.raftify.replication.model.RollbackPolicy;
@@ -89,6 +92,8 @@ final class ReplicationParts {
     final Divergence divergence = new Divergence(gate::condemn, gate::mended);
     final Answers answers = new Answers(gate.verification());
     final Compatibility compatibility;
+    final Deployments deployments;
+    final HeldEvents heldEvents;
     final Codecs codecs;
     final ApplicationState state;
     final TaskHandlers tasks;
@@ -106,6 +111,8 @@ final class ReplicationParts {
 
     /** Shared by the beans' proxies and the timers. It needs the member, so it is created at the first command. */
     final Supplier<CommandCaller> commandCaller = SingletonSupplier.of(this::newCommandCaller);
+
+    final Supplier<QueryCaller> queryCaller = SingletonSupplier.of(this::newQueryCaller);
 
     private final Context context;
     private final ClassFiles files;
@@ -127,6 +134,7 @@ final class ReplicationParts {
             ProxiedBeans proxied,
             RollbackPolicy rollback,
             Compatibility compatibility,
+            Deployments deployments,
             Class<? extends StateMachine> stateMachineType) {
         this.context = context;
         this.files = context.beanFactory().getBean(ClassFiles.class);
@@ -138,7 +146,9 @@ final class ReplicationParts {
         this.state = new ApplicationState(stateFormat, gate);
         this.tasks = new TaskHandlers(new TimerTable(state.storedMaps()::tables));
         this.afterApply = new AfterApply(gate, exits);
-        KnownCommands known = new KnownCommands(catalog, tasks, this::build, this::retired);
+        this.deployments = deployments;
+        this.heldEvents = new HeldEvents(afterApply, exits, gate.verification());
+        KnownCommands known = new KnownCommands(catalog, tasks, this::build, this::retired, deployments.isEnabled());
         this.appliedCommands = new AppliedCommands(known::canHold, command -> retired.skips(command));
         // The admission needs the member for every command, so the lookup is cached.
         this.admission = new CommandAdmission(
@@ -149,6 +159,7 @@ final class ReplicationParts {
                 tasks,
                 appliedCommands,
                 answers.disabled(),
+                deployments,
                 this::build);
         this.dataLoss = new DataLossCheck(appliedCommands, this::historySettings);
         this.outcomeReader = new OutcomeReader(codecs);
@@ -223,7 +234,7 @@ final class ReplicationParts {
                 exits,
                 appliedCommands,
                 commandCaller,
-                SingletonSupplier.of(this::newQueryCaller),
+                queryCaller,
                 compatibility);
         return remote.get() != null ? client.interceptor(local) : local;
     }
@@ -256,7 +267,8 @@ final class ReplicationParts {
                 historySettings(),
                 digests,
                 checkpoints,
-                answers);
+                answers,
+                deployments.revision());
     }
 
     private CommandCaller newCommandCaller() {
@@ -287,6 +299,8 @@ final class ReplicationParts {
                         admission,
                         gate,
                         state.storedMaps().snapshots(),
+                        deployments,
+                        new ForwardedQueries(catalog, codecs, state.format()),
                         context.settings().getObject().readTimeout())
                 .observedBy(context.observers().orderedStream().toList(), statistics);
     }

@@ -4,9 +4,9 @@ import io.raftify.node.ProposalRejectedException;
 import java.util.List;
 
 /**
- * The command was held back before it came into the log, since not every member is known to run a build of the application
- * that can apply it. It is accepted as soon as the last one does. Also thrown while a command is disabled because it made members
- * diverge.
+ * The command was held back before it came into the log, since the deciding build of the application cannot apply it, or
+ * a member would park at it. It is accepted once the deployment has come far enough. Also thrown while a command is disabled because it
+ * made members diverge.
  */
 public final class UnsupportedCommandException extends ProposalRejectedException {
 

@@ -38,6 +38,7 @@ class LayersTests {
             Set.of("graph", "stored"),
             Set.of("state"),
             Set.of("upgrade", "divergence"),
+            Set.of("deploy"),
             Set.of(API),
             Set.of("model", "json"),
             Set.of("advice", "codec", "observe", "timers"),

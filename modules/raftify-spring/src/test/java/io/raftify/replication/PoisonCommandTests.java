@@ -134,7 +134,8 @@ class PoisonCommandTests {
                                     .setVersion(1)
                                     .setCodec(CborCommandCodec.ID)
                                     .setPayload(ByteString.copyFrom(new byte[] {(byte) 0x80}))
-                                    .build());
+                                    .build(),
+                            false);
 
             assertThatExceptionOfType(MemberBreakdownError.class)
                     .isThrownBy(() ->

@@ -64,6 +64,10 @@ public final class AppliedIndex {
         return wait;
     }
 
+    public boolean isAwaited() {
+        return lowest != Long.MAX_VALUE;
+    }
+
     public synchronized void end(Wait wait) {
         waits.remove(wait);
         lowest = waits.isEmpty() ? Long.MAX_VALUE : waits.first().index();

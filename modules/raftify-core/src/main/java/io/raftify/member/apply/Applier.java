@@ -7,6 +7,7 @@ import io.raftify.member.consensus.Outcome;
 import io.raftify.member.consensus.Replica;
 import io.raftify.member.dedup.ExactlyOnce;
 import io.raftify.node.RaftNodeSettings;
+import io.raftify.node.Standby;
 import io.raftify.node.StateAgreement;
 import io.raftify.node.StateMachine;
 import io.raftify.node.StateSnapshot;
@@ -19,8 +20,11 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,9 +50,20 @@ public final class Applier {
     private volatile @Nullable String restoreFailure;
 
     /** The last entry that the engine counts as applied. Guarded by this, like its term. */
-    private long givenIndex;
+    private volatile long givenIndex;
 
     private long givenTerm;
+
+    /** The size of the entries that were passed over since the last copy. Guarded by this. */
+    private long passedBytes;
+
+    private volatile boolean unsavedCopy;
+
+    /** Whether the newest snapshot holds a state that was not verified when it was taken. */
+    private volatile boolean snapshotInDoubt;
+
+    /** Held while the state is replaced, and taken before this object's monitor. The engine passes over entries meanwhile. */
+    private final Object replacing = new Object();
 
     Applier(
             RaftNodeSettings settings,
@@ -66,13 +81,15 @@ public final class Applier {
         this.parking = parking;
 
         this.schedule = schedule;
-        this.checkpoints = new Checkpoints(settings, snapshots, state.format(), this::canSnapshot, failStop, room);
+        this.checkpoints = new Checkpoints(
+                settings, snapshots, state.format(), () -> parking.parked() == null && canSnapshot(), failStop, room);
         this.tables = checkpoints.tables();
     }
 
     /** Call before the engine starts. */
     public void attachTables() {
         state.attach(tables.current(), !tables.isOnDisk());
+        tables.recordChangesAfter(0);
     }
 
     public Checkpoints checkpoints() {
@@ -115,6 +132,7 @@ public final class Applier {
         givenTerm = term;
         String parked = parking.refusal();
         if (parked != null) {
+            passedBytes += entry.remaining();
             // To the engine it counts as applied, or its queue of committed entries would fill, and hold up appends.
             return Outcome.of(Outcome.Kind.UNKNOWN, parked);
         }
@@ -143,7 +161,14 @@ public final class Applier {
         if (divergence() != null) {
             throw new RepairBlockedException("the state machine does not implement acceptState()");
         }
-        if (parked == null) {
+        forgetChanges();
+        resume(entries);
+    }
+
+    /** Applies the entries that were passed over, until the state machine rejects one. The engine waits meanwhile. */
+    public synchronized void resume(LongFunction<Consensus.@Nullable Entry> entries) {
+        Parking.Parked parked = parking.parked();
+        if (parked == null || snapshotIndex > parked.appliedIndex()) {
             return;
         }
         for (long index = parked.appliedIndex() + 1; index <= givenIndex; index++) {
@@ -159,6 +184,97 @@ public final class Applier {
         parking.lift();
     }
 
+    /** The last committed entry that was applied or passed over. */
+    public long seenIndex() {
+        return Math.max(givenIndex, applied.known());
+    }
+
+    /** See {@link Standby.Host#forgetChanges}. */
+    public void forgetChanges() {
+        tables.recordChangesAfter(seenIndex() + 1);
+    }
+
+    /** See {@link Standby.Host#hasUnsavedCopy}. */
+    public boolean hasUnsavedCopy() {
+        return unsavedCopy;
+    }
+
+    /** Whether the newest snapshot may have other effects of commands than the build that decided them gave. */
+    public boolean isSnapshotInDoubt() {
+        Standby standby = state.stateMachine().standby();
+        return snapshotInDoubt
+                && standby.status().waitingFor() != null
+                && (standby.faithfulThrough() < snapshotIndex || unsavedCopy);
+    }
+
+    /** Passes over all further entries. */
+    public synchronized Parking.Parked stop(String reason) {
+        if (parking.parked() == null) {
+            parking.park(applied.known(), reason);
+        }
+        return Objects.requireNonNull(parking.parked());
+    }
+
+    /** Passes the last applied index to the reader, between two entries, if peers may copy the state. */
+    public <T> T ifFaithful(LongFunction<T> reader) throws IOException {
+        // Also before the locks, so that two members which ask each other do not wait.
+        requireFaithful();
+        synchronized (replacing) {
+            synchronized (this) {
+                requireFaithful();
+                return reader.apply(applied.known());
+            }
+        }
+    }
+
+    private void requireFaithful() throws IOException {
+        if (!state.stateMachine().standby().isFaithful()
+                || !canSnapshot()
+                || failStop.awaitsSnapshot()
+                || failStop.refusal() != null) {
+            throw new IOException("its state is not verified");
+        }
+    }
+
+    /**
+     * Replaces the state by a peer's. The engine must have passed that index, and must not write a snapshot meanwhile.
+     *
+     * @param stopped what {@link #stop} has returned
+     */
+    public void adopt(Parking.Parked stopped, long index, Supplier<StoredSnapshot> copy) throws IOException {
+        synchronized (replacing) {
+            if (!stopped.equals(parking.parked()) || index < Math.max(applied.known(), snapshotIndex)) {
+                throw new IOException("this member has received a snapshot meanwhile");
+            }
+            Set<String> before = tables.current().names();
+            applied.giving(index);
+            tables.applying(index);
+            boolean unsaved = unsavedCopy;
+            unsavedCopy = true;
+            try {
+                state.restore(copy.get());
+            } catch (IOException | UnsupportedEntryException unchanged) {
+                unsavedCopy = unsaved;
+                tables.current().names().stream()
+                        .filter(name -> !before.contains(name))
+                        .forEach(tables.current()::drop);
+                throw unchanged;
+            } catch (RuntimeException | Error halfway) {
+                String reason = "A copy of a peer's state could not be put in place: " + describe(halfway)
+                        + ". Restart this member.";
+                log.error("Member {} stops taking part. {}", self, reason, halfway);
+                failStop.fail(reason);
+                throw new IOException(reason, halfway);
+            }
+            synchronized (this) {
+                parking.park(index, stopped.reason());
+                schedule.applied(index, passedBytes);
+                passedBytes = 0;
+                applied.reached(index);
+            }
+        }
+    }
+
     private Outcome applyNow(long index, long term, ByteBuffer entry) {
         if (failStop.awaitsSnapshot()) {
             String reason =
@@ -168,6 +284,7 @@ public final class Applier {
         }
         int size = entry.remaining();
         applied.giving(index);
+        tables.applying(index);
         Outcome outcome;
         try {
             outcome = state.apply(index, term, entry);
@@ -236,15 +353,26 @@ public final class Applier {
     }
 
     private boolean canSnapshot() {
-        return parking.parked() == null
+        return (parking.parked() == null || isFaithfulStandby())
                 && divergence() == null
                 && state.stateMachine().canSnapshot();
+    }
+
+    private boolean isFaithfulStandby() {
+        return parking.standsBy() && state.stateMachine().standby().isFaithful();
+    }
+
+    /** See {@link Replica#stoppedAt}. */
+    public long stoppedAt() {
+        Parking.Parked parked = parking.parked();
+        return parked == null ? Replica.NOT_STOPPED : parked.appliedIndex();
     }
 
     /** See {@link Replica#snapshotWriter}. */
     public synchronized Replica.SnapshotWriter snapshot() throws IOException {
         String parked = parking.refusal();
-        if (parked != null) {
+        long stoppedAt = stoppedAt();
+        if (parked != null && !isFaithfulStandby()) {
             // The engine would note it down as one that covers what was passed over, and cut the log behind it.
             throw new IOException(parked);
         }
@@ -256,6 +384,7 @@ public final class Applier {
             throw new IOException("this member's state has diverged");
         }
         SnapshotSchedule.Position upTo = schedule.position();
+        boolean inDoubt = !state.stateMachine().standby().isFaithful();
         StateSnapshot fixed;
         Checkpoint checkpoint;
         try {
@@ -271,13 +400,22 @@ public final class Applier {
             }
 
             @Override
+            public long stoppedAt() {
+                return stoppedAt;
+            }
+
+            @Override
             public void write(Path file) throws IOException {
                 write(file, () -> {});
             }
 
             @Override
             public void write(Path file, Replica.SnapshotCommit commit) throws IOException {
+                if (inDoubt) {
+                    snapshotInDoubt = true;
+                }
                 Applier.this.write(file, fixed, checkpoint, upTo, commit);
+                snapshotInDoubt = inDoubt;
             }
         };
     }
@@ -302,6 +440,7 @@ public final class Applier {
         } catch (IOException | RuntimeException | Error notWritten) {
             throw snapshotFailed(upTo.index(), notWritten);
         }
+        unsavedCopy = false;
         snapshotIndex = upTo.index();
         snapshotFailure = null;
         log.debug(
@@ -328,12 +467,21 @@ public final class Applier {
     }
 
     /** See {@link Replica#restore}. */
-    public synchronized void restore(long index, Path file) throws IOException {
+    public void restore(long index, Path file) throws IOException {
+        synchronized (replacing) {
+            restoreNow(index, file);
+        }
+    }
+
+    private synchronized void restoreNow(long index, Path file) throws IOException {
         try {
             applied.giving(index);
             StoredSnapshot content = SnapshotFile.read(file);
             tables.restore(file, restored -> state.restore(Checkpoints.withTables(content, restored)));
             checkpoints.snapshotStored(Files.size(file));
+            tables.recordChangesAfter(index);
+            snapshotInDoubt = !state.stateMachine().standby().isFaithful();
+            unsavedCopy = false;
             failStop.awaitsSnapshot(false);
             snapshotIndex = index;
             schedule.restored(index, Files.size(file));

@@ -27,7 +27,7 @@ public record ApplyParts(
             Consumer<String> onParked) {
         RaftNodeSettings settings = context.settings();
         AppliedIndex applied = new AppliedIndex();
-        Parking parking = new Parking(context.self(), settings.electionTimeout(), onParked);
+        Parking parking = new Parking(context.self(), settings.electionTimeout(), stateMachine.standby(), onParked);
         DiskRoom room = new DiskRoom(settings, members, context.store(), peersShortOfRoom);
         SnapshotSchedule schedule = new SnapshotSchedule(
                 settings.snapshotEntries(), settings.snapshotBytes(), settings.snapshotInterval(), room);

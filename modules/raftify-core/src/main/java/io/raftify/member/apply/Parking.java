@@ -1,6 +1,7 @@
 package io.raftify.member.apply;
 
 import io.raftify.member.consensus.PeerMessage;
+import io.raftify.node.Standby;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -40,7 +41,9 @@ public final class Parking {
     private final String self;
     private final long patienceNanos;
     private final Consumer<String> onParked;
+    private final Standby standby;
     private volatile @Nullable Parked parked;
+    private volatile @Nullable String reported;
     private volatile boolean maySeekVotes;
 
     /** When no leader was known any more. Used by the clock's thread alone, as is the next one. */
@@ -49,10 +52,11 @@ public final class Parking {
     private long reminded = System.nanoTime();
 
     Parking(String self, Duration electionTimeout) {
-        this(self, electionTimeout, reason -> {});
+        this(self, electionTimeout, Standby.NONE, reason -> {});
     }
 
-    Parking(String self, Duration electionTimeout, Consumer<String> onParked) {
+    Parking(String self, Duration electionTimeout, Standby standby, Consumer<String> onParked) {
+        this.standby = standby;
         this.onParked = onParked;
         this.self = self;
         this.patienceNanos =
@@ -61,9 +65,14 @@ public final class Parking {
 
     /** Called by the thread that applies, before anything after {@code appliedIndex} counts as applied to the engine. */
     void park(long appliedIndex, String reason) {
-        Parked before = parked;
         parked = new Parked(appliedIndex, reason);
-        if (before == null || !before.reason.equals(reason)) {
+        report(reason);
+        standby.awaited();
+    }
+
+    private synchronized void report(String reason) {
+        if (!standsBy() && !reason.equals(reported)) {
+            reported = reason;
             log.warn(
                     "Member {} is parked: {}. It applies nothing until then and does not lead, but keeps the log and its"
                             + " vote",
@@ -75,6 +84,7 @@ public final class Parking {
 
     /** The state was replaced by a snapshot, or the skipped entries were applied. */
     void lift() {
+        reported = null;
         parked = null;
         maySeekVotes = false;
     }
@@ -82,6 +92,23 @@ public final class Parking {
     /** Null while everything can be applied. */
     public @Nullable Parked parked() {
         return parked;
+    }
+
+    /** Whether the state machine serves all the same; see {@link Standby}. */
+    public boolean standsBy() {
+        return standby.mode() != Standby.Mode.OFF;
+    }
+
+    /** Like {@link #refusal}, but null while copies of a peer's state keep this member current. */
+    public @Nullable String lastingRefusal() {
+        return parked == null || standby.mode() == Standby.Mode.COPYING ? null : refusal();
+    }
+
+    /** A read waits for a later entry. */
+    public void awaited() {
+        if (parked != null) {
+            standby.awaited();
+        }
     }
 
     /** Why this member cannot serve, as a clause; null if it can. */
@@ -102,7 +129,8 @@ public final class Parking {
             return;
         }
         maySeekVotes = now - leaderlessSince > patienceNanos;
-        if (now - reminded > REMIND_EVERY_NANOS) {
+        report(still.reason);
+        if (!standsBy() && now - reminded > REMIND_EVERY_NANOS) {
             reminded = now;
             log.warn("Member {} is still parked: {}", self, still.reason);
         }
@@ -110,12 +138,12 @@ public final class Parking {
 
     /** Why a peer's request may not be dealt with; null if it may. */
     public @Nullable String refusalOfIncoming(PeerMessage request) {
-        return request.kind() == PeerMessage.Kind.TAKE_OVER ? refusal() : null;
+        return request.kind() == PeerMessage.Kind.TAKE_OVER ? lastingRefusal() : null;
     }
 
     /** Why a request may not be sent to a peer; null if it may. */
     public @Nullable String refusalOfOutgoing(PeerMessage request) {
         boolean seeksVotes = request.kind() == PeerMessage.Kind.VOTE || request.kind() == PeerMessage.Kind.PRE_VOTE;
-        return seeksVotes && !maySeekVotes ? refusal() : null;
+        return seeksVotes && !maySeekVotes ? lastingRefusal() : null;
     }
 }

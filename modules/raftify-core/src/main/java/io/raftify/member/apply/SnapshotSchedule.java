@@ -63,7 +63,7 @@ public final class SnapshotSchedule {
         this.room = room;
     }
 
-    void applied(long index, int bytes) {
+    void applied(long index, long bytes) {
         applied = new Position(index, applied.bytes + bytes);
     }
 

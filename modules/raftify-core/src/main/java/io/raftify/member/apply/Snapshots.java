@@ -105,6 +105,16 @@ public final class Snapshots {
         }
     }
 
+    /** Keeps snapshots from starting until {@link #proceed}. Returns false, and does nothing, while one is being written. */
+    public boolean trySuspend() {
+        return underWay.compareAndSet(false, true);
+    }
+
+    public void proceed() {
+        underWay.set(false);
+        look();
+    }
+
     /** Ends what waits for one. */
     public void close() {
         wanted.forEach(

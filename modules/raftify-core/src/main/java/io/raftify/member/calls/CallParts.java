@@ -33,8 +33,8 @@ public record CallParts(
         FormatUpgrade format =
                 new FormatUpgrade(self, formatLimit, apply.applier().state(), peers);
         Calls.Leader own = new ProposalQueue(new LogAdmission(self, consensus, apply, peers.time(), format));
-        Calls commands =
-                new Calls(context, apply.applied()::known, peers.time()::proposalMillis, own, lostMajority, pending);
+        Calls commands = new Calls(
+                context, apply.applier()::seenIndex, peers.time()::proposalMillis, own, lostMajority, pending);
         ElectionProbe election =
                 new ElectionProbe(peers.watch(), context.settings().electionTimeout());
         Proposals proposals = new Proposals(commands, reads.rounds(), election, consensus, asking, pending);

@@ -25,6 +25,7 @@ import io.raftify.node.OverloadedException;
 import io.raftify.node.ProposalRejectedException;
 import io.raftify.node.ProposalTooLargeException;
 import io.raftify.node.RaftNodeSettings;
+import io.raftify.node.UnsupportedEntryException;
 import io.raftify.transport.CallFailure;
 import io.raftify.transport.MemberTransport;
 import java.nio.ByteBuffer;
@@ -225,6 +226,12 @@ public final class Calls {
         }
     }
 
+    private static ProposalRejectedException unsupported(String message) {
+        ProposalRejectedException rejected = new ProposalRejectedException(message);
+        rejected.initCause(new UnsupportedEntryException(message));
+        return rejected;
+    }
+
     private static Outcome read(String leader, @Nullable ByteString answer, @Nullable CallFailure failure) {
         if (answer == null) {
             boolean sent = failure == null || failure.kind() != CallFailure.Kind.NOT_SENT;
@@ -390,6 +397,7 @@ public final class Calls {
                 case UNKNOWN, NOT_TAKEN -> tryAgain(by, reason);
                 case OVERLOADED -> refusedByLeader(by, reason, OverloadedException::new);
                 case DISK_FULL -> refusedByLeader(by, reason, DiskFullException::new);
+                case UNSUPPORTED -> refusedByLeader(by, reason, Calls::unsupported);
                 case TOO_LARGE -> refusedByLeader(by, reason, ProposalTooLargeException::new);
             }
         }

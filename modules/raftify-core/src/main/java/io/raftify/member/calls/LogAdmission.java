@@ -8,6 +8,7 @@ import io.raftify.member.consensus.Consensus;
 import io.raftify.member.consensus.Outcome;
 import io.raftify.member.peers.ClusterTime;
 import io.raftify.node.Role;
+import io.raftify.node.Standby;
 import io.raftify.node.StateMachine;
 import java.util.function.Consumer;
 
@@ -45,6 +46,7 @@ final class LogAdmission implements Calls.Leader {
                 && room.reserve().admits(entry, stateMachine);
         String unverified = NoteStamp.refusal(stateMachine.leaderNotes(), consensus.storedTerm(), entry);
         String disabled = NoteStamp.rejection(stateMachine.leaderNotes(), entry);
+        Standby.Unsupported unsupported = NoteStamp.unsupported(stateMachine.standby(), entry);
         String usedUp = chosen && tooFewHaveRoom != null ? room.refusalOfReserve() : null;
         if (parked != null) {
             ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, parked));
@@ -60,6 +62,9 @@ final class LogAdmission implements Calls.Leader {
             ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, "member " + self + " does not lead"));
         } else if (unverified != null) {
             ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, unverified));
+        } else if (unsupported != null) {
+            ended.accept(Outcome.of(
+                    unsupported.brief() ? Outcome.Kind.NOT_TAKEN : Outcome.Kind.UNSUPPORTED, unsupported.reason()));
         } else if (disabled != null) {
             // Of the outcomes that every release knows, this one ends the call at once as one to retry later.
             ended.accept(Outcome.of(Outcome.Kind.OVERLOADED, disabled));

@@ -1,9 +1,11 @@
 package io.raftify.member.calls;
 
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import io.raftify.member.wire.Entry;
 import io.raftify.node.LeaderNotes;
+import io.raftify.node.Standby;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +38,21 @@ final class NoteStamp {
             return notes.hasDisabledCommands()
                     ? notes.rejection(Entry.parseFrom(entry).getCommand().toByteArray())
                     : null;
+        } catch (InvalidProtocolBufferException unreadable) {
+            return null;
+        }
+    }
+
+    /** A leader that appended such an entry could not answer its caller, and nobody would decide it. */
+    static Standby.@Nullable Unsupported unsupported(Standby standby, byte[] entry) {
+        if (standby.build() == 0) {
+            return null;
+        }
+        try {
+            CodedInputStream input = UnsafeByteOperations.unsafeWrap(entry).newCodedInput();
+            input.enableAliasing(true);
+            Entry parsed = Entry.parser().parseFrom(input);
+            return parsed.hasCommand() ? standby.unsupported(parsed.getCommand().asReadOnlyByteBuffer()) : null;
         } catch (InvalidProtocolBufferException unreadable) {
             return null;
         }

@@ -200,7 +200,7 @@ public final class Reads {
 
     private @Nullable String refusal() {
         String refusal = failStop.refusal();
-        return refusal != null ? refusal : parking.refusal();
+        return refusal != null ? refusal : parking.lastingRefusal();
     }
 
     private CompletableFuture<Long> begin(Read read) {
@@ -279,6 +279,7 @@ public final class Reads {
             }
             waitsFor("this member has applied " + applied.known() + " of " + index + " entries");
             wait = applied.await(index, then);
+            parking.awaited();
             if (future.isDone()) {
                 ended();
             }
@@ -423,6 +424,15 @@ public final class Reads {
         @Override
         void begin() {
             awaitApplied(index, () -> complete(applied.known()));
+        }
+
+        @Override
+        public void look(long now) {
+            String refusal = parking.lastingRefusal();
+            if (refusal != null && parking.standsBy()) {
+                fail(refusal);
+            }
+            super.look(now);
         }
 
         @Override

@@ -36,5 +36,8 @@ public final class MemberCall {
     /** Asks the receiver to compact its data directory, or how far that has come. */
     public static final int COMPACT = 40;
 
+    /** A step of a conversation with a standby. */
+    public static final int STANDBY = 50;
+
     private MemberCall() {}
 }

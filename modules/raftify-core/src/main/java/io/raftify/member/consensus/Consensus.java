@@ -90,6 +90,11 @@ public interface Consensus {
         return null;
     }
 
+    /** Like {@link #entry}, for an index that the replica was given, even if it is not on the disk yet. */
+    default @Nullable Entry givenEntry(long index) {
+        return entry(index);
+    }
+
     /** An entry of the log. */
     record Entry(long term, ByteBuffer bytes) {}
 

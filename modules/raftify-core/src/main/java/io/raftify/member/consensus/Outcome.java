@@ -42,7 +42,9 @@ public record Outcome(Kind kind, byte[] result, String reason) {
         /** Not in the log: it is too large. */
         TOO_LARGE,
         /** Never applied: its key is new, and no other key is old enough to make room for it. */
-        KEYS_FULL;
+        KEYS_FULL,
+        /** Not in the log: the leader's build of the application cannot apply it. */
+        UNSUPPORTED;
 
         private static final Kind[] ALL = values();
 

@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Replica {
 
+    long NOT_STOPPED = -1;
+
     /**
      * Applies a committed entry.
      *
@@ -38,11 +40,21 @@ public interface Replica {
      */
     SnapshotWriter snapshotWriter() throws IOException;
 
+    /** The last entry in the state of a replica that passes over later ones, and so the index of its snapshot; or {@link #NOT_STOPPED}. */
+    default long stoppedAt() {
+        return NOT_STOPPED;
+    }
+
     /** Writes a state that was fixed, on a thread that may take its time. */
     interface SnapshotWriter {
 
         /** @throws IOException if the file is not on stable storage; the log must be kept */
         void write(Path file) throws IOException;
+
+        /** {@link Replica#stoppedAt} when the state was fixed. */
+        default long stoppedAt() {
+            return NOT_STOPPED;
+        }
 
         /** Whether a table file is written beside the state file. */
         default boolean hasTables() {

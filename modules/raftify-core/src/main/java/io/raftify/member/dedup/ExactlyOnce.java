@@ -10,6 +10,7 @@ import io.raftify.member.wire.Entry;
 import io.raftify.node.CommittedCommand;
 import io.raftify.node.FormatVersion;
 import io.raftify.node.KeyPolicy;
+import io.raftify.node.PeerTables;
 import io.raftify.node.StateMachine;
 import io.raftify.node.StateSnapshot;
 import io.raftify.node.StateTables;
@@ -77,6 +78,9 @@ public final class ExactlyOnce {
     /** @throws UnsupportedEntryException if this version of the library, or of the application, cannot apply the entry */
     public Outcome apply(long index, long term, ByteBuffer bytes) {
         Entry entry = parse(index, bytes);
+        if (entry.hasCommand()) {
+            stateMachine.standby().beforeCommand(index, entry.getNote().asReadOnlyByteBuffer());
+        }
         format.apply(index, entry);
         stateMachine.leaderNotes().received(term, entry.getNote().toByteArray(), entry.getCompare());
         if (keyed instanceof KeyedOutcomes inHeap && FormatFeature.KEYS_ON_DISK.isOn(format.current())) {
@@ -203,18 +207,18 @@ public final class ExactlyOnce {
 
     /** Replaces all by what {@link #snapshot} wrote, or changes nothing of it. */
     public void restore(StoredSnapshot snapshot) throws IOException {
-        format.restore(snapshot, content -> restoreContent(content, snapshot.tables()));
+        format.restore(snapshot, content -> restoreContent(content, snapshot.tables(), snapshot.peerTables()));
     }
 
-    private void restoreContent(StoredSnapshot snapshot, @Nullable StateTables ofSnapshot) throws IOException {
+    private void restoreContent(StoredSnapshot snapshot, @Nullable StateTables ofSnapshot, @Nullable PeerTables ofPeer)
+            throws IOException {
         StateTables readTables = ofSnapshot != null ? ofSnapshot : StateTables.inMemory();
         try (DataInputStream in = new DataInputStream(snapshot.open())) {
             int length = in.readInt();
             LogTime readTime = LogTime.read(in);
             Sessions readSessions = Sessions.read(in);
-            int keys = in.readInt();
-            KeyStore readKeyed =
-                    keys == StoredKeys.MARKER ? StoredKeys.read(in, readTables) : KeyedOutcomes.read(in, keys);
+            // The tables get the rows of a copy only when the state machine restores it.
+            KeyStore readKeyed = ofPeer == null ? readKeys(in, readTables) : null;
             stateMachine.restore(new StoredSnapshot() {
                 @Override
                 public InputStream open() throws IOException {
@@ -229,6 +233,11 @@ public final class ExactlyOnce {
                 }
 
                 @Override
+                public @Nullable PeerTables peerTables() {
+                    return ofPeer;
+                }
+
+                @Override
                 public int formatLevel() {
                     return format.current();
                 }
@@ -236,7 +245,16 @@ public final class ExactlyOnce {
             tables = readTables;
             time = readTime;
             sessions = readSessions;
-            keyed = readKeyed;
+            try {
+                keyed = readKeyed != null ? readKeyed : readKeys(in, readTables);
+            } catch (IOException halfway) {
+                throw new UncheckedIOException(halfway);
+            }
         }
+    }
+
+    private static KeyStore readKeys(DataInputStream in, StateTables tables) throws IOException {
+        int keys = in.readInt();
+        return keys == StoredKeys.MARKER ? StoredKeys.read(in, tables) : KeyedOutcomes.read(in, keys);
     }
 }

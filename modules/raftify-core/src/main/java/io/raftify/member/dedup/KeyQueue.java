@@ -121,7 +121,7 @@ final class KeyQueue {
         Row row = get(head);
         rows.remove(bytesOf(head++));
         firstResult = Math.max(firstResult, head);
-        resultBytes -= row.outcome().weight();
+        release(row);
         oldestSince = NOT_READ;
         return row;
     }
@@ -134,12 +134,19 @@ final class KeyQueue {
     boolean dropOldestResult() {
         long number = firstResult++;
         Row row = get(number);
+        release(row);
         if (row.outcome().weight() == 0) {
             return false;
         }
         rows.put(bytesOf(number), row.withoutResult().encode());
-        resultBytes -= row.outcome().weight();
         return true;
+    }
+
+    /** A standby takes the total from a peer, whose older results may have had other sizes, so it is only an estimate. */
+    private void release(Row row) {
+        resultBytes = firstResult == tail
+                ? 0
+                : Math.max(0, resultBytes - row.outcome().weight());
     }
 
     void writePositions(DataOutputStream out) throws IOException {

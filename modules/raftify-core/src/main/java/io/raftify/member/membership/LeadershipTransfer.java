@@ -12,6 +12,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +29,7 @@ public final class LeadershipTransfer implements AutoCloseable {
     private final PeerWatch peers;
     private final PeerProbe probe;
     private final Duration patience;
+    private volatile LongSupplier build = () -> 0;
     private final ExecutorService unasked;
     private final ReentrantLock oneAtATime = new ReentrantLock();
 
@@ -72,7 +74,7 @@ public final class LeadershipTransfer implements AutoCloseable {
     }
 
     /** @param to the only one to be asked; null means anybody */
-    boolean handOver(@Nullable String to, Duration timeout) {
+    public boolean handOver(@Nullable String to, Duration timeout) {
         long deadline = System.nanoTime() + timeout.toNanos();
         try {
             if (!oneAtATime.tryLock(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
@@ -92,7 +94,7 @@ public final class LeadershipTransfer implements AutoCloseable {
     /** Commands continue while this waits for a peer to catch up. */
     private List<String> successors(long deadline) throws InterruptedException {
         do {
-            List<String> candidates = peers.successors();
+            List<String> candidates = withOwnBuild(peers.successors());
             if (candidates.isEmpty() || consensus.role() != Role.LEADER) {
                 break;
             }
@@ -106,6 +108,21 @@ public final class LeadershipTransfer implements AutoCloseable {
             }
         } while (System.nanoTime() - deadline < 0);
         return List.of();
+    }
+
+    /** Names the build that runs here. A successor with another one would change the rules before a majority has them. */
+    public void prefer(LongSupplier own) {
+        build = own;
+    }
+
+    private List<String> withOwnBuild(List<String> candidates) {
+        List<String> same = candidates.stream()
+                .filter(peer -> {
+                    MemberReport report = peers.report(peer);
+                    return report != null && peers.isHeard(peer) && report.getBuild() == build.getAsLong();
+                })
+                .toList();
+        return same.isEmpty() || build.getAsLong() == 0 ? candidates : same;
     }
 
     private boolean reportedNoBacklog(String peer) {

@@ -11,7 +11,9 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,6 +23,8 @@ public final class Backups {
 
     private static final Logger log = LoggerFactory.getLogger(Backups.class);
     private static final long NONE = Long.MAX_VALUE;
+    private static final long VERIFICATION_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final RaftNodeSettings settings;
     private final SnapshotDirectory snapshotDirectory;
@@ -56,10 +60,22 @@ public final class Backups {
         if (found != null) {
             throw damaged(found);
         }
+        awaitVerification();
         String about = "The state of cluster '" + settings.clusterName() + "' up to entry " + applier.snapshotIndex()
                 + ", written by member " + settings.nodeId() + " at " + Instant.now()
                 + ".\nA member that finds this file in its data directory waits to begin a new cluster: raftify recover\n";
         NewCluster.backUp(snapshotDirectory.path(), about, applier.checkpoints(), out);
+    }
+
+    private void awaitVerification() throws IOException {
+        long deadline = System.nanoTime() + VERIFICATION_NANOS;
+        while (applier.isSnapshotInDoubt()) {
+            if (System.nanoTime() - deadline >= 0) {
+                throw new IOException(
+                        "This member's snapshot is not verified, because another build decided its last commands. Back up the leader.");
+            }
+            LockSupport.parkNanos(POLL_NANOS);
+        }
     }
 
     private IOException damaged(String found) {

@@ -149,7 +149,10 @@ final class Trust {
     private void requireUsable(MemberRuns.Run run) throws RepairBlockedException {
         NodeStatus status = run.member().status();
         String unusable = run.failStop().refusal();
-        if (unusable == null && run.member().divergence() == null && status.parked() != null) {
+        if (unusable == null
+                && run.member().divergence() == null
+                && status.parked() != null
+                && (automatic || !stateMachine.standby().canBeTrusted())) {
             unusable = "this member is parked, not diverged: " + status.parked();
         }
         if (unusable == null

@@ -17,6 +17,7 @@ import io.raftify.member.peers.PeerRefusal;
 import io.raftify.member.recovery.FounderGuard;
 import io.raftify.member.recovery.NewCluster;
 import io.raftify.member.recovery.RecoveryParts;
+import io.raftify.member.standby.StandbyHost;
 import io.raftify.member.wire.MemberQuery;
 import io.raftify.member.wire.MemberReport;
 import io.raftify.transport.MemberTransport;
@@ -35,6 +36,7 @@ final class PeerCalls implements MemberTransport.InboundHandler {
     private final DiskIdentity diskIdentity;
     private final FounderGuard founder;
     private final LocalCompaction compaction;
+    private final StandbyHost standby;
     private final Consensus consensus;
     private final BiFunction<String, MemberQuery, MemberReport.Builder> reports;
 
@@ -50,6 +52,7 @@ final class PeerCalls implements MemberTransport.InboundHandler {
             ChangeParts changes,
             RecoveryParts recovery,
             LocalCompaction compaction,
+            StandbyHost standby,
             BiFunction<String, MemberQuery, MemberReport.Builder> reports) {
         this.incompatible = peers.incompatible();
         this.calls = calls.commands();
@@ -60,6 +63,7 @@ final class PeerCalls implements MemberTransport.InboundHandler {
         this.diskIdentity = peers.identity();
         this.founder = recovery.founder();
         this.compaction = compaction;
+        this.standby = standby;
         this.consensus = consensus;
         this.reports = reports;
     }
@@ -97,6 +101,13 @@ final class PeerCalls implements MemberTransport.InboundHandler {
             case MemberCall.COMPACT -> {
                 if (started) {
                     compaction.receive(payload, responder);
+                } else {
+                    responder.refuse("this member is starting");
+                }
+            }
+            case MemberCall.STANDBY -> {
+                if (started) {
+                    standby.receive(peer, payload, responder);
                 } else {
                     responder.refuse("this member is starting");
                 }

@@ -35,6 +35,7 @@ import io.raftify.member.peers.DiskIdentity;
 import io.raftify.member.peers.Members;
 import io.raftify.member.peers.PeerParts;
 import io.raftify.member.recovery.RecoveryParts;
+import io.raftify.member.standby.StandbyHost;
 import io.raftify.member.wire.MemberQuery;
 import io.raftify.member.wire.MemberReport;
 import io.raftify.node.CommittedCommand;
@@ -49,6 +50,7 @@ import io.raftify.node.NodeStatus;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.Role;
+import io.raftify.node.Standby;
 import io.raftify.node.TableSpace;
 import io.raftify.node.TimingListener;
 import io.raftify.storage.MemberStore;
@@ -109,6 +111,8 @@ public final class RunningMember implements Replica, PeerRules {
     private final StatusView view;
     private final PeerCalls peerCalls;
     private final LeaderNotes notes;
+    private final Standby standby;
+    private final StandbyHost standbyHost;
 
     private final AtomicBoolean looking = new AtomicBoolean();
     private int ticks;
@@ -144,14 +148,17 @@ public final class RunningMember implements Replica, PeerRules {
         this.changes = ChangeParts.create(context, consensus, peers, calls, applier::isInLongQuery);
         this.recovery = RecoveryParts.create(context, consensus, apply, snapshots, peers, calls.commands());
         this.compaction = CompactionParts.create(context, consensus, apply, snapshots, peers, calls, keys::retention);
+        this.standby = setup.stateMachine().standby();
+        this.standbyHost = new StandbyHost(context, consensus, apply, snapshots, peers, changes.transfer());
         this.view = new StatusView(
                 context,
                 consensus,
                 apply,
                 peers,
                 listeners,
-                () -> caughtUp && !peers.backlog().isBehind());
-        this.peerCalls = new PeerCalls(consensus, peers, calls, changes, recovery, compaction.local(), this::report);
+                () -> caughtUp && !peers.backlog().isBehind() && !standby.holdsReadiness());
+        this.peerCalls = new PeerCalls(
+                consensus, peers, calls, changes, recovery, compaction.local(), standbyHost, this::report);
     }
 
     /** @throws NodeStartException with nothing left open but the store */
@@ -174,6 +181,7 @@ public final class RunningMember implements Replica, PeerRules {
         recovery.founder().checkStart(transport, consensus.storedTerm() == 0 && apply.storedIndex(consensus) == 0);
         applier.attachTables();
         notes.attach(calls::appendNote);
+        standby.attach(standbyHost);
         try {
             consensus.start();
         } catch (NodeStartException notStarted) {
@@ -216,7 +224,7 @@ public final class RunningMember implements Replica, PeerRules {
         endIfFailed();
         apply.parking().look(leader.get() != null);
         calls.lostMajority().look(leader.get() != null || peers.watch().reachesVotingMajority());
-        if (apply.parking().parked() != null) {
+        if (apply.parking().lastingRefusal() != null) {
             changes.transfer().leadNoMore("parked");
         } else if (divergence() != null && isUnverified()) {
             // It takes no command, so none would park it.
@@ -518,6 +526,11 @@ public final class RunningMember implements Replica, PeerRules {
     }
 
     @Override
+    public long stoppedAt() {
+        return applier.stoppedAt();
+    }
+
+    @Override
     public ReplicaTables tables() {
         return applier.checkpoints();
     }
@@ -609,6 +622,7 @@ public final class RunningMember implements Replica, PeerRules {
 
     public void close() {
         failStop.end();
+        standbyHost.close();
         boolean stopped = consensus.stop();
         calls.pending().stop("it was closed");
         transport.close();

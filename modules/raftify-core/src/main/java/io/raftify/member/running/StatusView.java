@@ -83,6 +83,11 @@ final class StatusView {
                 : members.now().learners().contains(settings.nodeId()) ? Role.LEARNER : Role.FOLLOWER;
     }
 
+    /** A member that cannot hold the state keeps serving, but does not begin to. */
+    private boolean servesAsStandby() {
+        return parking.lastingRefusal() == null || (parking.standsBy() && caughtUp.getAsBoolean());
+    }
+
     NodeStatus status() {
         Consensus.State log = consensus.state();
         // Read after the engine's index: what it passes over counts as applied there only after the member is parked.
@@ -108,7 +113,7 @@ final class StatusView {
                 peers.peers(log.commitIndex()),
                 store.status().withFull(room.refusal()),
                 failure,
-                parked == null ? null : parked.reason());
+                parked == null || servesAsStandby() ? null : parked.reason());
     }
 
     /** See {@link io.raftify.node.RaftNode#warnings}. */
@@ -166,12 +171,20 @@ final class StatusView {
         long lastIndex = Math.max(status.lastIndex(), Math.max(consensus.storedIndex(), applier.snapshotIndex()));
         // After the index: peers take the members of a report with entries for those of the log, not of the settings.
         members.are(consensus.state().members());
+        Parking.Parked stopped = parking.parked();
+        // A standby is one copy away from whatever it has passed over.
+        boolean copying = stopped != null && parking.lastingRefusal() == null;
         MemberReport.Builder report = MemberReport.newBuilder()
                 .setRole(PeerWatch.wire(status.role()))
                 .setTerm(status.term())
                 .setLastIndex(lastIndex)
                 .setCommitIndex(status.commitIndex())
-                .setAppliedIndex(status.appliedIndex())
+                .setAppliedIndex(
+                        copying
+                                ? Math.max(
+                                        applier.seenIndex(), consensus.state().appliedIndex())
+                                : status.appliedIndex())
+                .setBuild(applier.state().stateMachine().standby().build())
                 .setInstalling(consensus.isInstalling())
                 .setInQuery(applier.state().stateMachine().isBlockedByQuery(Duration.ZERO))
                 .setDiskFull(status.storage().full() != null)
@@ -183,7 +196,7 @@ final class StatusView {
         String divergence = applier.divergence();
         report.setDiverged(divergence != null);
         // A diverged member parks only at the next command, but is no successor even before that.
-        String parked = status.parked() != null ? status.parked() : divergence;
+        String parked = stopped != null && !copying ? stopped.reason() : divergence;
         if (parked != null) {
             report.setParked(parked.substring(0, Math.min(parked.length(), LONGEST_REASON)));
         }

@@ -4,6 +4,7 @@ import io.raftify.internal.DaemonThreads;
 import io.raftify.internal.DataLayout;
 import io.raftify.node.StateTables;
 import io.raftify.storage.DataDirectory;
+import io.raftify.storage.OwnerOnly;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -103,6 +104,33 @@ public final class MemberTables implements AutoCloseable {
 
     public StateTables current() {
         return current;
+    }
+
+    /** Forgets which keys have changed, and records that for the entries after this one. */
+    public void recordChangesAfter(long index) {
+        current.journal().begin(index);
+    }
+
+    /** The following changes belong to this log entry. */
+    public void applying(long index) {
+        current.journal().at(index);
+    }
+
+    /** No table may change during the call. */
+    public TableChanges changesAfter(long index) {
+        return new TableChanges(current, index);
+    }
+
+    /** Gives a table the rows of another that was just {@linkplain StateTables#load loaded}, and removes that one. */
+    public void replace(String name, String loaded) {
+        current.replace(name, loaded);
+    }
+
+    /** Creates an empty file that the caller deletes. After a crash, a later start does. */
+    public Path createTemporaryFile() throws IOException {
+        directory.create();
+        Path file = directory.temporaryFile();
+        return Files.createFile(file, OwnerOnly.file(file));
     }
 
     /** Throws if an operation has failed, even if its caller caught the exception. */

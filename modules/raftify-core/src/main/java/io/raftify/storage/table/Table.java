@@ -28,6 +28,11 @@ final class Table implements StateTable {
     private long activeBytes;
     private boolean dropped;
 
+    /** Log indexes, which are 0 for what a snapshot has brought. */
+    private long createdAt;
+
+    private long changedAt;
+
     Table(TableSet set) {
         this.set = set;
     }
@@ -36,10 +41,19 @@ final class Table implements StateTable {
         return overlays.id;
     }
 
+    long createdAt() {
+        return createdAt;
+    }
+
+    long changedAt() {
+        return changedAt;
+    }
+
     /** Discards the overlays, and continues with the rows of another ID, if the block file has any. */
     synchronized void reset(long newId, boolean stored) {
         count(-activeBytes);
         overlays = new Overlays(newId, new RowTree(), List.of(), stored);
+        createdAt = set.journal().index();
     }
 
     void drop() {
@@ -106,6 +120,9 @@ final class Table implements StateTable {
         byte[] full = Keys.join(now.prefix, key);
         if (!now.stored && now.frozen.isEmpty()) {
             byte[] before = now.active.remove(full);
+            if (isValid(key)) {
+                record(full);
+            }
             count(before == null ? 0 : -Row.heapBytes(full, before));
         } else if (isValid(key)) {
             change(full, Row.DELETED);
@@ -116,10 +133,16 @@ final class Table implements StateTable {
     void change(byte[] key, byte[] value) {
         Overlays now = overlays;
         byte[] before = now.active.put(key, value);
+        record(key);
         if (value != Row.DELETED) {
             now.empty.exclude(key);
         }
         count(before == null ? Row.heapBytes(key, value) : (long) value.length - before.length);
+    }
+
+    private void record(byte[] key) {
+        changedAt = set.journal().index();
+        set.journal().changed(key);
     }
 
     private void count(long bytes) {

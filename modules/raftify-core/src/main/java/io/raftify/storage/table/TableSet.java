@@ -29,6 +29,7 @@ final class TableSet implements StateTables {
     private final AtomicLong activeBytes = new AtomicLong();
     private final Object opening = new Object();
     private final RestoreLoads restoreLoads = new RestoreLoads(this);
+    private final ChangeJournal journal = new ChangeJournal();
 
     /** The block files that were compacted, oldest first, until they are deleted. */
     private final List<Generation> replaced = new CopyOnWriteArrayList<>();
@@ -163,6 +164,17 @@ final class TableSet implements StateTables {
     /** Changes rows under IDs that no snapshot knows, which may therefore reach the file ahead of one. */
     void mergeAhead(Rows changes) throws IOException {
         generation().merge(changes, Generation.NO_CHECKPOINT, nextTable.get(), directory.room());
+    }
+
+    /** Gives a table the rows of another that was just loaded, and removes that one. */
+    void replace(String name, String loaded) {
+        long id = table(loaded).id();
+        drop(loaded);
+        table(name).reset(id, id != Table.UNUSED);
+    }
+
+    ChangeJournal journal() {
+        return journal;
     }
 
     RestoreLoads restoreLoads() {

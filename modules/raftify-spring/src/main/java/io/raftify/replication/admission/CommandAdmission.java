@@ -1,6 +1,7 @@
 package io.raftify.replication.admission;
 
 import io.raftify.internal.DaemonThreads;
+import io.raftify.internal.FormatFeature;
 import io.raftify.node.OverloadedException;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeListener;
@@ -8,10 +9,14 @@ import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.UnsupportedCommandException;
 import io.raftify.replication.codec.CallPayload;
 import io.raftify.replication.codec.Codecs;
+import io.raftify.replication.deploy.Deployment;
+import io.raftify.replication.deploy.Deployments;
 import io.raftify.replication.divergence.DisabledCommands;
 import io.raftify.replication.encoding.JavaNames;
+import io.raftify.replication.encoding.WrittenForms;
 import io.raftify.replication.model.BeanCatalog;
 import io.raftify.replication.model.ReplicatedBean;
+import io.raftify.replication.model.Signatures;
 import io.raftify.replication.state.ApplicationState;
 import io.raftify.replication.state.StateDigests;
 import io.raftify.replication.timers.TaskHandlers;
@@ -38,7 +43,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
-/** Holds a command back until every member is known to be able to apply it; {@code HoldBack} describes the rules. Thread-safe. */
+/** Holds a command back while it would park a member, or the deciding build lacks it; {@code HoldBack} describes the rules. Thread-safe. */
 public final class CommandAdmission implements RaftNodeListener {
 
     /** Under which name members announce what their builds have. */
@@ -70,12 +75,14 @@ public final class CommandAdmission implements RaftNodeListener {
     private final TaskHandlers tasks;
     private final AppliedCommands appliedCommands;
     private final DisabledCommands disabled;
+    private final Deployments deployments;
     private final Supplier<ApplicationBuild> build;
     private final RejectedEntryCheck rejectedEntries;
     private final PeerNames builds = new PeerNames(BUILD, this::report);
     private final PeerNames runtimes = new PeerNames(JAVA, CommandAdmission::reportRuntime);
     private final PeerNames firstValues = new PeerNames(FIRST_VALUES, (peer, difference) -> {});
 
+    private final PeerNames keyTypes = new PeerNames("key-types", (peer, difference) -> {});
     private final PeerFeature valueChecks = new PeerFeature("exact-values", BUILD);
 
     /** Null until this member has announced its own. */
@@ -90,6 +97,7 @@ public final class CommandAdmission implements RaftNodeListener {
             TaskHandlers tasks,
             AppliedCommands appliedCommands,
             DisabledCommands disabled,
+            Deployments deployments,
             Supplier<ApplicationBuild> build) {
         this.node = node;
         this.catalog = catalog;
@@ -98,15 +106,40 @@ public final class CommandAdmission implements RaftNodeListener {
         this.tasks = tasks;
         this.appliedCommands = appliedCommands;
         this.disabled = disabled;
+        this.deployments = deployments;
         this.build = build;
         this.rejectedEntries = new RejectedEntryCheck(state, build);
         this.rules = List.of(
                 (member, method) -> refusalOfDisabled(method),
                 (member, method) -> refusalOfFirstValues(method),
-                (member, method) -> refusalOfArguments(method),
+                unlessStandingBy((member, method) -> refusalOfArguments(method)),
+                (member, method) -> refusalOfKeyType(method),
                 this::refusalOfNew,
-                rejectedEntries::refusal,
-                this::refusalOfKeyOrder);
+                unlessStandingBy(rejectedEntries::refusal),
+                unlessStandingBy(this::refusalOfKeyOrder));
+    }
+
+    /** Such a rule only keeps other members from parking. The leader checks what its own build can apply. */
+    private Rule unlessStandingBy(Rule rule) {
+        return (member, method) -> {
+            UnsupportedCommandException refusal = rule.refusal(member, method);
+            return refusal != null && standBy(member, refusal.lacking(), refusal.unheard()) ? null : refusal;
+        };
+    }
+
+    private boolean standBy(RaftNode member, List<String> differing, List<String> unheard) {
+        return deployments.test(Deployment::isOn)
+                && differing.stream().allMatch(this::standsBy)
+                && (unheard.isEmpty() || FormatFeature.UNHEARD_STANDBYS.isOn(member.formatLevel()));
+    }
+
+    private boolean standsBy(String peer) {
+        return deployments.test(deployment -> deployment.canStandBy(peer));
+    }
+
+    /** Whether another build runs beside this one, or has just done so. */
+    public boolean isDeploying() {
+        return deployments.test(Deployment::isUnderWay);
     }
 
     public RejectedEntryCheck rejectedEntries() {
@@ -117,10 +150,11 @@ public final class CommandAdmission implements RaftNodeListener {
     public void announce() {
         RaftNode member = node.get();
         if (member != null) {
-            keyOrders = new PeerKeyOrders(member, build.get().keyOrders().all(), BUILD);
+            keyOrders = new PeerKeyOrders(member, build.get().keyOrders().all(), BUILD, this::standsBy);
             builds.announce(member, build.get().names());
             runtimes.announce(member, javaNames());
             firstValues.announce(member, digests(state));
+            keyTypes.announce(member, keyTypes());
             member.addListener(this);
             valueChecks.announce(member);
             rejectedEntries.announce(member);
@@ -132,7 +166,7 @@ public final class CommandAdmission implements RaftNodeListener {
     private @Nullable String argumentsWarning() {
         return new TreeMap<>(builds.differences())
                 .entrySet().stream()
-                        .filter(peer -> !peer.getValue().differs().isEmpty())
+                        .filter(peer -> !peer.getValue().differs().isEmpty() && !standsBy(peer.getKey()))
                         .findFirst()
                         .map(
                                 peer -> "Every member rejects the "
@@ -193,11 +227,20 @@ public final class CommandAdmission implements RaftNodeListener {
             builds.hear(member, nodeId);
             runtimes.hear(member, nodeId);
             firstValues.hear(member, nodeId);
+            keyTypes.hear(member, nodeId);
             Objects.requireNonNull(keyOrders).hear(nodeId);
         }
     }
 
     private void report(String peer, PeerNames.Difference difference) {
+        if (standsBy(peer)) {
+            log.info(
+                    "The build on {} lacks {}, and takes other arguments for {}",
+                    peer,
+                    difference.lacks(),
+                    difference.differs());
+            return;
+        }
         if (!difference.lacks().isEmpty()) {
             log.info(
                     "The build of the application on {} does not have what this one has: {}. New commands are refused until"
@@ -312,6 +355,34 @@ public final class CommandAdmission implements RaftNodeListener {
                 : refused(method, "the " + otherArguments(command, differing), differing, List.of());
     }
 
+    private SortedMap<String, String> keyTypes() {
+        SortedMap<String, String> types = new TreeMap<>();
+        catalog.commands().stream()
+                .filter(method -> method.keyArgument() >= 0)
+                .forEach(method -> types.put(nameOf(method), WrittenForms.words(Signatures.keyType(method))));
+        return types;
+    }
+
+    private @Nullable UnsupportedCommandException refusalOfKeyType(ReplicatedMethod method) {
+        List<String> differing = method.keyArgument() < 0
+                ? List.of()
+                : keyTypes.differences().entrySet().stream()
+                        .filter(peer -> !peer.getValue().differs().isEmpty()
+                                && peer.getValue().differs().contains(nameOf(method)))
+                        .map(Map.Entry::getKey)
+                        .sorted()
+                        .toList();
+        return differing.isEmpty()
+                ? null
+                : refused(
+                        method,
+                        "the idempotency key of the " + nameOf(method) + " has another type on "
+                                + String.join(", ", differing)
+                                + ", so a retry there would be applied again. Keep the type of the key, or finish the deployment.",
+                        differing,
+                        List.of());
+    }
+
     private @Nullable UnsupportedCommandException refusalOfKeyOrder(RaftNode member, ReplicatedMethod method) {
         PeerKeyOrders peers = keyOrders;
         KeyOrderCheck check = build.get().keyOrders();
@@ -345,7 +416,7 @@ public final class CommandAdmission implements RaftNodeListener {
     }
 
     private @Nullable UnsupportedCommandException refusalOfNew(RaftNode member, ReplicatedMethod method) {
-        if (wasApplied(method)) {
+        if (wasApplied(method) && !(isDeploying() && deployments.test(Deployment::isOn))) {
             return null;
         }
         boolean task = tasks.isTaskCommand(method);
@@ -356,18 +427,27 @@ public final class CommandAdmission implements RaftNodeListener {
         boolean libraryInUse = isLibraryInUse(method);
         List<ReplicatedMethod> together =
                 ReplicatedBean.isLibrary(method.beanClass()) ? commandsOf(method.beanName()) : List.of(method);
-        Announced.Poll poll = builds.poll(member, task || libraryInUse ? Unheard.IGNORE : Unheard.BLOCK, peer -> {
-            if (!libraryInUse) {
-                return together.stream().anyMatch(each -> lacks(peer, each));
-            }
-            // A member that lacks an applied command is parked already.
-            return lacks(peer, method) && together.stream().noneMatch(each -> wasApplied(each) && lacks(peer, each));
-        });
+        Announced.Poll poll = builds.poll(
+                member, task || libraryInUse || wasApplied(method) ? Unheard.IGNORE : Unheard.BLOCK, peer -> {
+                    if (!libraryInUse) {
+                        return together.stream().anyMatch(each -> lacks(peer, each));
+                    }
+                    // A member that lacks an applied command is parked already.
+                    return lacks(peer, method)
+                            && together.stream().noneMatch(each -> wasApplied(each) && lacks(peer, each));
+                });
         if (!poll.blocked()) {
             return null;
         }
         List<String> lacking = poll.differing();
         List<String> unheard = poll.unheard();
+        boolean standBy = standBy(member, lacking, unheard);
+        if (standBy
+                ? deployments.test(
+                        deployment -> deployment.mayDecide(peer -> !lacking.contains(peer) && !unheard.contains(peer)))
+                : wasApplied(method)) {
+            return null;
+        }
         List<String> why = new ArrayList<>();
         if (!lacking.isEmpty()) {
             why.add("the build of the application on " + String.join(", ", lacking) + " does not have it");
@@ -379,7 +459,8 @@ public final class CommandAdmission implements RaftNodeListener {
         }
         String remedy = lacking.isEmpty()
                 ? "Start " + String.join(", ", unheard) + "."
-                : "It is accepted as soon as every member runs a build that has it: deploy this one there.";
+                : "It is accepted as soon as " + (standBy ? "a majority of the voters" : "every member")
+                        + " runs a build that has it: deploy this one there.";
         return refused(
                 method,
                 "the " + nameOf(method) + " is held back, since " + String.join(", and ", why) + ". " + remedy,

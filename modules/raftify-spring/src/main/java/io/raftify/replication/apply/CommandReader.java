@@ -5,7 +5,10 @@ import io.raftify.node.UnsupportedEntryException;
 import io.raftify.replication.CommandCodec;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.admission.ApplicationBuild;
+import io.raftify.replication.codec.CborCommandCodec;
 import io.raftify.replication.codec.Codecs;
+import io.raftify.replication.codec.Upcasters;
+import io.raftify.replication.encoding.UnknownFields;
 import io.raftify.replication.model.BeanCatalog;
 import io.raftify.replication.observe.CommandWatch;
 import io.raftify.replication.replay.DataLossCheck;
@@ -57,8 +60,50 @@ public final class CommandReader {
         this.watch = watch;
     }
 
+    /** Why {@link #prepare} would reject the command, as a clause about this build; null if it would not. Callable from any thread. */
+    public @Nullable String problemWith(CommandEnvelope envelope, boolean anyOtherBuild) {
+        BeanCatalog.Target target = catalog.command(envelope.getCommand());
+        CommandCodec codec = codecs.find(envelope.getCodec());
+        Upcasters upcasters = build.get().upcasters();
+        if (target == null
+                || codec == null
+                || envelope.getVersion() > target.method().version()
+                || envelope.getVersion() < upcasters.oldest(target.method())) {
+            return "it does not have the "
+                    + ApplicationBuild.name(envelope.getCommand(), envelope.getVersion(), envelope.getCodec());
+        }
+        ReplicatedMethod method = target.method();
+        boolean otherTypes =
+                envelope.getVersion() == method.version() && envelope.getArgumentsForm() != upcasters.form(method);
+        if (otherTypes && !codec.id().equals(CborCommandCodec.ID) && envelope.getArgumentsForm() != 0) {
+            return "its " + method + " takes other types, which the codec '" + codec.id() + "' might misread";
+        }
+        if (!otherTypes && envelope.getVersion() == method.version() && !anyOtherBuild) {
+            return null;
+        }
+        try {
+            var unused = dataLoss.arguments(0, () -> upcasters.arguments(0, "a peer", envelope, method, codec));
+            return null;
+        } catch (UnsupportedEntryException unreadable) {
+            // Its own message gives advice about log entries.
+            return "it cannot read the arguments of the command '" + method.command() + "': "
+                    + (unreadable.getCause() instanceof IllegalArgumentException cause
+                            ? cause.getMessage()
+                            : lostFields(envelope, method, codec));
+        }
+    }
+
+    private String lostFields(CommandEnvelope envelope, ReplicatedMethod method, CommandCodec codec) {
+        try (UnknownFields unknown = UnknownFields.collect()) {
+            var unused = build.get().upcasters().arguments(0, "a peer", envelope, method, codec);
+            return "it would drop the values of " + unknown.lost(field -> true);
+        } catch (UnsupportedEntryException failed) {
+            return "its upcaster or codec fails";
+        }
+    }
+
     /** Reads an entry. Throws {@link UnsupportedEntryException}, without changing the state, if this application cannot run it. */
-    public Prepared prepare(long index, String proposer, CommandEnvelope envelope) {
+    public Prepared prepare(long index, String proposer, CommandEnvelope envelope, boolean inOwnKeyOrder) {
         BeanCatalog.Target target = catalog.command(envelope.getCommand());
         if (target == null) {
             throw new UnsupportedEntryException("Entry " + index + " holds the command '" + envelope.getCommand()
@@ -72,7 +117,9 @@ public final class CommandReader {
                     + "', which this application does not have: deploy here a version that has it.");
         }
         ReplicatedMethod method = target.method();
-        build.get().keyOrders().check(index, proposer, method, envelope.getKeyOrders());
+        if (!inOwnKeyOrder) {
+            build.get().keyOrders().check(index, proposer, method, envelope.getKeyOrders());
+        }
         // Constructors and upcasters are the application's code, and may hang like the method itself.
         watch.reads(method, index);
         try {

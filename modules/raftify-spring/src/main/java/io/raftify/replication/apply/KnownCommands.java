@@ -7,9 +7,17 @@ import io.raftify.replication.timers.TaskHandlers;
 import io.raftify.replication.upgrade.AppliedCommands.Applied;
 import java.util.function.Supplier;
 
-/** Decides whether this version of the application can take over the state that a past command left in a snapshot. */
+/**
+ * Decides whether this version of the application can take over the state that a past command left in a snapshot.
+ *
+ * @param byStateAlone whether the command itself may be unknown, as after a rollback
+ */
 public record KnownCommands(
-        BeanCatalog catalog, TaskHandlers tasks, Supplier<ApplicationBuild> build, Supplier<RetiredBeans> retired) {
+        BeanCatalog catalog,
+        TaskHandlers tasks,
+        Supplier<ApplicationBuild> build,
+        Supplier<RetiredBeans> retired,
+        boolean byStateAlone) {
 
     /** Of a command within another one, only the bean must be there: the outer command's build decides what was called. */
     public boolean canHold(Applied applied) {
@@ -21,6 +29,6 @@ public record KnownCommands(
         }
         BeanCatalog.Target command = catalog.command(applied.command());
         boolean known = command != null && applied.version() <= command.method().version();
-        return (applied.isWithin() || known) && catalog.hasBean(applied.bean());
+        return (applied.isWithin() || known || byStateAlone) && catalog.hasBean(applied.bean());
     }
 }

@@ -67,7 +67,7 @@ public final class CodeFingerprint {
     }
 
     /** The jar or directory that holds the class; null if it has no file. */
-    private static @Nullable String root(Class<?> bean, String name) {
+    static @Nullable String root(Class<?> bean, String name) {
         URL file = bean.getResource("/" + name + ".class");
         if (file == null) {
             return null;

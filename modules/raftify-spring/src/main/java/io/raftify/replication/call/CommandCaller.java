@@ -3,16 +3,20 @@ package io.raftify.replication.call;
 import com.google.protobuf.ByteString;
 import io.raftify.node.NodeStoppedException;
 import io.raftify.node.OutcomeUnknownException;
+import io.raftify.node.ProposalRejectedException;
 import io.raftify.node.RaftNode;
+import io.raftify.node.UnsupportedEntryException;
 import io.raftify.replication.CommandListener;
 import io.raftify.replication.CommandListener.Outcome;
 import io.raftify.replication.ReplicatedMethod;
+import io.raftify.replication.UnsupportedCommandException;
 import io.raftify.replication.admission.CommandAdmission;
 import io.raftify.replication.encoding.Sha256;
 import io.raftify.replication.kotlin.SuspendFunctions;
 import io.raftify.replication.model.RollbackPolicy;
 import io.raftify.replication.observe.CallObserver;
 import io.raftify.replication.observe.ObservedCall;
+import io.raftify.replication.outcome.BusinessExceptions;
 import io.raftify.replication.outcome.OutcomeReader;
 import io.raftify.replication.outcome.ThrownHere;
 import io.raftify.replication.support.SessionPosition;
@@ -233,7 +237,7 @@ public final class CommandCaller implements TaskProposer {
             Outcome outcome = Outcome.EXCEPTION;
             Throwable failure = null;
             try {
-                Object value = reader.value(method, told, thrownHere.take(seed));
+                Object value = reader.value(method, told, thrownAsTold(told));
                 outcome = Outcome.VALUE;
                 return value;
             } catch (OutcomeUnknownException unreadable) {
@@ -248,8 +252,21 @@ public final class CommandCaller implements TaskProposer {
             }
         }
 
+        /** Another build may have thrown something else than the one that decided. */
+        private @Nullable Throwable thrownAsTold(CommandOutcome told) {
+            Throwable own = thrownHere.take(seed);
+            if (own == null || node == null || !admission.isDeploying()) {
+                return own;
+            }
+            return BusinessExceptions.write(own, node.formatLevel()).equals(told.getException()) ? own : null;
+        }
+
         /** There is no outcome. */
         RuntimeException failed(RuntimeException why) {
+            if (why instanceof ProposalRejectedException && why.getCause() instanceof UnsupportedEntryException) {
+                return failed(new UnsupportedCommandException(
+                        method.command(), method.version(), String.valueOf(why.getMessage()), List.of(), List.of()));
+            }
             boolean unknown = why instanceof OutcomeUnknownException;
             ended(unknown ? Outcome.UNKNOWN : Outcome.REJECTED, why);
             return unknown

@@ -2,6 +2,7 @@ package io.raftify.replication.call;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.raftify.internal.FormatFeature;
 import io.raftify.node.CallKey;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.CommandCodec;
@@ -28,9 +29,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Serializes a call of a command into its log entry. Thread-safe. */
 public final class CommandWriter {
-
-    /** From this format level on, no member runs a release that knows only the digest with null fields. */
-    private static final int SPARSE_DIGEST_LEVEL = 4;
 
     private static final byte CBOR_NULL = (byte) 0xF6;
 
@@ -150,7 +148,9 @@ public final class CommandWriter {
             return List.of(full);
         }
         CallKey withoutNulls = new CallKey(name, method.version(), digest);
-        return node.formatLevel() >= SPARSE_DIGEST_LEVEL ? List.of(withoutNulls, full) : List.of(full, withoutNulls);
+        return FormatFeature.SPARSE_KEY_DIGESTS.isOn(node.formatLevel())
+                ? List.of(withoutNulls, full)
+                : List.of(full, withoutNulls);
     }
 
     /** Saves most calls the second digest. */

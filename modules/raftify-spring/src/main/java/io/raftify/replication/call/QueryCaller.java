@@ -6,7 +6,10 @@ import io.raftify.node.ReadBound;
 import io.raftify.node.ReadUnavailableException;
 import io.raftify.replication.CommandListener.Outcome;
 import io.raftify.replication.admission.CommandAdmission;
+import io.raftify.replication.deploy.Deployment;
+import io.raftify.replication.deploy.Deployments;
 import io.raftify.replication.model.Freshness;
+import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.model.StateGate;
 import io.raftify.replication.model.StateGate.Reading;
 import io.raftify.replication.observe.BeanStatistics;
@@ -17,6 +20,9 @@ import io.raftify.replication.stored.MapSnapshots;
 import io.raftify.replication.support.Declarations;
 import io.raftify.replication.support.SessionPosition;
 import io.raftify.replication.support.Waiting;
+import io.raftify.replication.wire.CommandEnvelope;
+import io.raftify.replication.wire.CommandOutcome;
+import java.io.IOException;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.List;
@@ -25,19 +31,29 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a query on this member, once its state is as fresh as the query wants it. */
 public final class QueryCaller {
 
     private static final Duration LEAST = Duration.ofMillis(1);
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    /** In place of a query's result, if the state has to be verified first. */
+    private static final Object IN_DOUBT = new Object();
+
     private static final CompletableFuture<Long> AS_IT_STANDS = CompletableFuture.completedFuture(0L);
 
     private final @Nullable RaftNode node;
     private final CommandAdmission admission;
     private final StateGate gate;
     private final MapSnapshots snapshots;
+    private final Deployments deployments;
+    private final ForwardedQueries forwarded;
     private final Duration timeout;
     private List<CallObserver> observers = List.of();
     private Function<Method, String> naming = Method::getName;
@@ -49,7 +65,11 @@ public final class QueryCaller {
             CommandAdmission admission,
             StateGate gate,
             MapSnapshots snapshots,
+            Deployments deployments,
+            ForwardedQueries forwarded,
             Duration timeout) {
+        this.deployments = deployments;
+        this.forwarded = forwarded;
         this.snapshots = snapshots;
         this.admission = admission;
         this.node = node;
@@ -65,22 +85,38 @@ public final class QueryCaller {
     }
 
     /** Waits for the state and runs the query on the caller's thread. */
-    @Nullable Object call(Freshness wanted, Method method, Reading<Throwable> query) throws Throwable {
-        Read read = new Read(wanted, method);
+    @Nullable Object call(Freshness wanted, MethodInvocation invocation, Reading<Throwable> query) throws Throwable {
+        Method method = invocation.getMethod();
+        Read read = new Read(wanted, method, invocation);
         if (read.detaching != null) {
             return read.detaching.continueIn(start(read, query), method.getReturnType());
         }
-        try {
-            Waiting.await(read.fresh(), timeout, ReadUnavailableException::new);
-        } catch (RuntimeException unavailable) {
-            throw read.failed(unavailable);
+        return read.answer(query);
+    }
+
+    /** Runs the query of a standby. It is linearizable, which covers whatever its caller has asked for. */
+    public CommandOutcome answerPeer(CommandEnvelope request) {
+        ForwardedQueries.Query query = forwarded.find(request);
+        if (query == null) {
+            return ForwardedQueries.UNSUPPORTED;
         }
-        return read.run(query);
+        Read read = new Read(
+                new Freshness(
+                        ReadConsistency.LINEARIZABLE, null, query.freshness().snapshotTimeout()),
+                query.signature().method(),
+                null);
+        try {
+            CommandOutcome outcome =
+                    (CommandOutcome) Objects.requireNonNull(read.answer(() -> forwarded.run(query, request)));
+            return outcome.toBuilder().setIndex(read.member.applyingIndex()).build();
+        } catch (Throwable failed) {
+            throw new ReadUnavailableException(String.valueOf(failed.getMessage()));
+        }
     }
 
     /** Does not wait: the query runs beside its caller once the state is fresh enough. */
-    CompletableFuture<@Nullable Object> start(Freshness wanted, Method method, Reading<Throwable> query) {
-        Read read = new Read(wanted, method);
+    CompletableFuture<@Nullable Object> start(Freshness wanted, MethodInvocation invocation, Reading<Throwable> query) {
+        Read read = new Read(wanted, invocation.getMethod(), invocation);
         CompletableFuture<@Nullable Object> started = start(read, query);
         return read.detaching != null
                 ? CompletableFuture.completedFuture(read.detaching.continueIn(started, Object.class))
@@ -88,7 +124,11 @@ public final class QueryCaller {
     }
 
     private CompletableFuture<@Nullable Object> start(Read read, Reading<Throwable> query) {
-        return Waiting.then(read.fresh(), read.executor, (fresh, unavailable) -> {
+        boolean toLeader = read.prefersLeader();
+        return Waiting.then(toLeader ? AS_IT_STANDS : read.fresh(), read.executor, (fresh, unavailable) -> {
+            if (toLeader || read.prefersLeader()) {
+                return Waiting.blocking(() -> read.answer(query));
+            }
             if (unavailable != null) {
                 throw read.failed(unavailable);
             }
@@ -106,7 +146,16 @@ public final class QueryCaller {
         private final @Nullable Executor executor = CallProgress.executorOf(CallProgress.current());
         private final ObservedCall observed;
 
-        Read(Freshness wanted, Method method) {
+        /** Null if the query must be answered here. */
+        private @Nullable MethodInvocation forwardable;
+
+        /** The library's commands have the same effect in every build. */
+        private final boolean ofLibrary;
+
+        Read(Freshness wanted, Method method, @Nullable MethodInvocation invocation) {
+            this.forwardable = invocation;
+            this.ofLibrary = ReplicatedBean.isLibrary(method.getDeclaringClass())
+                    && method.getDeclaringClass().getName().startsWith("io.raftify.");
             if (node == null) {
                 throw new ReadUnavailableException("The query " + Declarations.describe(method)
                         + " cannot be answered: " + OutcomeResolver.NO_MEMBER);
@@ -114,6 +163,77 @@ public final class QueryCaller {
             this.wanted = wanted;
             this.member = node;
             this.observed = ObservedCall.ofQuery(names.computeIfAbsent(method, naming), observers);
+        }
+
+        @Nullable Object answer(Reading<Throwable> query) throws Throwable {
+            Reading<Throwable> ofLeader;
+            try {
+                ofLeader = prepare();
+            } catch (RuntimeException unavailable) {
+                throw failed(unavailable);
+            }
+            return ofLeader == null ? run(query) : finish(ofLeader);
+        }
+
+        /** Returns the leader's answer, or null once the state here is fresh enough. */
+        private @Nullable Reading<Throwable> prepare() {
+            Reading<Throwable> ofLeader = askLeader();
+            try {
+                if (ofLeader == null) {
+                    Waiting.await(fresh(), timeout, ReadUnavailableException::new);
+                }
+                return ofLeader;
+            } catch (ReadUnavailableException unavailable) {
+                return askLeaderInsteadOf(unavailable);
+            }
+        }
+
+        /** This member may have found out meanwhile that it cannot hold the state. */
+        private Reading<Throwable> askLeaderInsteadOf(ReadUnavailableException unavailable) {
+            Reading<Throwable> ofLeader = observed.isAnswered() ? null : askLeader();
+            if (ofLeader == null) {
+                throw unavailable;
+            }
+            return ofLeader;
+        }
+
+        boolean prefersLeader() {
+            Deployment deployment = deployments.current();
+            return deployment != null
+                    && forwardable != null
+                    && deployment.prefersLeader(wanted.consistency() == ReadConsistency.LOCAL);
+        }
+
+        /** Null if the query is to be answered here. */
+        private @Nullable Reading<Throwable> askLeader() {
+            while (prefersLeader()
+                    && left().compareTo(LEAST) > 0
+                    && !Thread.currentThread().isInterrupted()) {
+                MethodInvocation call = Objects.requireNonNull(forwardable);
+                ForwardedQueries.Query query = forwarded.find(call);
+                CommandEnvelope request = query == null ? null : forwarded.request(query, call.getArguments());
+                if (query == null || request == null) {
+                    forwardable = null;
+                    return null;
+                }
+                try {
+                    Duration wait = left().plus(Objects.requireNonNullElse(wanted.snapshotTimeout(), Duration.ZERO));
+                    CommandOutcome outcome =
+                            Objects.requireNonNull(deployments.current()).askLeader(request, wait);
+                    forwardable = null;
+                    if (position != null) {
+                        position.seen(outcome.getIndex());
+                    }
+                    Reading<Throwable> answer = forwarded.read(query, outcome);
+                    if (answer != null) {
+                        observed.answered();
+                    }
+                    return answer;
+                } catch (IOException leaderChanges) {
+                    LockSupport.parkNanos(RETRY_NANOS);
+                }
+            }
+            return null;
         }
 
         /** Ends when the state is as fresh as the query wants it. */
@@ -138,13 +258,23 @@ public final class QueryCaller {
         }
 
         @Nullable Object run(Reading<Throwable> query) throws Throwable {
+            return finish(() -> {
+                try {
+                    try {
+                        return runInGate(query);
+                    } finally {
+                        awaitConfirmation();
+                    }
+                } catch (ReadUnavailableException unavailable) {
+                    return askLeaderInsteadOf(unavailable).run();
+                }
+            });
+        }
+
+        private @Nullable Object finish(Reading<Throwable> answer) throws Throwable {
             Object value;
             try {
-                try {
-                    value = runInGate(query);
-                } finally {
-                    awaitConfirmation();
-                }
+                value = answer.run();
             } catch (Throwable thrown) {
                 throw failed(thrown);
             }
@@ -156,7 +286,10 @@ public final class QueryCaller {
         private void awaitConfirmation() throws Throwable {
             boolean current = wanted.consistency() == ReadConsistency.LINEARIZABLE
                     || wanted.consistency() == ReadConsistency.LEADER_LEASE;
-            if (current && gate.verification().isSuspect() && observed.isAnswered()) {
+            if (current
+                    && gate.verification().isSuspect()
+                    && observed.isAnswered()
+                    && !deployments.test(Deployment::isInDoubt)) {
                 Waiting.blocking(() -> {
                     gate.verification().awaitConfirmation(left(), gate::broken);
                     return null;
@@ -184,7 +317,35 @@ public final class QueryCaller {
         }
 
         private @Nullable Object locked(Reading<Throwable> work) throws Throwable {
+            Object value = isInDoubt() ? IN_DOUBT : unlessInDoubt(work, () -> {});
+            while (IN_DOUBT.equals(value)) {
+                value = Waiting.blocking(() -> {
+                    if (left().equals(LEAST)) {
+                        throw new ReadUnavailableException(
+                                "The query was not answered: this member runs another build than the leader, and did not verify its state in time. Retry, or ask the leader.");
+                    }
+                    Runnable started =
+                            Objects.requireNonNull(deployments.current()).awaitVerification(left());
+                    try {
+                        return unlessInDoubt(work, started);
+                    } finally {
+                        started.run();
+                    }
+                });
+            }
+            return value;
+        }
+
+        private boolean isInDoubt() {
+            return !ofLibrary && deployments.test(Deployment::isInDoubt);
+        }
+
+        private @Nullable Object unlessInDoubt(Reading<Throwable> work, Runnable started) throws Throwable {
             return gate.query(wanted, left(), () -> {
+                if (isInDoubt()) {
+                    return IN_DOUBT;
+                }
+                started.run();
                 try {
                     return work.run();
                 } finally {

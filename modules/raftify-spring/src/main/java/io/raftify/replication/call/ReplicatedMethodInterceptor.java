@@ -92,7 +92,7 @@ public final class ReplicatedMethodInterceptor implements MethodInterceptor {
         }
         return call.command() != null
                 ? caller.get().call(call.command(), invocation.getArguments())
-                : reader.get().call(query(call, invocation), invocation.getMethod(), () -> read(call, invocation));
+                : reader.get().call(query(call, invocation), invocation, () -> read(call, invocation));
     }
 
     /** Returns false for a command or query. */
@@ -127,7 +127,7 @@ public final class ReplicatedMethodInterceptor implements MethodInterceptor {
             }
             return call.command() != null
                     ? caller.get().start(call.command(), invocation.getArguments())
-                    : reader.get().start(query(call, invocation), invocation.getMethod(), () -> read(call, invocation));
+                    : reader.get().start(query(call, invocation), invocation, () -> read(call, invocation));
         } catch (Throwable failure) {
             return CompletableFuture.failedFuture(failure);
         }

@@ -62,6 +62,17 @@ public final class Answers implements LeaderNotes {
     /** The build in the note of the current or last entry; 0 if it has none. */
     private volatile long decidingBuild;
 
+    private volatile Rollout rollout = Rollout.NONE;
+
+    /** The build that decided the last command which was applied here; 0 if that is not known. */
+    private volatile long lastDecider;
+
+    /** Up to this entry, an operator has accepted other results. */
+    private volatile long acceptedThrough;
+
+    /** Whether every unverified command has matched a record that its deciding build wrote. */
+    private boolean recorded;
+
     private boolean ownEntry;
     private long lastTerm;
     private long lastResult;
@@ -75,6 +86,27 @@ public final class Answers implements LeaderNotes {
     void activate(long build, Context context) {
         this.context = context;
         this.build = build;
+    }
+
+    public void use(Rollout rollout) {
+        this.rollout = rollout;
+    }
+
+    public Rollout rollout() {
+        return rollout;
+    }
+
+    public long lastDecider() {
+        return lastDecider;
+    }
+
+    public void acceptResultsThrough(long index) {
+        acceptedThrough = index;
+    }
+
+    /** Whether this build decides the current entry, from a state that no other build has left in doubt. */
+    public boolean isOwnDecision() {
+        return isActive() && decidingBuild == build && !verification.hasForeignDoubt();
     }
 
     /** Sets what an entry runs, on the apply thread, if it asks for a comparison. */
@@ -128,6 +160,7 @@ public final class Answers implements LeaderNotes {
     @Override
     public void leads(long term) {
         ledTerm = term;
+        rollout.wake();
         Context known = context;
         if (known != null && verification.isUnverified()) {
             known.leadsUnverified();
@@ -135,7 +168,7 @@ public final class Answers implements LeaderNotes {
     }
 
     /** Whether this member leads in that term, and has applied all that its predecessors decided. */
-    boolean leadsIn(long term) {
+    public boolean leadsIn(long term) {
         return term == ledTerm;
     }
 
@@ -149,7 +182,7 @@ public final class Answers implements LeaderNotes {
         if (term != ledTerm && (decidingBuild != build || known.anyPeerRunsOtherCode())) {
             return "the new leader is still applying the entries of its predecessor";
         }
-        return verification.isUnverified() ? known.unverified() : null;
+        return verification.isUnverified() ? known.unverified() : rollout.refusal(term);
     }
 
     @Override
@@ -181,6 +214,7 @@ public final class Answers implements LeaderNotes {
         }
         if (compare) {
             takeDigest.run();
+            rollout.atComparison();
         }
     }
 
@@ -218,6 +252,17 @@ public final class Answers implements LeaderNotes {
         boolean sameType = own.hash >> Integer.SIZE == leaders >> Integer.SIZE;
         if (threwOnOne || (sameType && own.hash != leaders)) {
             verification.mismatch(own.index, own.command, threwOnOne || own.foreign);
+            if (own.index > acceptedThrough
+                    && verification.hasForeignDoubt()
+                    && (threwOnOne || own.foreign)
+                    && rollout.isOn()) {
+                verification.contradict(new Verification.Contradiction(
+                        own.index,
+                        "the command '" + own.command + "' at entry " + own.index
+                                + " had another outcome on the leader",
+                        false));
+                rollout.wake();
+            }
         }
     }
 
@@ -242,6 +287,8 @@ public final class Answers implements LeaderNotes {
 
     /** Called before a command touches the state, so that no query or digest sees its effect without the doubt. */
     public synchronized void applying(long index) {
+        lastDecider = decidingBuild;
+        recorded |= !verification.isUnverified();
         if (ownEntry) {
             if (verification.isUnverified()) {
                 verification.accept();
@@ -277,11 +324,14 @@ public final class Answers implements LeaderNotes {
         }
     }
 
-    /** The replay of a command matched this member's record of it, which that build wrote. */
-    public synchronized void matchedRecord(long index, long recordingBuild) {
-        if (isForeign()
-                && recordingBuild == decidingBuild
-                && verification.standing().verified() == index - 1) {
+    /**
+     * The replay of a command matched this member's record of it, which that build wrote.
+     *
+     * @param withState whether a digest matched too, and not only the result
+     */
+    public synchronized void matchedRecord(long index, long recordingBuild, boolean withState) {
+        recorded &= recordingBuild == decidingBuild;
+        if (recorded && verification.hasForeignDoubt() && (withState || !rollout.isOn())) {
             verification.verifiedThrough(index);
         }
     }
@@ -301,6 +351,8 @@ public final class Answers implements LeaderNotes {
     /** The state was replaced by a snapshot, whose last command has that index. */
     public synchronized void restored(long lastCommand) {
         lastFollowed = lastCommand;
+        recorded = false;
+        lastDecider = 0;
         unsent.clear();
         unchecked.clear();
         lastResult = 0;
@@ -308,6 +360,6 @@ public final class Answers implements LeaderNotes {
 
     @Override
     public boolean accept() {
-        return verification.accept();
+        return rollout.trust() || (verification.contradiction() == null && verification.accept());
     }
 }

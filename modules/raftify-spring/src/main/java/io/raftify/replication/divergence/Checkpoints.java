@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Takes a digest of each field at the same entries as every other member: after the first one in each thousand of the log that
@@ -107,7 +108,20 @@ public final class Checkpoints implements LibraryState {
 
     /** Whether a digest at this index is announced. */
     boolean has(long index) {
-        return divergence.digests().getCheckpointsList().stream().anyMatch(each -> each.getIndex() == index);
+        return at(index) != null;
+    }
+
+    /** The announced digests of the state after that command; null if there are none. */
+    public @Nullable Checkpoint at(long index) {
+        return divergence.digests().getCheckpointsList().stream()
+                .filter(each -> each.getIndex() == index)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Whether digests have been captured that are not announced yet. */
+    public boolean isHashing() {
+        return sampling || underWay.get();
     }
 
     boolean isSampling() {

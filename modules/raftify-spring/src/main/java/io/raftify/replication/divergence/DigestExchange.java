@@ -1,8 +1,11 @@
 package io.raftify.replication.divergence;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftify.node.NodeStatus;
+import io.raftify.node.PeerStatus;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.divergence.Verification.Standing;
+import io.raftify.replication.wire.Checkpoint;
 import io.raftify.replication.wire.DigestReport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -64,6 +67,26 @@ final class DigestExchange {
         return report != null && report.hasVerifiedThrough();
     }
 
+    /** Compares the effects of another build's commands with the digests of the peers that have verified them. */
+    void verifyByPeers(NodeStatus status, PeerVersions versions) {
+        for (PeerStatus peer : status.peers()) {
+            DigestReport report = verification.hasForeignDoubt() ? announcedBy(peer.nodeId()) : null;
+            if (report == null) {
+                continue;
+            }
+            for (Checkpoint theirs : report.getCheckpointsList()) {
+                long index = theirs.getIndex();
+                if (index >= report.getVotesFrom() && index <= report.getVerifiedThrough()) {
+                    divergence.digests().getCheckpointsList().stream()
+                            .filter(mine -> mine.getIndex() == index)
+                            .findFirst()
+                            .map(mine -> versions.differences(mine, peer.nodeId(), theirs))
+                            .ifPresent(fields -> verification.compared(index, peer.nodeId(), fields));
+                }
+            }
+        }
+    }
+
     DigestReport own() {
         DigestReport digests = divergence.digests();
         if (!answers.isActive()) {
@@ -76,6 +99,7 @@ final class DigestExchange {
         return digests.toBuilder()
                 .setVerifiedThrough(divergence.reason() == null ? standing.verified() : 0)
                 .setCheckedThrough(standing.checked())
+                .setVotesFrom(verification.votesFrom())
                 .setOtherOutcome(verification.mismatchedCommand())
                 .build();
     }

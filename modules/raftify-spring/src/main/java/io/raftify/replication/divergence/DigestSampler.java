@@ -24,7 +24,7 @@ public final class DigestSampler {
     private final CpuBudget background = new CpuBudget();
 
     /** The number of values at the last capture. */
-    private long size;
+    private volatile long size;
 
     private long second;
     private long announcedIndex;
@@ -96,6 +96,10 @@ public final class DigestSampler {
         if (size <= SMALL_VALUES) {
             recorder.accept(index, capture().digests());
         }
+    }
+
+    public long size() {
+        return size;
     }
 
     /** Whether the state was small at the last capture. */

@@ -126,6 +126,7 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
         this.verification = verification;
         this.answers = answers;
         this.repair = repair;
+        versions.silenceWhile(() -> answers.rollout().isOn());
         this.exchange = new DigestExchange(member, divergence, verification, answers);
         this.takeover = new Takeover(member, verification, versions);
     }
@@ -139,8 +140,8 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
             return;
         }
         this.lastCommand = lastCommand;
-        repair.start(version.fingerprint());
-        answers.activate(version.fingerprint(), new Answers.Context() {
+        repair.start(version.identity());
+        answers.activate(version.identity(), new Answers.Context() {
             @Override
             public boolean anyPeerRunsOtherCode() {
                 return versions.anyOtherBuild();
@@ -164,6 +165,7 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
     private void tick() {
         try {
             boolean everySecond = ++ticks % TICKS_PER_SECOND == 0;
+            answers.rollout().check();
             if (exchange.isOutdated()) {
                 announceOwn();
             } else if (postponed && everySecond) {
@@ -173,7 +175,7 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
                 checkTakeover();
             } else if (divergence.reason() == null) {
                 repair.check(lastCommand.getAsLong());
-                if (versions.anyOtherBuild()) {
+                if (versions.anyOtherBuild() && !answers.rollout().isOn()) {
                     takeover.switchIfOutnumbered(member.status(), exchange::verifiesItsState);
                 }
                 if (!versions.anyOtherBuild() || !answers.isForeign()) {
@@ -195,7 +197,9 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
         takeover.check(
                 status,
                 leads && divergence.reason() == null,
-                agreedIndex == lastCommand.getAsLong() ? agreeing : Set.of());
+                agreedIndex == lastCommand.getAsLong() ? agreeing : Set.of(),
+                verification.contradiction() == null
+                        && !(verification.hasForeignDoubt() && answers.rollout().isOn()));
     }
 
     public PeerVersions versions() {
@@ -246,7 +250,11 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
         NodeStatus status = member.status();
         answers.disabled().refresh(status);
         repair.reconsider();
-        Map<String, DigestReport> reports = reports(status);
+        boolean standsBy = answers.rollout().isOn() || verification.contradiction() != null;
+        if (standsBy) {
+            exchange.verifyByPeers(status, versions);
+        }
+        Map<String, DigestReport> reports = reports(status, standsBy);
         DigestReport own = exchange.own();
         told.keySet()
                 .retainAll(own.getCheckpointsList().stream()
@@ -263,6 +271,9 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
         // What a member has answered from a state that was already wrong gives it no authority.
         Set<String> discredited = new HashSet<>();
         for (Checkpoint mine : own.getCheckpointsList()) {
+            if (standsBy && mine.getIndex() < own.getVotesFrom()) {
+                continue;
+            }
             if (!awaitsChoice && mine.getIndex() <= Math.max(disputedThrough, repair.settledThrough())) {
                 // A repair on an idle cluster produces no later digest.
                 repair.agreed(mine.getIndex(), sharing(mine, reports, status.nodeId()), status);
@@ -272,6 +283,7 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
             taken.put(status.nodeId(), mine);
             reports.forEach((peer, report) -> report.getCheckpointsList().stream()
                     .filter(theirs -> theirs.getIndex() == mine.getIndex())
+                    .filter(theirs -> !standsBy || theirs.getIndex() >= report.getVotesFrom())
                     .forEach(theirs -> taken.put(peer, theirs)));
             Map<String, Standing> standings = new TreeMap<>();
             for (String id : taken.keySet()) {
@@ -460,14 +472,14 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
     }
 
     /** The digests of the peers, as far as they are comparable with those here. */
-    private Map<String, DigestReport> reports(NodeStatus status) {
+    private Map<String, DigestReport> reports(NodeStatus status, boolean ownBuildOnly) {
         Map<String, DigestReport> reports = new TreeMap<>();
         for (PeerStatus peer : status.peers()) {
             DigestReport report = exchange.announcedBy(peer.nodeId());
             DigestReport comparable = report != null && runsOtherVersion(status.nodeId(), peer.nodeId())
                     ? versions.translate(peer.nodeId(), report)
                     : report;
-            if (comparable != null) {
+            if (comparable != null && !(ownBuildOnly && versions.otherBuild(peer.nodeId()) != 0)) {
                 reports.put(peer.nodeId(), comparable);
             }
         }

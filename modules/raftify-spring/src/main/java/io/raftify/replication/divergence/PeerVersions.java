@@ -20,6 +20,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +42,7 @@ public final class PeerVersions {
 
     private final RaftNode member;
     private volatile @Nullable Own own;
+    private volatile BooleanSupplier standsBy = () -> false;
 
     /** By peer, the fields that both have and whose digests are not comparable. */
     private final Map<String, Set<String>> uncompared = new ConcurrentHashMap<>();
@@ -85,7 +87,7 @@ public final class PeerVersions {
         Set<String> fields = uncomparedWith(peer);
         if (fields.isEmpty()) {
             uncompared.remove(peer);
-        } else if (!fields.equals(uncompared.put(peer, fields))) {
+        } else if (!fields.equals(uncompared.put(peer, fields)) && !standsBy(peer)) {
             log.warn("{}", describe(Map.of(peer, fields)));
         }
     }
@@ -105,6 +107,20 @@ public final class PeerVersions {
         return fields;
     }
 
+    /** The fields in which two states after the same command are not known to be equal; null if the peer's version is unknown. */
+    public @Nullable Set<String> differences(Checkpoint here, String peer, Checkpoint there) {
+        Own mine = own;
+        CodeVersion theirs = of(peer, PART);
+        return mine == null || theirs == null
+                ? null
+                : new WholeState(mine.version, here).differencesFrom(new WholeState(theirs, there));
+    }
+
+    /** No difference goes unnoticed while this holds, because a member that cannot compare its state stands by. */
+    void silenceWhile(BooleanSupplier standsBy) {
+        this.standsBy = standsBy;
+    }
+
     /** The fields whose digests some peer cannot compare. */
     Set<String> uncompared() {
         Set<String> fields = new HashSet<>();
@@ -120,7 +136,12 @@ public final class PeerVersions {
                             .map(PeerStatus::nodeId)
                             .toList());
         }
+        current.keySet().removeIf(this::standsBy);
         return current.isEmpty() ? null : describe(current);
+    }
+
+    private boolean standsBy(String peer) {
+        return standsBy.getAsBoolean() && otherBuild(peer) != 0;
     }
 
     private static String describe(Map<String, Set<String>> byPeer) {
@@ -135,9 +156,7 @@ public final class PeerVersions {
     long otherBuild(String peer) {
         Own mine = own;
         CodeVersion theirs = of(peer, PART);
-        return mine == null || theirs == null || theirs.fingerprint() == mine.version.fingerprint()
-                ? 0
-                : theirs.fingerprint();
+        return mine == null || theirs == null || theirs.hasSameCodeAs(mine.version) ? 0 : theirs.identity();
     }
 
     /** Cheap, but may lag behind the announcements. */
@@ -150,7 +169,7 @@ public final class PeerVersions {
         CodeVersion theirs = of(peer, PART);
         return mine != null
                 && theirs != null
-                && (mine.version.fingerprint() != theirs.fingerprint()
+                && (!theirs.hasSameCodeAs(mine.version)
                         || differInLayout(mine.version, theirs)
                         || !mine.keyOrders.conflictsWith(keyOrders(peer)).isEmpty());
     }

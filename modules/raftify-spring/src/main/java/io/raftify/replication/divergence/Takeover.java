@@ -76,7 +76,7 @@ final class Takeover {
      * @param leads whether this member leads, and has applied the entries of its predecessors
      * @param agreeing this member and the peers that had the same state after its last command; empty until it has a digest of that
      */
-    void check(NodeStatus status, boolean leads, Set<String> agreeing) {
+    void check(NodeStatus status, boolean leads, Set<String> agreeing, boolean mayProceed) {
         if (!leads || !verification.isUnverified()) {
             missing = List.of();
             overdue = false;
@@ -98,7 +98,7 @@ final class Takeover {
                 .map(PeerStatus::nodeId)
                 .toList();
         boolean nobodyElseReports = unheard.size() == missing.size() || now - since > PATIENCE_NANOS;
-        if (unheard.isEmpty() || (!verification.isSuspect() && nobodyElseReports)) {
+        if (mayProceed && (unheard.isEmpty() || (!verification.isSuspect() && nobodyElseReports))) {
             proceed();
             return;
         }

@@ -76,6 +76,81 @@ public final class Verification {
     private long firstMismatchIndex;
     private volatile boolean unverified;
     private volatile boolean suspect;
+    private volatile boolean foreignDoubt;
+    private volatile @Nullable Contradiction contradiction;
+
+    /** The entry after which a peer's digest last matched commands of another build; 0 if none has. */
+    private long matchedAt;
+
+    /**
+     * Shows that this member's code does not give the deciding build's state. No digest resolves that, only another state.
+     *
+     * @param index the entry by which it was found
+     * @param reason a clause
+     * @param halfway whether that entry was abandoned, so that the state cannot be continued
+     */
+    public record Contradiction(long index, String reason, boolean halfway) {}
+
+    /** Whether the state has unverified effects of commands that another build decided. */
+    public boolean hasForeignDoubt() {
+        return foreignDoubt;
+    }
+
+    public @Nullable Contradiction contradiction() {
+        return contradiction;
+    }
+
+    /** Ignored unless there {@linkplain #hasForeignDoubt is such doubt}. */
+    public synchronized void contradict(Contradiction found) {
+        if (foreignDoubt && (contradiction == null || found.halfway)) {
+            contradiction = found;
+            notifyAll();
+        }
+    }
+
+    /**
+     * Takes the result of comparing the state after a command with a peer's verified state.
+     *
+     * @param fields those that differ, or cannot be compared
+     */
+    public synchronized void compared(long index, String peer, Set<String> fields) {
+        if (!foreignDoubt || index <= verified) {
+            return;
+        }
+        if (fields.isEmpty()) {
+            matchedAt = index;
+            matched(Standing.FULL.at(index));
+        } else {
+            contradict(new Contradiction(
+                    index,
+                    "after entry " + index + ", its state in " + fields + " differs from that of " + peer
+                            + " or has other types",
+                    false));
+        }
+    }
+
+    /** Whether a peer has verified any command of another build. */
+    public synchronized boolean wasMatched() {
+        return matchedAt != 0;
+    }
+
+    /** Digests of earlier entries may show effects of another build's commands that were never verified. */
+    public synchronized long votesFrom() {
+        return foreignDoubt ? Long.MAX_VALUE : matchedAt;
+    }
+
+    /** The last verified entry; {@link Long#MAX_VALUE} if there is no doubt. */
+    public long verifiedThrough() {
+        return standing().verified();
+    }
+
+    /** Waits briefly for the doubt about another build's commands to end. */
+    public synchronized void awaitChange() throws InterruptedException {
+        long deadline = System.nanoTime() + POLL_NANOS;
+        for (long left = POLL_NANOS; foreignDoubt && left > 0; left = deadline - System.nanoTime()) {
+            TimeUnit.NANOSECONDS.timedWait(this, left);
+        }
+    }
 
     /**
      * Whether the state may contradict an answer. Another value from the same build does not count: that is usually a clock reading
@@ -163,7 +238,7 @@ public final class Verification {
     }
 
     synchronized void verifiedThrough(long index) {
-        if (unverified && index > verified) {
+        if (unverified && index > verified && contradiction == null) {
             verified = index;
             otherValues.forEach((command, first) -> {
                 if (first <= index) {
@@ -181,7 +256,8 @@ public final class Verification {
     }
 
     /** The state counts as the deciding one from now on. Returns whether there was any doubt. */
-    synchronized boolean accept() {
+    public synchronized boolean accept() {
+        contradiction = null;
         boolean before = unverified;
         verified = lastForeign = lastUnmatched = lastMismatch = 0;
         otherValues.clear();
@@ -189,7 +265,13 @@ public final class Verification {
         return before;
     }
 
+    /** As {@link #accept}, unless the state is contradicted or has another build's command after that entry. */
+    public synchronized boolean acceptUnlessBeyond(long index) {
+        return contradiction == null && lastForeign <= index && accept();
+    }
+
     private void changed() {
+        foreignDoubt = lastForeign > verified;
         suspect = Math.max(lastForeign, lastUnmatched) > verified;
         unverified = suspect || lastMismatch > verified;
         notifyAll();
@@ -200,7 +282,7 @@ public final class Verification {
     }
 
     /** Asks for the leader's latest results, or for digests from all members, unless a request is under way. */
-    CompletableFuture<?> request(boolean compare) {
+    public CompletableFuture<?> request(boolean compare) {
         CompletableFuture<Boolean> started = new CompletableFuture<>();
         synchronized (this) {
             if (!request.isDone()) {
@@ -214,7 +296,7 @@ public final class Verification {
     }
 
     /** Appends an entry without a command. Completes normally when it is applied, or was given up. */
-    CompletableFuture<?> appendBarrier() {
+    public CompletableFuture<?> appendBarrier() {
         return log.append(false).handle((applied, failure) -> true);
     }
 
@@ -293,6 +375,7 @@ public final class Verification {
         checked = Long.MAX_VALUE;
         firstMismatch = "";
         otherValues.clear();
+        contradiction = null;
         verifiedByPeer = false;
         changed();
     }

@@ -135,6 +135,10 @@ public final class EventQueue {
         synchronized (this) {
             if (status.caughtUp() && !live && connection != null) {
                 live = true;
+                // A standby restores more often than a slow listener reloads.
+                if (queue.peekLast() instanceof Resync) {
+                    queue.removeLast();
+                }
                 enqueue(List.of(new Resync(status.appliedIndex())));
             }
         }

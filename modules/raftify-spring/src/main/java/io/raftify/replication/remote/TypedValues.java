@@ -1,18 +1,17 @@
 package io.raftify.replication.remote;
 
-import com.google.protobuf.UnsafeByteOperations;
 import io.raftify.client.wire.TypedArguments;
 import io.raftify.node.UnsupportedEntryException;
 import io.raftify.replication.CommandCodec;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.UnsupportedCommandException;
-import io.raftify.replication.codec.CborCommandCodec;
 import io.raftify.replication.codec.Codecs;
 import io.raftify.replication.codec.Upcasters;
 import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.encoding.UnknownFields;
 import io.raftify.replication.encoding.ValueChecks;
 import io.raftify.replication.encoding.WrittenForms;
+import io.raftify.replication.outcome.QueryResults;
 import io.raftify.replication.wire.CommandEnvelope;
 import io.raftify.replication.wire.CommandOutcome;
 import java.lang.reflect.Type;
@@ -161,27 +160,7 @@ public final class TypedValues {
     CommandOutcome result(RemoteMethod method, TypedArguments typed, @Nullable Object value, long index) {
         ReplicatedMethod signature = method.signature();
         CommandCodec codec = codec(method, typed);
-        byte[] bytes;
-        CborCommandCodec.ResultCheck check;
-        try {
-            bytes = codec.encodeResult(signature, value);
-            check = codec instanceof CborCommandCodec cbor
-                    ? cbor.checkResult(signature, value, bytes)
-                    : CborCommandCodec.ResultCheck.EXACT;
-        } catch (IllegalArgumentException noTree) {
-            check = codec instanceof CborCommandCodec cbor ? cbor.asGraphOnly(signature, value) : null;
-            if (check == null) {
-                throw noTree;
-            }
-            bytes = ((CborCommandCodec) codec).noTree();
-        }
-        if (!check.problem().isEmpty() && check.graph().isEmpty()) {
-            throw new IllegalArgumentException(check.problem());
-        }
-        return outcome(method, typed, index)
-                .setResultProblem(check.problem())
-                .setResultGraph(check.graph())
-                .setValue(UnsafeByteOperations.unsafeWrap(bytes))
+        return QueryResults.write(codec, signature, value, outcome(method, typed, index))
                 .setResultForm(forms.of(signature.resultType(), codec.id()))
                 .build();
     }

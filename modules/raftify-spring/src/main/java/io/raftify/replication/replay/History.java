@@ -6,6 +6,7 @@ import io.raftify.node.UnsupportedEntryException;
 import io.raftify.replication.HistorySettings;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.admission.KeyOrderCheck;
+import io.raftify.replication.bytecode.BuildCode;
 import io.raftify.replication.bytecode.CodeFingerprint;
 import io.raftify.replication.divergence.Answers;
 import io.raftify.replication.divergence.Checkpoints;
@@ -18,11 +19,14 @@ import io.raftify.replication.state.ApplicationState;
 import io.raftify.replication.state.CodeVersion;
 import io.raftify.replication.state.FieldForm;
 import io.raftify.replication.state.StateDigests;
+import io.raftify.replication.support.Proxies;
+import io.raftify.replication.timers.TimerTable;
 import io.raftify.replication.wire.CommandOutcome;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -76,7 +80,9 @@ public final class History {
             HistorySettings settings,
             StateDigests digests,
             Checkpoints checkpoints,
-            Answers answers) {
+            Answers answers,
+            String revision) {
+        answers.acceptResultsThrough(settings.acceptThrough());
         this.answers = answers;
         this.state = state;
         this.gate = gate;
@@ -85,10 +91,16 @@ public final class History {
         this.digests = digests;
         this.checkpoints = checkpoints;
         this.copies = new StateCopies(state, gate, dataLoss, digests);
+        long fingerprint = CodeFingerprint.of(
+                beans.stream().<Class<?>>map(ReplicatedBean::type).toList());
+        List<Object> ofApplication = beans.stream()
+                .map(ReplicatedBean::target)
+                .filter(bean -> !(bean instanceof TimerTable) && !ReplicatedBean.isLibrary(bean.getClass()))
+                .toList();
         this.version = new CodeVersion(
-                CodeFingerprint.of(
-                        beans.stream().<Class<?>>map(ReplicatedBean::type).toList()),
-                digests.forms());
+                fingerprint,
+                digests.forms(),
+                new BuildCode(ofApplication, Proxies::target).identity(fingerprint, revision));
         this.ownCommands = beans.stream()
                 .filter(bean -> ReplicatedBean.isLibrary(bean.type()))
                 .flatMap(bean -> bean.commands().values().stream())
@@ -180,7 +192,7 @@ public final class History {
                 gate.condemn(String.valueOf(rejected.getMessage()));
                 throw rejected;
             }
-            answers.matchedRecord(command.index(), replay.recordedBy(command.index()));
+            answers.matchedRecord(command.index(), replay.recordedBy(command.index()), replay.isConfirmed());
             if (command.index() >= replay.lastIndex()) {
                 unconfirmedReplay = replay.finish(ownCommands);
                 endReplay();
@@ -210,8 +222,18 @@ public final class History {
             difference = replay.difference(command, outcome);
         } catch (IOException unreadable) {
             throw unreadable(unreadable);
+        } catch (UnsupportedEntryException lostField) {
+            if (!isOverruled(replay)) {
+                throw lostField;
+            }
+            replay.abandon();
+            return;
         }
         if (difference == null) {
+            return;
+        }
+        if (isOverruled(replay)) {
+            replay.abandon();
             return;
         }
         if (replay.lastIndex() > settings.acceptThrough()) {
@@ -226,6 +248,18 @@ public final class History {
                 settings.acceptThrough(),
                 difference);
         replay.abandon();
+    }
+
+    /** The record of a build that did not decide the entry shows nothing that was acknowledged. */
+    private boolean isOverruled(ReplayCheck replay) {
+        return replay.isOfOtherCode()
+                && answers.isOwnDecision()
+                && answers.rollout().isOn();
+    }
+
+    /** The number of values in the heap state at its last digest. Callable from any thread. */
+    public long heapValues() {
+        return sampler.size();
     }
 
     private void endReplay() {

@@ -170,6 +170,16 @@ public final class ReplayCheck {
         return index == matchedIndex && lastIndex != 0 ? recordingBuild : 0;
     }
 
+    /** Whether a digest has just shown that the whole state is the recorded one. */
+    boolean isConfirmed() {
+        return suspects.isEmpty() && unchecked.isEmpty();
+    }
+
+    /** Whether other code wrote the record of the current entry. */
+    boolean isOfOtherCode() {
+        return codeChanged;
+    }
+
     private @Nullable String retypedDifference(long index) {
         if (copy == null || copy.index() != index) {
             return index < lastIndex
@@ -202,8 +212,8 @@ public final class ReplayCheck {
             if (outcomes.isEmpty()) {
                 Segment segment = Segment.read(files.remove());
                 outcomes.addAll(segment.outcomes());
-                recordingBuild = segment.version().fingerprint();
-                codeChanged = recordingBuild != version.fingerprint();
+                recordingBuild = segment.version().identity();
+                codeChanged = !version.hasSameCodeAs(segment.version());
             } else if (outcomes.element().index() < index) {
                 outcomes.remove();
             } else {

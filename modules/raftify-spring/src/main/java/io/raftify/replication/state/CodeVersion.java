@@ -14,8 +14,22 @@ import java.util.Optional;
  * Identifies the version of the application that produced a digest.
  *
  * @param fingerprint of the class files of the replicated beans
+ * @param build stands for all code that the beans can use; 0 from releases up to 85fef847, which ignore it
  */
-public record CodeVersion(long fingerprint, List<FieldForm> fields) {
+public record CodeVersion(long fingerprint, List<FieldForm> fields, long build) {
+
+    public CodeVersion(long fingerprint, List<FieldForm> fields) {
+        this(fingerprint, fields, 0);
+    }
+
+    /** The build, or else the fingerprint. */
+    public long identity() {
+        return build != 0 ? build : fingerprint;
+    }
+
+    public boolean hasSameCodeAs(CodeVersion other) {
+        return fingerprint == other.fingerprint && (build == other.build || build == 0 || other.build == 0);
+    }
 
     /** The field of this version that continues a field of another one; empty if there is none. */
     public Optional<FieldForm> successorOf(FieldForm other) {
@@ -36,6 +50,9 @@ public record CodeVersion(long fingerprint, List<FieldForm> fields) {
                 out.writeLong(field.layout());
                 out.writeLong(field.initial());
             }
+            if (build != 0) {
+                out.writeLong(build);
+            }
         } catch (IOException nameTooLong) {
             throw new UncheckedIOException(nameTooLong);
         }
@@ -50,6 +67,6 @@ public record CodeVersion(long fingerprint, List<FieldForm> fields) {
         for (int left = in.readInt(); left > 0; left--) {
             fields.add(new FieldForm(in.readUTF(), in.readUTF().lines().toList(), in.readLong(), in.readLong()));
         }
-        return new CodeVersion(fingerprint, fields);
+        return new CodeVersion(fingerprint, fields, in.available() < Long.BYTES ? 0 : in.readLong());
     }
 }

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.helpers.NOPLogger;
 
 /**
  * What becomes of each section of an image, and of everything that has none in it.
@@ -28,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ImagePlan {
 
-    private static final Logger log = LoggerFactory.getLogger(ImagePlan.class);
+    private final Logger log;
 
     /** Where a section's content goes; one of the three is there, or none if it is passed over. */
     private record Destination(
@@ -54,7 +55,9 @@ final class ImagePlan {
     private final BeanNames beanNames;
 
     /** @throws IOException if the image does not fit what is here */
-    ImagePlan(List<Entry> entries, Collection<BeanState> beans, List<LibraryState> own) throws IOException {
+    ImagePlan(List<Entry> entries, Collection<BeanState> beans, List<LibraryState> own, boolean quiet)
+            throws IOException {
+        this.log = quiet ? NOPLogger.NOP_LOGGER : LoggerFactory.getLogger(ImagePlan.class);
         this.entries = entries;
         this.of = null;
         Map<Entry, Integer> written = new HashMap<>();
@@ -206,6 +209,7 @@ final class ImagePlan {
 
     private ImagePlan(ImagePlan former, List<Entry> initial) {
         entries = initial;
+        log = former.log;
         of = former.fields;
         beanNames = former.beanNames;
         initial.forEach(entry -> destinations.add(former.lacking.getOrDefault(name(entry), PASSED_OVER)));

@@ -59,7 +59,7 @@ final class ImageReader implements GraphReader.Roots {
             Planning planning)
             throws IOException {
         this.own = own;
-        this.tables = tables == null ? null : new TableReader(state.shapes().format(), tables, snapshot.formatLevel());
+        this.tables = tables == null ? null : new TableReader(state.shapes().format(), tables, snapshot);
         this.snapshot = snapshot;
         this.sizes = state.sizes();
         try (DataInputStream in = new DataInputStream(snapshot.open());
@@ -139,6 +139,10 @@ final class ImageReader implements GraphReader.Roots {
             try {
                 others.add(readField(state, field, section, content, tables));
             } catch (UncheckedIOException storage) {
+                if (snapshot.peerTables() != null) {
+                    // Unlike a value that does not fit, this is worth another attempt.
+                    throw storage;
+                }
                 throw storage.getCause();
             } catch (RuntimeException unreadable) {
                 throw unreadable(section, unreadable);

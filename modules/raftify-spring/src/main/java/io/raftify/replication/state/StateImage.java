@@ -219,7 +219,11 @@ public final class StateImage {
             ImageFormat.checkDigest(in);
         }
         ImageReader image = new ImageReader(
-                state, snapshot, justWritten, tables, entries -> new ImagePlan(entries, state.beans(), own));
+                state,
+                snapshot,
+                justWritten,
+                tables,
+                entries -> new ImagePlan(entries, state.beans(), own, snapshot.peerTables() != null));
         ImageReader rest = image.plan().isComplete()
                 ? null
                 : new ImageReader(state, ApplicationState.imageOf(state.beginning()), true, tables, image.plan()::rest);

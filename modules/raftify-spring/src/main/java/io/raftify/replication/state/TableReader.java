@@ -1,6 +1,8 @@
 package io.raftify.replication.state;
 
+import io.raftify.node.PeerTables;
 import io.raftify.node.StateTables;
+import io.raftify.node.StoredSnapshot;
 import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.encoding.KotlinChanges;
 import io.raftify.replication.encoding.StateSchema;
@@ -19,9 +21,11 @@ final class TableReader {
     private final CborFormat format;
     private final StateTables tables;
     private final int formatLevel;
+    private final @Nullable PeerTables peer;
 
-    TableReader(CborFormat format, StateTables tables, int formatLevel) {
-        this.formatLevel = formatLevel;
+    TableReader(CborFormat format, StateTables tables, StoredSnapshot snapshot) {
+        this.peer = snapshot.peerTables();
+        this.formatLevel = snapshot.formatLevel();
         this.format = format;
         this.tables = tables;
     }
@@ -35,6 +39,10 @@ final class TableReader {
      */
     Runnable read(StateField field, String schema, @Nullable Object value, @Nullable TableReference reference) {
         StoredField stored = field.stored();
+        if (reference != null && stored != null && peer != null) {
+            return stored.stageCopy(
+                    reference, peer, tables, StateSchema.haveSameComponents(schema, field.schema()), formatLevel);
+        }
         if (reference != null) {
             return stored != null
                     ? stored.stage(
@@ -48,11 +56,13 @@ final class TableReader {
 
     private Runnable toHeap(StateField field, TableReference reference) {
         Map<Object, Object> entries = new LinkedHashMap<>();
-        reference.entries(tables, format, field.keyType(), field.elementType()).forEachRemaining(entry -> {
-            if (entries.put(entry.getKey(), entry.getValue()) != null) {
-                throw keysCollide();
-            }
-        });
+        reference
+                .entries(peer != null ? peer : tables, format, field.keyType(), field.elementType())
+                .forEachRemaining(entry -> {
+                    if (entries.put(entry.getKey(), entry.getValue()) != null) {
+                        throw keysCollide();
+                    }
+                });
         KotlinChanges.check(field.qualifiedName(), entries);
         Object first = field.first();
         Map<?, ?> target = (Map<?, ?>) (first != null ? first : field.newContainer());

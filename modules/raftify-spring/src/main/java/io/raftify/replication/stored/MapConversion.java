@@ -62,7 +62,7 @@ final class MapConversion {
     /** The snapshot's table if no row has to change, and otherwise a new one. */
     MapTable open() {
         MapTable original = source.open(tables);
-        if (source.fingerprint() == format.fingerprint() && !format.isAffectedBy(field, KotlinChanges.current())) {
+        if (keepsRows()) {
             return original;
         }
         String name = "converted " + original.name() + " to " + format.fingerprint() + " " + (obstacle == null)
@@ -81,6 +81,22 @@ final class MapConversion {
         // Each start has to declare the loss again.
         UnknownFields.report(note.skipped());
         return result;
+    }
+
+    /** Whether the rows can be used as they are. */
+    boolean keepsRows() {
+        return source.fingerprint() == format.fingerprint() && !format.isAffectedBy(field, KotlinChanges.current());
+    }
+
+    /** The key in this version's format. */
+    byte[] convertKey(byte[] key) {
+        Object converted = readOrKeep(keys, source.keyNames().toCbor(key, format.cbor()));
+        return converted == null ? key : Keys.encodeBounded(converted);
+    }
+
+    /** The rows so far that a constructor has rejected. */
+    long rejected() {
+        return rejected;
     }
 
     private MapTable checkOrConvert(MapTable original) {
@@ -110,7 +126,7 @@ final class MapConversion {
     }
 
     /** What a constructor rejects stays as it is stored. */
-    private Map.Entry<byte[], byte[]> convert(byte[] key, byte[] value) {
+    Map.Entry<byte[], byte[]> convert(byte[] key, byte[] value) {
         Object newKey = readOrKeep(keys, source.keyNames().toCbor(key, format.cbor()));
         Object newValue = newKey == null ? null : readOrKeep(values, value);
         if (newKey != null && newValue != null) {

@@ -1,5 +1,6 @@
 package io.raftify.replication.stored;
 
+import io.raftify.node.PeerTables;
 import io.raftify.node.StateTables;
 import io.raftify.replication.encoding.HashedOutput;
 import io.raftify.replication.encoding.UnfitValueException;
@@ -118,6 +119,23 @@ public final class StoredField {
             if (rejected() > 0) {
                 log.warn("{}", describeRejected());
             }
+        };
+    }
+
+    /** Fetches what differs in a peer's table, and returns the action that gives the map those entries. */
+    public Runnable stageCopy(
+            TableReference reference, PeerTables peer, StateTables tables, boolean sameTypes, int level) {
+        MapCopy copy =
+                new MapCopy(name, reference, peer, new MapConversion(name, format, reference, peer, sameTypes, level));
+        MapCopy.Patch patch = table().tables().equals(tables) ? copy.patch(table(), rejectedRows()) : null;
+        MapTable whole = patch == null ? copy.whole(tables) : table();
+        return () -> {
+            if (patch == null) {
+                use(whole);
+            } else {
+                entries.apply(patch);
+            }
+            rejectedRows().useFormatLevel(level);
         };
     }
 

@@ -91,6 +91,11 @@ public final class StoredMaps {
         unused.stream().filter(name -> name.startsWith(MapTable.PREFIX)).forEach(tables::drop);
     }
 
+    /** Whether the table belongs to a stored map. Its name and format then differ between members. */
+    public static boolean ownsTable(String name) {
+        return name.startsWith(MapTable.PREFIX);
+    }
+
     /** Whether {@code bean.field} is a stored map. */
     public boolean contains(String name) {
         return fields.stream().anyMatch(field -> field.name().equals(name));

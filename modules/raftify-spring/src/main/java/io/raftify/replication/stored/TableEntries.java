@@ -60,6 +60,17 @@ final class TableEntries implements Entries {
         invalidateReads();
     }
 
+    /** Writes equal rows too, because a third member may ask this one which keys have changed. */
+    void apply(MapCopy.Patch patch) {
+        patch.rows().forEach((key, after) -> {
+            List<TableIndexes.Move> moves = indexes.movesOf(key, table.rows().get(key), after);
+            table.set(key, after, patch.totals());
+            TableIndexes.apply(moves, table);
+        });
+        table.rejected(patch.rejected());
+        invalidateReads();
+    }
+
     RejectedRows rejectedRows() {
         return rejected;
     }

@@ -130,6 +130,10 @@ public final class TableReference {
         return totals;
     }
 
+    long rejected() {
+        return rejected;
+    }
+
     long rows() {
         return totals.rows();
     }

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,20 +25,23 @@ public final class PeerKeyOrders {
     private static final Logger log = LoggerFactory.getLogger(PeerKeyOrders.class);
 
     private final RaftNode member;
+    private final Predicate<String> standsBy;
     private final Announced<Set<String>> conflicts;
 
     /**
      * Announces the orders, and shows conflicts in the member's warnings.
      *
      * @param always a part that every version announces
+     * @param standsBy whether no command is rejected for the sake of a peer
      */
-    public PeerKeyOrders(RaftNode member, KeyOrders own, String always) {
+    public PeerKeyOrders(RaftNode member, KeyOrders own, String always, Predicate<String> standsBy) {
+        this.standsBy = standsBy;
         this.member = member;
         this.conflicts = new Announced<>(
                 KeyOrders.PART,
                 always,
                 bytes -> own.isEmpty() || bytes.length == 0 ? Set.of() : own.conflictsWith(bytes),
-                PeerKeyOrders::report);
+                this::report);
         member.announce(KeyOrders.PART, own.toBytes());
         member.addWarning("keyOrder", this::warning);
     }
@@ -54,8 +58,8 @@ public final class PeerKeyOrders {
                 .unheard();
     }
 
-    private static void report(String peer, @Nullable Set<String> before, Set<String> fields) {
-        if (!fields.isEmpty() && !fields.equals(before)) {
+    private void report(String peer, @Nullable Set<String> before, Set<String> fields) {
+        if (!fields.isEmpty() && !fields.equals(before) && !standsBy.test(peer)) {
             log.warn("Key orders differ: {}", describe(Map.of(peer, fields)));
         }
     }
@@ -72,6 +76,7 @@ public final class PeerKeyOrders {
 
     private @Nullable String warning() {
         Map<String, Set<String>> current = conflicts();
+        current.keySet().removeIf(standsBy);
         return current.isEmpty() ? null : "Key orders differ: " + describe(current);
     }
 

@@ -152,13 +152,13 @@ class AnswersTests {
         Member follower = new Member(2);
 
         command(follower, OK, OK);
-        follower.answers.matchedRecord(1, 1);
+        follower.answers.matchedRecord(1, 1, false);
         assertThat(follower.verification.isSuspect()).isFalse();
 
         command(follower, OK, OK);
-        follower.answers.matchedRecord(2, 2);
+        follower.answers.matchedRecord(2, 2, false);
         command(follower, OK, OK);
-        follower.answers.matchedRecord(3, 1);
+        follower.answers.matchedRecord(3, 1, false);
         assertThat(follower.verification.standing().verified()).isEqualTo(1);
     }
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /**
- * A rolling upgrade of the packaged sample as real processes, and back. The next build has a new command with a new bean, a
+ * A rolling upgrade of the packaged sample as real processes without standbys, and back. The next build has a new command with a new bean, a
  * command with another argument, a new field, and one of another name; snapshots are taken all the time.
  */
 @Tag("slow")
@@ -30,7 +30,7 @@ class UpgradeIT {
     @Test
     void whatIsNewIsHeldBackUntilAllMembersKnowItAndRollingBackWorksUntilItWasUsed() throws Exception {
         Options options = Options.parse("upgrade", new String[] {
-            "upgrade", "--jvm-options", "-Xmx512m -XX:TieredStopAtLevel=1 -Draftify.snapshot.entries=25"
+            "upgrade", "--jvm-options", "-Xmx512m -XX:TieredStopAtLevel=1 -Draftify.snapshot.entries=25 -Draftify.deployment.standby=false"
         });
         try (SampleCluster cluster = new SampleCluster(options)) {
             Path next = NextBuild.of(options.jar(), options.work().getParent());

@@ -1,0 +1,275 @@
+package io.raftify.member.standby;
+
+import com.google.protobuf.ByteString;
+import io.raftify.member.apply.Applier;
+import io.raftify.member.apply.ApplyParts;
+import io.raftify.member.apply.Parking;
+import io.raftify.member.apply.Snapshots;
+import io.raftify.member.common.MemberContext;
+import io.raftify.member.consensus.Consensus;
+import io.raftify.member.membership.LeadershipTransfer;
+import io.raftify.member.peers.Members;
+import io.raftify.member.peers.PeerParts;
+import io.raftify.member.peers.PeerProbe;
+import io.raftify.member.peers.PeerWatch;
+import io.raftify.member.wire.CopyHeader;
+import io.raftify.member.wire.StandbyRequest;
+import io.raftify.node.PeerTables;
+import io.raftify.node.Standby;
+import io.raftify.node.StateTables;
+import io.raftify.node.StoredSnapshot;
+import io.raftify.transport.MemberTransport;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/** Does for the state machine what it needs of the member to stand by. */
+public final class StandbyHost implements Standby.Host, AutoCloseable {
+
+    /** A peer whose reports have stopped is given up sooner. */
+    private static final Duration PART_TIMEOUT = Duration.ofMinutes(1);
+
+    private static final Duration STEP_TIMEOUT = Duration.ofSeconds(10);
+
+    private final MemberContext context;
+    private final Consensus consensus;
+    private final ApplyParts apply;
+    private final Applier applier;
+    private final Snapshots snapshots;
+    private final PeerWatch peers;
+    private final Members members;
+    private final PeerProbe probe;
+    private final LeadershipTransfer transfer;
+    private final Standby standby;
+    private final StandbyCalls calls;
+    private final ReentrantLock working = new ReentrantLock();
+    private volatile boolean closed;
+
+    public StandbyHost(
+            MemberContext context,
+            Consensus consensus,
+            ApplyParts apply,
+            Snapshots snapshots,
+            PeerParts parts,
+            LeadershipTransfer transfer) {
+        this.context = context;
+        this.consensus = consensus;
+        this.apply = apply;
+        this.applier = apply.applier();
+        this.snapshots = snapshots;
+        this.peers = parts.watch();
+        this.members = parts.members();
+        this.probe = parts.probe();
+        this.transfer = transfer;
+        this.standby = applier.state().stateMachine().standby();
+        this.calls = new StandbyCalls(context.settings(), consensus, apply, peers);
+        transfer.prefer(standby::build);
+    }
+
+    /** Does not block. */
+    public void receive(String peer, ByteString payload, MemberTransport.Responder responder) {
+        calls.receive(peer, payload, responder);
+    }
+
+    @Override
+    public void copyFrom(String peer, String reason) throws IOException {
+        begin();
+        try {
+            if (applier.checkpoints().tables().isFull() && standby.isFaithful()) {
+                throw new IOException("this member has yet to write the rows of its last copy");
+            }
+            copy(peer, applier.stop(reason));
+            applier.resume(consensus::givenEntry);
+        } finally {
+            end();
+        }
+    }
+
+    private void copy(String peer, Parking.Parked stopped) throws IOException {
+        long base = Math.min(stopped.appliedIndex(), standby.faithfulThrough());
+        StandbyRequest.Open.Builder open =
+                StandbyRequest.Open.newBuilder().setAtLeast(seenIndex()).setBase(base);
+        Path heap = applier.checkpoints().tables().createTemporaryFile();
+        try (Conversation conversation = converse(peer, PART_TIMEOUT);
+                InputStream reply =
+                        conversation.request(StandbyRequest.newBuilder().setOpen(open))) {
+            CopyHeader header = CopyHeader.parseDelimitedFrom(reply);
+            try (OutputStream out = Files.newOutputStream(heap)) {
+                reply.transferTo(out);
+            }
+            // Otherwise the engine could still install an older snapshot, or give the state machine an entry that the
+            // copy includes.
+            Polling.until(
+                    STEP_TIMEOUT,
+                    "this member's log is behind",
+                    () -> closed || consensus.state().appliedIndex() >= header.getIndex());
+            requireRunning();
+            applier.adopt(
+                    stopped,
+                    header.getIndex(),
+                    () -> new Copy(
+                            heap,
+                            applier.checkpoints().tables().current(),
+                            new RemoteTables(conversation, header, applier.checkpoints(), base)));
+        } finally {
+            Files.deleteIfExists(heap);
+        }
+    }
+
+    private record Copy(Path heap, StateTables tables, PeerTables peerTables) implements StoredSnapshot {
+        @Override
+        public InputStream open() throws IOException {
+            return new BufferedInputStream(Files.newInputStream(heap));
+        }
+    }
+
+    @Override
+    public void resume() throws IOException {
+        begin();
+        try {
+            applier.resume(consensus::givenEntry);
+        } finally {
+            end();
+        }
+    }
+
+    private void begin() throws IOException {
+        requireRunning();
+        Polling.until(STEP_TIMEOUT, "this member is writing a snapshot", snapshots::trySuspend);
+        working.lock();
+        if (closed) {
+            end();
+            requireRunning();
+        }
+    }
+
+    private void end() {
+        try {
+            if (!closed) {
+                snapshots.proceed();
+            }
+        } finally {
+            working.unlock();
+        }
+    }
+
+    private void requireRunning() throws IOException {
+        if (closed || context.failStop().refusal() != null || context.failStop().awaitsSnapshot()) {
+            throw new IOException("this member is not running");
+        }
+    }
+
+    private Conversation converse(String peer, Duration timeout) {
+        return new Conversation(
+                context.transport(),
+                peer,
+                timeout,
+                () -> !closed && (peers.isHeard(peer) || peers.report(peer) == null));
+    }
+
+    @Override
+    public boolean isStopped() {
+        return apply.parking().parked() != null;
+    }
+
+    @Override
+    public boolean isAwaited() {
+        return apply.applied().isAwaited();
+    }
+
+    @Override
+    public long seenIndex() {
+        return applier.seenIndex();
+    }
+
+    @Override
+    public boolean hasUnsavedCopy() {
+        return applier.hasUnsavedCopy();
+    }
+
+    @Override
+    public void forgetChanges() {
+        applier.forgetChanges();
+    }
+
+    @Override
+    public byte[] ask(String peer, byte[] question, Duration timeout) throws IOException {
+        return exchange(peer, StandbyRequest.newBuilder().setQuestion(ByteString.copyFrom(question)), timeout);
+    }
+
+    @Override
+    public byte[] query(String peer, byte[] question, Duration timeout) throws IOException {
+        return exchange(peer, StandbyRequest.newBuilder().setQuery(ByteString.copyFrom(question)), timeout);
+    }
+
+    /** The peer ends the conversation with its reply. */
+    private byte[] exchange(String peer, StandbyRequest.Builder request, Duration timeout) throws IOException {
+        Conversation conversation = converse(peer, timeout);
+        try (InputStream reply = conversation.request(request)) {
+            return reply.readAllBytes();
+        } catch (IOException failed) {
+            conversation.close();
+            throw failed;
+        }
+    }
+
+    @Override
+    public boolean handOverTo(String peer) {
+        try {
+            return probe.isCaughtUp(peer)
+                    && transfer.handOver(
+                            peer, context.settings().electionTimeout().multipliedBy(2));
+        } catch (InterruptedException closing) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    @Override
+    public void refreshPeers() {
+        peers.ask(true);
+    }
+
+    @Override
+    public Collection<String> peers() {
+        return members.others();
+    }
+
+    @Override
+    public Set<String> voters() {
+        return members.now().voters();
+    }
+
+    @Override
+    public @Nullable String leader() {
+        return context.leader().get();
+    }
+
+    @Override
+    public String self() {
+        return context.self();
+    }
+
+    /** Waits for the copy in progress, which must not outlast the tables or the log. */
+    @Override
+    public void close() {
+        closed = true;
+        calls.close();
+        try {
+            if (working.tryLock(STEP_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
+                working.unlock();
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,147 @@
+package io.raftify.node;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets a state machine serve from copies of a peer's state while another build of the application decides the commands. Implemented for
+ * replicated beans; not meant for applications. Implementations are thread-safe, and only {@link #answer} may block.
+ *
+ * @since 0.1.0
+ */
+public interface Standby {
+
+    /** Never stands by. */
+    Standby NONE = new Standby() {};
+
+    /** How a member serves while it does not apply the log. */
+    enum Mode {
+        /** It does not: it is parked. */
+        OFF,
+        /** From copies of a peer's state. Reads wait for the next one. */
+        COPYING,
+        /** It cannot hold the state, and sends queries to the leader. */
+        FORWARDING
+    }
+
+    /** What one run of the member does for its state machine. */
+    interface Host {
+
+        /**
+         * Replaces the state by that of a peer, and applies the entries that follow it. The state machine gets the copy in {@link
+         * StateMachine#restore}. After a failure, the member applies nothing until a later call or {@link #resume} succeeds.
+         *
+         * @param reason why the member stops applying, if it has not yet
+         * @throws UnsupportedEntryException if the state machine cannot hold that state
+         */
+        void copyFrom(String peer, String reason) throws IOException;
+
+        /** Applies the entries that were passed over, until the state machine rejects one. */
+        void resume() throws IOException;
+
+        /** Whether the member passes over entries instead of applying them. */
+        boolean isStopped();
+
+        /** Whether a read waits for a later state. */
+        boolean isAwaited();
+
+        /** The last committed entry that was applied or passed over. */
+        long seenIndex();
+
+        /** Whether the state comes from a copy that no snapshot includes yet. */
+        boolean hasUnsavedCopy();
+
+        /** The state no longer descends from one that the peers had, so they must copy all of it. */
+        void forgetChanges();
+
+        /** Returns the peer's {@link Standby#answer}. */
+        byte[] ask(String peer, byte[] question, Duration timeout) throws IOException;
+
+        /** As {@link #ask}, for a question that runs the application's code. Such questions cannot delay the others. */
+        byte[] query(String peer, byte[] question, Duration timeout) throws IOException;
+
+        /** Returns whether this member no longer leads. */
+        boolean handOverTo(String peer);
+
+        /** Exchanges announcements with the peers now. */
+        void refreshPeers();
+
+        /** The other members. Like the next two methods, it takes no lock of the engine. */
+        Collection<String> peers();
+
+        Set<String> voters();
+
+        @Nullable String leader();
+
+        String self();
+    }
+
+    /** Called whenever the member starts. */
+    default void attach(Host host) {}
+
+    /** Identifies the code that runs here; 0 if it is not known. A leader prefers a successor with the same build. */
+    default long build() {
+        return 0;
+    }
+
+    default Mode mode() {
+        return Mode.OFF;
+    }
+
+    /** Whether the state is the one from which callers were answered, up to the last applied entry. */
+    default boolean isFaithful() {
+        return false;
+    }
+
+    /** The last entry up to which the state was faithful; {@link Long#MAX_VALUE} if it still is, and negative if none is known. */
+    default long faithfulThrough() {
+        return -1;
+    }
+
+    /**
+     * Called on the apply thread before an entry with a command changes anything.
+     *
+     * @throws UnsupportedEntryException to stop before the entry
+     */
+    default void beforeCommand(long index, ByteBuffer note) {}
+
+    /** The member has begun to pass over entries, or a read has begun to wait meanwhile. */
+    default void awaited() {}
+
+    /** Whether a member that has caught up must not count as ready yet. */
+    default boolean holdsReadiness() {
+        return false;
+    }
+
+    /** Why this build could not apply a command that is proposed to it as the leader; null if it could. */
+    default @Nullable Unsupported unsupported(ByteBuffer command) {
+        return null;
+    }
+
+    /**
+     * A command that the leader's build cannot apply.
+     *
+     * @param reason a clause
+     * @param brief whether another build is about to take over, so that the call should wait
+     */
+    record Unsupported(String reason, boolean brief) {}
+
+    /** Whether {@link RaftNode#trust} can make this member continue although it is parked. */
+    default boolean canBeTrusted() {
+        return false;
+    }
+
+    /** Answers a peer's {@link Host#ask}. */
+    default byte[] answer(byte[] question) throws IOException {
+        throw new IOException("its state machine answers no questions");
+    }
+
+    /** See {@link RaftNode#deployment}. */
+    default DeploymentStatus status() {
+        return DeploymentStatus.UNKNOWN;
+    }
+}

@@ -1,0 +1,198 @@
+package io.raftify.replication.bytecode;
+
+import io.raftify.annotation.ReplicatedState;
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+import org.objectweb.asm.ClassReader;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.util.ClassUtils;
+
+/**
+ * The code that some replicated beans can use: the application's classes that they name, in any jar, and those of the objects that were
+ * injected into them. Unlike the {@link CodeFingerprint}, it may cover more in a later release.
+ */
+public final class BuildCode {
+
+    private static final Logger log = LoggerFactory.getLogger(BuildCode.class);
+
+    private static final int CONSTANT_UTF8 = 1;
+    private static final int CONSTANT_CLASS = 7;
+    private static final int MAX_OBJECTS = 100_000;
+    private static final Pattern JAR = Pattern.compile("[^/!]+-\\d[^/!]*\\.jar");
+    private static final Pattern IN_SIGNATURE = Pattern.compile("L([\\w$/]+)[;<]");
+    private static final Pattern THREAD_STATE = Pattern.compile(
+            "(ThreadLocal|ScopedValue|ContextHolder|SynchronizationManager|/MDC|ServletRequest|HttpSession|grpc/Context)$");
+
+    private final ApplicationCode application;
+    private final FrameworkClasses framework;
+
+    /** The file names of the libraries that the application's classes name, which include their versions. */
+    private final Set<String> libraries = new TreeSet<>();
+
+    private final Set<String> beanRoots = new HashSet<>();
+    private final Set<String> named = new HashSet<>();
+
+    /** A sum, so that the order in which classes are found does not matter. */
+    private long checksums;
+
+    /** A setting may choose between classes that every build has. */
+    private final Set<String> injected = new TreeSet<>();
+
+    private boolean scoped;
+
+    /**
+     * Reads the class files.
+     *
+     * @param unwrap gives the object behind a proxy, or the proxy if that object depends on the caller
+     */
+    public BuildCode(Collection<Object> beans, UnaryOperator<Object> unwrap) {
+        List<Class<?>> types =
+                beans.stream().<Class<?>>map(ClassUtils::getUserClass).toList();
+        framework = FrameworkClasses.forBeans(types);
+        application = new ApplicationCode(types);
+        types.forEach(type -> beanRoots.add(rootOf(type, type.getName().replace('.', '/'))));
+        Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+        Deque<Object> pending = new ArrayDeque<>(beans);
+        while (!pending.isEmpty() && seen.size() < MAX_OBJECTS) {
+            Object next = unwrap.apply(pending.remove());
+            try {
+                if (seen.add(next)) {
+                    visit(next, pending);
+                }
+            } catch (IOException | ReflectiveOperationException | RuntimeException | LinkageError unreadable) {
+                log.debug("The build's identity omits some code of {}", next.getClass(), unreadable);
+            }
+        }
+    }
+
+    /** Identifies the build in 32 bits, and is never 0. */
+    public long identity(long fingerprint, String revision) {
+        return Math.max(
+                1,
+                checksum((fingerprint + " " + checksums + " " + injected + libraries + revision)
+                        .getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /** Whether the code may read what belongs to its caller's thread, such as the current user. */
+    public boolean mayUseThreadState() {
+        return scoped || named.stream().anyMatch(THREAD_STATE.asPredicate());
+    }
+
+    private void visit(Object object, Deque<Object> pending) throws IOException, IllegalAccessException {
+        scoped |= AopUtils.isAopProxy(object);
+        Class<?> type = ClassUtils.getUserClass(object);
+        if (type.getClassLoader() == null || type.isArray()) {
+            elementsOf(object).filter(Objects::nonNull).forEach(pending::add);
+            return;
+        }
+        for (; type != null && read(type.isHidden() ? type.getNestHost() : type); type = type.getSuperclass()) {
+            if (!type.isHidden() && !Proxy.isProxyClass(type)) {
+                injected.add(type.getName());
+            }
+            for (Field field : type.getDeclaredFields()) {
+                boolean injectable = !Modifier.isStatic(field.getModifiers())
+                        && !field.getType().isPrimitive()
+                        && !field.isAnnotationPresent(ReplicatedState.class);
+                Object value = injectable && field.trySetAccessible() ? field.get(object) : null;
+                if (value != null) {
+                    pending.add(value);
+                }
+            }
+        }
+    }
+
+    private static Stream<?> elementsOf(Object container) {
+        if (container instanceof Map<?, ?> map) {
+            return map.values().stream();
+        }
+        if (container instanceof Collection<?> collection) {
+            return collection.stream();
+        }
+        if (container instanceof Optional<?> optional) {
+            return optional.stream();
+        }
+        return container instanceof Object[] array ? Arrays.stream(array) : Stream.empty();
+    }
+
+    /** Adds the class and all that it names. Returns whether it is the application's. */
+    private boolean read(Class<?> first) throws IOException {
+        String firstName = first.getName().replace('.', '/');
+        Deque<String> pending = new ArrayDeque<>(List.of(firstName));
+        while (!pending.isEmpty()) {
+            String name = pending.remove();
+            if (!named.add(name)) {
+                continue;
+            }
+            if (application.isLibrary(name) && !framework.contains(name)) {
+                JAR.matcher(rootOf(first, name))
+                        .results()
+                        .reduce((outer, inner) -> inner)
+                        .ifPresent(jar -> libraries.add(jar.group()));
+            } else if (isApplication(first, name)) {
+                try (InputStream in = first.getResourceAsStream("/" + name + ".class")) {
+                    if (in != null) {
+                        byte[] file = in.readAllBytes();
+                        checksums += checksum(file);
+                        addNames(file, pending);
+                    }
+                }
+            }
+        }
+        return isApplication(first, firstName);
+    }
+
+    private boolean isApplication(Class<?> user, String name) {
+        return !name.startsWith("[")
+                && !application.isLibrary(name)
+                && (!name.startsWith("io/raftify/") || beanRoots.contains(rootOf(user, name)));
+    }
+
+    private static String rootOf(Class<?> user, String name) {
+        return String.valueOf(CodeFingerprint.root(user, name));
+    }
+
+    private static void addNames(byte[] bytes, Deque<String> names) {
+        ClassReader file = new ClassReader(bytes);
+        char[] buffer = new char[file.getMaxStringLength()];
+        for (int item = 1; item < file.getItemCount(); item++) {
+            int offset = file.getItem(item);
+            int tag = offset == 0 ? 0 : file.readByte(offset - 1);
+            if (tag == CONSTANT_CLASS) {
+                names.add(file.readUTF8(offset, buffer));
+            } else if (tag == CONSTANT_UTF8) {
+                String text = new String(
+                        bytes, offset + Character.BYTES, file.readUnsignedShort(offset), StandardCharsets.UTF_8);
+                IN_SIGNATURE.matcher(text).results().forEach(name -> names.add(name.group(1)));
+            }
+        }
+    }
+
+    private static long checksum(byte[] bytes) {
+        CRC32C checksum = new CRC32C();
+        checksum.update(bytes);
+        return checksum.getValue();
+    }
+}

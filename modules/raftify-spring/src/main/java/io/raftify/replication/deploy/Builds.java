@@ -1,0 +1,115 @@
+package io.raftify.replication.deploy;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftify.node.RaftNode;
+import io.raftify.node.Standby;
+import io.raftify.replication.wire.BuildReport;
+import java.util.Collection;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The builds that the members announce. A member that is down counts with its last one. Thread-safe. */
+final class Builds {
+
+    private static final String PART = "deployment";
+
+    /** Every release announces this part, so a member that has only that one cannot stand by. */
+    private static final String HEARD_PART = "build";
+
+    private final RaftNode member;
+    private final Supplier<Standby.Host> host;
+    private volatile BuildReport own;
+
+    Builds(RaftNode member, Supplier<Standby.Host> host, long build) {
+        this.member = member;
+        this.host = host;
+        this.own = BuildReport.newBuilder().setBuild(build).build();
+        member.announce(PART, own.toByteArray());
+    }
+
+    static String name(long build) {
+        return HexFormat.of().toHexDigits((int) build);
+    }
+
+    long own() {
+        return own.getBuild();
+    }
+
+    synchronized void announce(BuildReport.Builder report) {
+        BuildReport next = report.setBuild(own()).build();
+        if (!next.equals(own)) {
+            own = next;
+            member.announce(PART, next.toByteArray());
+            if (isMixed()) {
+                host.get().refreshPeers();
+            }
+        }
+    }
+
+    /** Has the build 0 if the member has announced none. */
+    BuildReport of(@Nullable String id) {
+        if (host.get().self().equals(id)) {
+            return own;
+        }
+        byte[] announced = id == null ? null : member.announced(id, PART);
+        try {
+            return announced == null ? BuildReport.getDefaultInstance() : BuildReport.parseFrom(announced);
+        } catch (InvalidProtocolBufferException ofALaterRelease) {
+            return BuildReport.getDefaultInstance();
+        }
+    }
+
+    /** By member, for those that have announced a build. */
+    SortedMap<String, BuildReport> all() {
+        SortedMap<String, BuildReport> reports = new TreeMap<>(Map.of(host.get().self(), own));
+        host.get().peers().forEach(peer -> reports.put(peer, of(peer)));
+        reports.values().removeIf(report -> report.getBuild() == 0);
+        return reports;
+    }
+
+    /** Whether there are peers, and none is known to be unable to stand by. */
+    boolean allCanStandBy() {
+        Collection<String> peers = host.get().peers();
+        return !peers.isEmpty()
+                && peers.stream()
+                        .noneMatch(peer -> member.announced(peer, PART) == null
+                                // Again, because the first announcement may have arrived in between.
+                                && member.announced(peer, HEARD_PART) != null
+                                && member.announced(peer, PART) == null);
+    }
+
+    boolean runsOtherBuild(String peer) {
+        long build = of(peer).getBuild();
+        return build != 0 && build != own();
+    }
+
+    boolean isMixed() {
+        return host.get().peers().stream().anyMatch(this::runsOtherBuild);
+    }
+
+    int quorum() {
+        return host.get().voters().size() / 2 + 1;
+    }
+
+    List<String> votersOf(long build) {
+        return host.get().voters().stream()
+                .filter(id -> of(id).getBuild() == build)
+                .sorted()
+                .toList();
+    }
+
+    /** The build of a majority of the voters; 0 if there is none. */
+    long ofMajority() {
+        return host.get().voters().stream()
+                .mapToLong(id -> of(id).getBuild())
+                .distinct()
+                .filter(build -> votersOf(build).size() >= quorum())
+                .findFirst()
+                .orElse(0);
+    }
+}

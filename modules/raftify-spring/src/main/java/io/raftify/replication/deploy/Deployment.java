@@ -1,0 +1,360 @@
+package io.raftify.replication.deploy;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftify.node.DeploymentStatus;
+import io.raftify.node.RaftNode;
+import io.raftify.node.ReadUnavailableException;
+import io.raftify.node.Standby;
+import io.raftify.replication.divergence.Answers;
+import io.raftify.replication.divergence.Checkpoints;
+import io.raftify.replication.divergence.PeerVersions;
+import io.raftify.replication.divergence.Rollout;
+import io.raftify.replication.divergence.Verification;
+import io.raftify.replication.wire.BuildReport;
+import io.raftify.replication.wire.CommandEnvelope;
+import io.raftify.replication.wire.CommandOutcome;
+import io.raftify.replication.wire.PeerQuestion;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Connects the parts of a deployment to the member and to the calls of the application. Thread-safe. */
+public final class Deployment implements Standby, Rollout, AutoCloseable {
+
+    private static final Logger log = LoggerFactory.getLogger(Deployment.class);
+
+    private static final long SOON_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final int LONGEST_OBSTACLE = 1_000;
+
+    private final RaftNode member;
+    private final Verification verification;
+    private final LocalState state;
+    private final BooleanSupplier releaseEvents;
+    private final Builds builds;
+    private final StateCopier copier;
+    private final Confirmation confirmation;
+    private final BuildSwitch buildSwitch;
+    private final Progress progress;
+    private final Loop copying = new Loop("raftify-standby", this::copy);
+    private final Loop switching = new Loop("raftify-switch", this::advance);
+
+    private volatile Standby.@Nullable Host host;
+    private volatile boolean caughtUp;
+    private volatile boolean closing;
+    private volatile boolean quiet;
+    private volatile boolean wasOn;
+    private CompletableFuture<?> saving = CompletableFuture.completedFuture(null);
+
+    /**
+     * To be called before the member starts.
+     *
+     * @param releaseEvents delivers the events of verified commands, and returns whether others still wait
+     */
+    public Deployment(
+            RaftNode member,
+            long build,
+            Verification verification,
+            Answers answers,
+            Checkpoints checkpoints,
+            PeerVersions versions,
+            LocalState state,
+            BooleanSupplier releaseEvents) {
+        this.member = member;
+        this.verification = verification;
+        this.state = state;
+        this.releaseEvents = releaseEvents;
+        this.builds = new Builds(member, this::host, build);
+        this.copier = new StateCopier(member, this::host, builds, verification, answers, state);
+        this.confirmation = new Confirmation(this::host, verification, checkpoints, versions, state);
+        this.buildSwitch = new BuildSwitch(member, this::host, builds, verification, answers, confirmation);
+        this.progress = new Progress(this::host, builds);
+        member.addWarning(DeploymentStatus.WARNING, () -> status().waitingFor());
+    }
+
+    private Standby.Host host() {
+        return Objects.requireNonNull(host, "The member has not started");
+    }
+
+    @Override
+    public void attach(Standby.Host attached) {
+        host = attached;
+        wasOn = isOn();
+    }
+
+    /** As {@link #isOn}, but cheap, and a tenth of a second behind. */
+    public boolean wasOn() {
+        return wasOn;
+    }
+
+    @Override
+    public boolean isOn() {
+        return host != null && builds.allCanStandBy();
+    }
+
+    /** Whether the peer runs another build, and stands by instead of parking at what it cannot apply. */
+    public boolean canStandBy(String peer) {
+        return isOn() && builds.runsOtherBuild(peer);
+    }
+
+    /** Whether the leader, or a majority of the voters, passes the test. This member passes it. */
+    public boolean mayDecide(Predicate<String> peerTest) {
+        Predicate<String> test = id -> id.equals(host().self()) || peerTest.test(id);
+        String leader = host().leader();
+        return (leader != null && test.test(leader))
+                || host().voters().stream().filter(test).count() >= builds.quorum();
+    }
+
+    /** Whether another build is involved. Cheap, but a tenth of a second behind. */
+    public boolean isUnderWay() {
+        return !quiet;
+    }
+
+    @Override
+    public void check() {
+        if (host == null) {
+            return;
+        }
+        if (copier.hasWork()) {
+            copying.wake();
+        }
+        wasOn = isOn();
+        boolean eventsWait = releaseEvents.getAsBoolean();
+        if (caughtUp && (eventsWait || !verification.wasMatched())) {
+            confirmation.requestIfCheap();
+        }
+        announce();
+        quiet = !builds.isMixed() && !verification.hasForeignDoubt() && !copier.needsCopy() && !host().hasUnsavedCopy();
+        if (!quiet) {
+            switching.wake();
+        }
+    }
+
+    @Override
+    public void wake() {
+        copying.wake();
+        switching.wake();
+    }
+
+    private long copy() {
+        if (!copier.hasWork()) {
+            return Loop.DONE;
+        }
+        long pause = copier.run();
+        switching.wake();
+        return pause;
+    }
+
+    private long advance() {
+        boolean commandsWait = isOn() && buildSwitch.run();
+        save();
+        announce();
+        return commandsWait && copier.obstacle() == null ? SOON_NANOS : Loop.DONE;
+    }
+
+    /** No replay could produce a copied state again, so it is on the disk before this build decides anything. */
+    private void save() {
+        Standby.Host now = host();
+        if (now.hasUnsavedCopy()
+                && !now.isStopped()
+                && saving.isDone()
+                && builds.of(now.leader()).getBuild() == builds.own()) {
+            saving = member.snapshot()
+                    // A second snapshot needs a new entry.
+                    .thenCompose(index -> now.hasUnsavedCopy()
+                            ? verification.appendBarrier().thenRun(() -> {})
+                            : CompletableFuture.<Void>completedFuture(null))
+                    .exceptionallyCompose(failure -> {
+                        log.debug("No snapshot of the copied state yet", failure);
+                        return new CompletableFuture<Void>().completeOnTimeout(null, 1, TimeUnit.SECONDS);
+                    });
+        }
+    }
+
+    private synchronized void announce() {
+        String obstacle = Objects.requireNonNullElse(copier.obstacle(), "");
+        boolean comparable = !verification.hasForeignDoubt() || verification.wasMatched();
+        boolean ownLeader = builds.of(host().leader()).getBuild() == builds.own();
+        builds.announce(BuildReport.newBuilder()
+                .setStandby(copier.standsBy())
+                .setLeaving(closing)
+                .setPrepared(caughtUp && !closing && (copier.standsBy() ? copier.isCurrent() : comparable))
+                .setSettled(
+                        ownLeader && !verification.hasForeignDoubt() && !host().isStopped() && !host().hasUnsavedCopy())
+                .setObstacle(obstacle.substring(0, Math.min(obstacle.length(), LONGEST_OBSTACLE)))
+                .setDecidedTerm(buildSwitch.decidedTerm()));
+    }
+
+    @Override
+    public @Nullable String refusal(long term) {
+        if (closing && isOn()) {
+            return "it has begun its shutdown snapshot";
+        }
+        if (host().hasUnsavedCopy()) {
+            return "it is writing a snapshot of its predecessor's state";
+        }
+        return buildSwitch.decides(term) || !builds.isMixed()
+                ? null
+                : "it hands over to a member of the deciding build";
+    }
+
+    /** A command after the shutdown snapshot would be replayed by the next build, which may give another result. */
+    public void decideNoMore() {
+        closing = true;
+    }
+
+    @Override
+    public void atComparison() {
+        confirmation.atComparison();
+    }
+
+    /** Whether a query has to {@link #awaitVerification}. */
+    public boolean isInDoubt() {
+        return verification.hasForeignDoubt() && (isOn() || copier.standsBy());
+    }
+
+    /**
+     * Waits until the state has no unverified effect of another build's commands.
+     *
+     * @return to be run once the query holds the state lock, or has given up
+     * @throws ReadUnavailableException if that takes too long
+     */
+    public Runnable awaitVerification(Duration timeout) {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        Runnable started = confirmation.enter();
+        String reason =
+                "this member runs another build than the one that decided the last commands, and its state is not verified yet. Retry, or ask the leader.";
+        try {
+            while (System.nanoTime() - deadline < 0 && copier.obstacle() == null) {
+                if (!verification.hasForeignDoubt()) {
+                    return started;
+                }
+                if (copier.hasWork()) {
+                    copying.wake();
+                } else {
+                    confirmation.request();
+                }
+                verification.awaitChange();
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            reason = "the caller was interrupted.";
+        }
+        started.run();
+        throw new ReadUnavailableException(
+                "The query was not answered: " + Objects.requireNonNullElse(copier.obstacle(), reason));
+    }
+
+    /** Whether the leader should answer queries, because this member cannot, or would need a digest or copy of a large heap for each. */
+    public boolean prefersLeader(boolean toleratesStaleState) {
+        if (copier.mode() == Standby.Mode.FORWARDING) {
+            return true;
+        }
+        boolean costly = isInDoubt() || (copier.standsBy() && !toleratesStaleState);
+        return costly && state.isLarge() && builds.of(host().leader()).getBuild() != builds.own();
+    }
+
+    /** See {@link LocalState#query}. */
+    public CommandOutcome askLeader(CommandEnvelope query, Duration timeout) throws IOException {
+        String leader = host().leader();
+        if (leader == null || leader.equals(host().self())) {
+            throw new IOException("no other member leads");
+        }
+        return CommandOutcome.parseFrom(host().query(
+                        leader,
+                        PeerQuestion.newBuilder().setQuery(query).build().toByteArray(),
+                        timeout));
+    }
+
+    @Override
+    public byte[] answer(byte[] bytes) throws IOException {
+        PeerQuestion question = PeerQuestion.parseFrom(bytes);
+        return switch (question.getQuestionCase()) {
+            case DIGESTS_AT ->
+                confirmation.verifiedDigestsAt(question.getDigestsAt()).toByteArray();
+            case POSITION -> buildSwitch.position().toByteArray();
+            case QUERY -> state.query(question.getQuery()).toByteArray();
+            case QUESTION_NOT_SET -> throw new IOException("its release does not know the question");
+        };
+    }
+
+    @Override
+    public Standby.@Nullable Unsupported unsupported(ByteBuffer command) {
+        String problem;
+        try {
+            problem = state.problemWith(CommandEnvelope.parseFrom(command));
+        } catch (InvalidProtocolBufferException unreadable) {
+            problem = "it is not a command of a replicated bean";
+        }
+        return problem == null || !isOn()
+                ? null
+                : new Standby.Unsupported(
+                        "build " + Builds.name(build()) + " decides commands, and " + problem
+                                + ". The call works once a majority of the voters runs a build that accepts it",
+                        buildSwitch.isImminent());
+    }
+
+    @Override
+    public long build() {
+        return builds.own();
+    }
+
+    @Override
+    public Standby.Mode mode() {
+        return copier.mode();
+    }
+
+    @Override
+    public boolean isFaithful() {
+        return !verification.isSuspect() && state.refusal() == null;
+    }
+
+    @Override
+    public long faithfulThrough() {
+        return verification.verifiedThrough();
+    }
+
+    @Override
+    public void beforeCommand(long index, ByteBuffer note) {
+        copier.beforeCommand(index, note);
+    }
+
+    @Override
+    public void awaited() {
+        copying.wake();
+    }
+
+    @Override
+    public boolean holdsReadiness() {
+        caughtUp = true;
+        return progress.holdsReadiness();
+    }
+
+    @Override
+    public boolean canBeTrusted() {
+        return copier.canBeTrusted();
+    }
+
+    @Override
+    public boolean trust() {
+        return copier.trust();
+    }
+
+    @Override
+    public DeploymentStatus status() {
+        return host == null ? DeploymentStatus.UNKNOWN : progress.status();
+    }
+
+    @Override
+    public void close() {
+        copying.close();
+        switching.close();
+    }
+}
