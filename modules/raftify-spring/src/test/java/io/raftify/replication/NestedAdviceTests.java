@@ -96,6 +96,7 @@ class NestedAdviceTests {
     void anOlderFormatLevelKeepsItsBehaviorAndWarns() {
         with(Asynchronous.class, member -> {
             member.node.setFormatLevel(3);
+            assertThat(member.node.warnings()).as("before the first command").doesNotContainKey("nestedAdvice");
 
             assertThat(member.shop.buy()).isZero();
             await().until(() -> member.node.entries().size() == 2);

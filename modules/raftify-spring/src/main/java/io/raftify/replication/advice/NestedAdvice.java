@@ -145,7 +145,7 @@ public final class NestedAdvice {
 
     /** The status warning for a cluster at that level; null if there is nothing to warn of. */
     public @Nullable String warningAt(int level) {
-        return needingRules.isEmpty() || level < 1 || FormatFeature.NESTED_ADVICE.isOn(level)
+        return needingRules.isEmpty() || FormatFeature.NESTED_ADVICE.isOn(level)
                 ? null
                 : "Commands call methods with advice such as @Async, @Transactional, @Cacheable or @Validated: "
                         + needingRules.stream().limit(5).collect(Collectors.joining(", ")) + ". Below format level "

@@ -166,7 +166,8 @@ public final class BeanDiscovery {
         report.atStartup(findings);
         beanFactory.getBeanProvider(RaftNode.class).ifAvailable(node -> {
             node.addWarning("determinism", report::warning);
-            node.addWarning("nestedAdvice", () -> advice.warningAt(node.formatLevel()));
+            // A new cluster gets its level with the first command.
+            node.addWarning("nestedAdvice", () -> state.isBegun() ? advice.warningAt(node.formatLevel()) : null);
         });
     }
 
