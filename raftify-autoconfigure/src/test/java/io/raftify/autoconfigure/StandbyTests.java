@@ -278,6 +278,27 @@ class StandbyTests {
         pay(second, 1, 1);
     }
 
+    @Test
+    void memberThatCannotReadItsSnapshotCopiesFromALeaderOfItsOwnBuild() {
+        start();
+        List.of(first, second, leader).forEach(id -> deploy(id, Tills.Second.class, "full"));
+        till(first).pay("noted", 7, "thanks");
+        assertThat(queries(first).total()).isEqualTo(7);
+        total = 7;
+        members.close();
+        members.runs(first, Tills.First.class);
+        for (String id : List.of(second, leader)) {
+            members.runs(id, Tills.First.class).with(id, List.of("raftify.state.discard=Payment.note"));
+        }
+        members.startOnly(second, leader);
+
+        deploy(first, Tills.First.class, "full");
+
+        pay(first, 1, 1);
+        deploy(first, Tills.First.class, "full");
+        assertTotalEverywhere();
+    }
+
     private void start(String... properties) {
         members = new Members(3, directory, Tills.First.class, properties).start();
         leader = members.leader();

@@ -425,6 +425,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
             state = image.read(snapshot);
             dataLoss.snapshot(state);
         } catch (UnsupportedEntryException unsupported) {
+            deployments.ifPresent(deployment -> deployment.snapshotRefused(true));
             if (!applicationState.isBegun()) {
                 // The state is not one that was behind, but none at all.
                 gate.condemn(String.valueOf(unsupported.getMessage()));
@@ -469,6 +470,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
     private void replaced(StoredSnapshot snapshot, StateImage.Replacement state, boolean another) throws IOException {
         applicationState.storedMaps().restored(snapshot);
         timers.tablesRestored();
+        deployments.ifPresent(deployment -> deployment.snapshotRefused(false));
         restored = true;
         answers.restored(origin.lastCommand());
         if (history != null) {
@@ -479,7 +481,11 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         }
         // Whatever was wrong with the state that was here, it is another one now.
         divergence.replaced(another);
-        events.restored();
+        if (snapshot.peerTables() == null) {
+            events.restored();
+        } else {
+            events.skipped();
+        }
     }
 
     private Boolean replace(StateImage.Replacement state) throws IOException {
@@ -525,7 +531,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
 
         @Override
         public void resync() {
-            events.restored();
+            events.skipped();
         }
 
         @Override

@@ -12,6 +12,7 @@ import io.raftify.replication.apply.KnownCommands;
 import io.raftify.replication.atomic.AtomicScopes;
 import io.raftify.replication.atomic.CommandAnalysis;
 import io.raftify.replication.atomic.StoredWriteRules;
+import io.raftify.replication.bytecode.BuildCode;
 import io.raftify.replication.bytecode.ClassFiles;
 import io.raftify.replication.call.BeanCalls;
 import io.raftify.replication.call.CallRules;
@@ -33,6 +34,7 @@ import io.raftify.replication.events.AfterApply;
 import io.raftify.replication.events.HeldEvents;
 import io.raftify.replication.isolation.StateExits;
 import io.raftify.replication.model.BeanCatalog;
+import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.model.RollbackPolicy;
 import io.raftify.replication.model.StateGate;
 import io.raftify.replication.observe.BeanStatistics;
@@ -49,17 +51,21 @@ import io.raftify.replication.scan.ProxiedBeans;
 import io.raftify.replication.state.ApplicationState;
 import io.raftify.replication.state.StateDigests;
 import io.raftify.replication.support.Compatibility;
+import io.raftify.replication.support.Proxies;
 import io.raftify.replication.timers.TaskHandlers;
 import io.raftify.replication.timers.TimerAccess;
 import io.raftify.replication.timers.TimerTable;
 import io.raftify.replication.upgrade.AppliedCommands;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
@@ -268,7 +274,23 @@ final class ReplicationParts {
                 digests,
                 checkpoints,
                 answers,
-                deployments.revision());
+                fingerprint -> buildCode().identity(fingerprint, deployments.revision()));
+    }
+
+    private BuildCode buildCode() {
+        Set<Object> singletons = Collections.newSetFromMap(new IdentityHashMap<>());
+        Stream.of(context.beanFactory().getSingletonNames())
+                .map(context.beanFactory()::getSingleton)
+                .filter(Objects::nonNull)
+                .map(Proxies::target)
+                .forEach(singletons::add);
+        return new BuildCode(
+                catalog.beans().stream()
+                        .map(ReplicatedBean::target)
+                        .filter(bean -> !(bean instanceof TimerTable) && !ReplicatedBean.isLibrary(bean.getClass()))
+                        .toList(),
+                Proxies::target,
+                singletons::contains);
     }
 
     private CommandCaller newCommandCaller() {

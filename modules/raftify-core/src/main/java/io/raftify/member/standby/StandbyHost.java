@@ -85,7 +85,11 @@ public final class StandbyHost implements Standby.Host, AutoCloseable {
         begin();
         try {
             if (applier.checkpoints().tables().isFull() && standby.isFaithful()) {
-                throw new IOException("this member has yet to write the rows of its last copy");
+                // Otherwise the snapshot that would empty the overlay needs this copy, as after a change of members.
+                applier.checkpoints().check();
+                if (applier.checkpoints().tables().isMerging() || applier.snapshotFailure() != null) {
+                    throw new IOException("this member has yet to write the rows of its last copy");
+                }
             }
             copy(peer, applier.stop(reason));
             applier.resume(consensus::givenEntry);

@@ -137,6 +137,11 @@ public final class CommandAdmission implements RaftNodeListener {
         return deployments.test(deployment -> deployment.canStandBy(peer));
     }
 
+    /** Whether this leader has yet to take over from another build, or to hand back to it. */
+    public boolean awaitsSwitch(long term) {
+        return isDeploying() && deployments.test(deployment -> deployment.refusal(term) != null);
+    }
+
     /** Whether another build runs beside this one, or has just done so. */
     public boolean isDeploying() {
         return deployments.test(Deployment::isUnderWay);

@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -46,6 +47,7 @@ public final class BuildCode {
     private static final Pattern THREAD_STATE = Pattern.compile(
             "(ThreadLocal|ScopedValue|ContextHolder|SynchronizationManager|/MDC|ServletRequest|HttpSession|grpc/Context)$");
 
+    private final Predicate<Object> isBean;
     private final ApplicationCode application;
     private final FrameworkClasses framework;
 
@@ -67,8 +69,10 @@ public final class BuildCode {
      * Reads the class files.
      *
      * @param unwrap gives the object behind a proxy, or the proxy if that object depends on the caller
+     * @param isBean whether an object is a singleton of the context; others may differ between members, as the content of a cache does
      */
-    public BuildCode(Collection<Object> beans, UnaryOperator<Object> unwrap) {
+    public BuildCode(Collection<Object> beans, UnaryOperator<Object> unwrap, Predicate<Object> isBean) {
+        this.isBean = object -> isBean.test(unwrap.apply(object));
         List<Class<?>> types =
                 beans.stream().<Class<?>>map(ClassUtils::getUserClass).toList();
         framework = FrameworkClasses.forBeans(types);
@@ -105,7 +109,7 @@ public final class BuildCode {
         scoped |= AopUtils.isAopProxy(object);
         Class<?> type = ClassUtils.getUserClass(object);
         if (type.getClassLoader() == null || type.isArray()) {
-            elementsOf(object).filter(Objects::nonNull).forEach(pending::add);
+            elementsOf(object).filter(Objects::nonNull).filter(isBean).forEach(pending::add);
             return;
         }
         for (; type != null && read(type.isHidden() ? type.getNestHost() : type); type = type.getSuperclass()) {
@@ -117,7 +121,12 @@ public final class BuildCode {
                         && !field.getType().isPrimitive()
                         && !field.isAnnotationPresent(ReplicatedState.class);
                 Object value = injectable && field.trySetAccessible() ? field.get(object) : null;
-                if (value != null) {
+                // A container counts only for the beans in it.
+                if (value != null
+                        && (isBean.test(value)
+                                || (isBean.test(object)
+                                        && (Modifier.isFinal(field.getModifiers())
+                                                || value.getClass().getClassLoader() == null)))) {
                     pending.add(value);
                 }
             }

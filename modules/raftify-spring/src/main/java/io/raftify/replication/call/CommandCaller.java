@@ -158,6 +158,11 @@ public final class CommandCaller implements TaskProposer {
         return admission.reason(command);
     }
 
+    @Override
+    public boolean awaitsSwitch(long term) {
+        return admission.awaitsSwitch(term);
+    }
+
     /** Randomness for one command, which nobody can guess from that of others. */
     private byte[] seed() {
         MessageDigest digest = Sha256.begin();

@@ -68,7 +68,8 @@ public final class ForwardedQueries {
         return byBean.computeIfAbsent(
                 bean.name(),
                 name -> !ReplicatedBean.isLibrary(bean.type())
-                                && new BuildCode(List.of(bean.target()), Proxies::target).mayUseThreadState()
+                                && new BuildCode(List.of(bean.target()), Proxies::target, object -> true)
+                                        .mayUseThreadState()
                         ? List.of()
                         : bean.queries().entrySet().stream()
                                 .map(query -> new Query(

@@ -8,9 +8,7 @@ import io.raftify.node.Standby;
 import io.raftify.replication.divergence.Answers;
 import io.raftify.replication.divergence.Verification;
 import io.raftify.replication.wire.BuildReport;
-import io.raftify.replication.wire.PeerQuestion;
 import io.raftify.replication.wire.StatePosition;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -34,7 +32,6 @@ final class BuildSwitch {
     private static final long HAND_BACK_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private static final Duration RECENTLY = Duration.ofSeconds(3);
-    private static final Duration SURVEY_TIMEOUT = Duration.ofSeconds(1);
 
     private final RaftNode member;
     private final Supplier<Standby.Host> host;
@@ -42,6 +39,7 @@ final class BuildSwitch {
     private final Verification verification;
     private final Answers answers;
     private final Confirmation confirmation;
+    private final StateCopier copier;
 
     private volatile long decidedTerm;
 
@@ -57,7 +55,9 @@ final class BuildSwitch {
             Builds builds,
             Verification verification,
             Answers answers,
-            Confirmation confirmation) {
+            Confirmation confirmation,
+            StateCopier copier) {
+        this.copier = copier;
         this.member = member;
         this.host = host;
         this.builds = builds;
@@ -82,8 +82,7 @@ final class BuildSwitch {
 
     /** The deciding build continues until its switch. Without a known majority, the rules stay as they are. Of two members, either must be able to stop next. */
     private long rightfulBuild() {
-        if (answers.lastDecider() == builds.own()
-                && !builds.of(host.get().self()).getStandby()) {
+        if (answers.lastDecider() == builds.own() && !copier.standsBy()) {
             return builds.own();
         }
         long majority = builds.ofMajority();
@@ -207,19 +206,14 @@ final class BuildSwitch {
     private @Nullable Map<String, StatePosition> survey(NodeStatus status) {
         StatePosition own = position();
         Map<String, StatePosition> positions = new TreeMap<>(Map.of(status.nodeId(), own));
-        byte[] question = PeerQuestion.newBuilder().setPosition(true).build().toByteArray();
+
         for (PeerStatus peer : status.peers()) {
             if (peer.voter() && !member.divergedPeers().contains(peer.nodeId())) {
-                try {
-                    StatePosition theirs =
-                            StatePosition.parseFrom(host.get().ask(peer.nodeId(), question, SURVEY_TIMEOUT));
-                    if (theirs.getSeen() < own.getSeen()) {
-                        return null;
-                    }
-                    positions.put(peer.nodeId(), theirs);
-                } catch (IOException unheard) {
+                StatePosition theirs = Succession.ask(host.get(), peer.nodeId());
+                if (theirs == null || theirs.getSeen() < own.getSeen()) {
                     return null;
                 }
+                positions.put(peer.nodeId(), theirs);
             }
         }
         return positions;
@@ -236,7 +230,7 @@ final class BuildSwitch {
         return StatePosition.newBuilder()
                 .setSeen(stopped ? status.commitIndex() : status.appliedIndex())
                 .setVerified(Math.min(held, verification.verifiedThrough()))
-                .setContradictedAt(found == null ? 0 : found.index())
+                .setContradictedAt(found != null ? found.index() : copier.hasDiffered() ? Long.MAX_VALUE : 0)
                 .setStopped(stopped || found != null)
                 .setBuild(builds.own())
                 .build();

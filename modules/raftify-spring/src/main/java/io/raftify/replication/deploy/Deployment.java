@@ -49,6 +49,7 @@ public final class Deployment implements Standby, Rollout, AutoCloseable {
     private volatile Standby.@Nullable Host host;
     private volatile boolean caughtUp;
     private volatile boolean closing;
+    private volatile boolean snapshotRefused;
     private volatile boolean quiet;
     private volatile boolean wasOn;
     private CompletableFuture<?> saving = CompletableFuture.completedFuture(null);
@@ -74,7 +75,7 @@ public final class Deployment implements Standby, Rollout, AutoCloseable {
         this.builds = new Builds(member, this::host, build);
         this.copier = new StateCopier(member, this::host, builds, verification, answers, state);
         this.confirmation = new Confirmation(this::host, verification, checkpoints, versions, state);
-        this.buildSwitch = new BuildSwitch(member, this::host, builds, verification, answers, confirmation);
+        this.buildSwitch = new BuildSwitch(member, this::host, builds, verification, answers, confirmation, copier);
         this.progress = new Progress(this::host, builds);
         member.addWarning(DeploymentStatus.WARNING, () -> status().waitingFor());
     }
@@ -121,6 +122,14 @@ public final class Deployment implements Standby, Rollout, AutoCloseable {
     public void check() {
         if (host == null) {
             return;
+        }
+        if (snapshotRefused
+                && host().isStopped()
+                && isOn()
+                && !host().self().equals(host().leader())
+                && builds.of(host().leader()).getBuild() == builds.own()) {
+            snapshotRefused = false;
+            copier.replaceUnreadableSnapshot();
         }
         if (copier.hasWork()) {
             copying.wake();
@@ -205,6 +214,11 @@ public final class Deployment implements Standby, Rollout, AutoCloseable {
                 : "it hands over to a member of the deciding build";
     }
 
+    /** Reports whether this build could read the latest snapshot. */
+    public void snapshotRefused(boolean refused) {
+        snapshotRefused = refused;
+    }
+
     /** A command after the shutdown snapshot would be replayed by the next build, which may give another result. */
     public void decideNoMore() {
         closing = true;
@@ -254,7 +268,8 @@ public final class Deployment implements Standby, Rollout, AutoCloseable {
 
     /** Whether the leader should answer queries, because this member cannot, or would need a digest or copy of a large heap for each. */
     public boolean prefersLeader(boolean toleratesStaleState) {
-        if (copier.mode() == Standby.Mode.FORWARDING) {
+        if (copier.mode() == Standby.Mode.FORWARDING
+                || (copier.isOverdue() && !toleratesStaleState && !host().self().equals(host().leader()))) {
             return true;
         }
         boolean costly = isInDoubt() || (copier.standsBy() && !toleratesStaleState);

@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,8 @@ final class StateCopier {
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    private static final long OVERDUE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     /** Outlasts an election. */
     private static final long STRANDED_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -55,7 +58,16 @@ final class StateCopier {
     /** What the peers have answered, once none has had the state for a while; otherwise null. */
     private volatile @Nullable String stranded;
 
+    /** Why no copy has succeeded for a while although a peer has the state; otherwise null. */
+    private volatile @Nullable String blocked;
+
+    /** When the copy in progress began; null if there is none. */
+    private volatile @Nullable Long copyingSince;
+
     private volatile boolean current;
+    private String source = "";
+    private @Nullable String knownLeader;
+    private int unfitAttempts;
     private long nextCopy = System.nanoTime();
     private long nextAwaitedCopy = System.nanoTime();
     private long failingSince;
@@ -95,6 +107,22 @@ final class StateCopier {
         return unfit != null ? Standby.Mode.FORWARDING : Standby.Mode.COPYING;
     }
 
+    /** Whether a query should not wait for the next copy. */
+    boolean isOverdue() {
+        Long since = copyingSince;
+        return blocked != null || (since != null && System.nanoTime() - since > OVERDUE_NANOS);
+    }
+
+    /** Whether this build has differed from another since it last applied a command of its own. */
+    boolean hasDiffered() {
+        return difference != null;
+    }
+
+    /** The snapshot may hold effects that another build only computed, and that the deciding state never had. */
+    void replaceUnreadableSnapshot() {
+        difference = "it cannot read its snapshot";
+    }
+
     /** Whether one more copy would be short. */
     boolean isCurrent() {
         return obstacle() == null && (current || !needsCopy());
@@ -104,8 +132,12 @@ final class StateCopier {
     @Nullable String obstacle() {
         String unreadable = unfit;
         String answered = stranded;
-        if (unreadable != null) {
-            return "its build cannot hold the state of the deciding build. " + unreadable;
+        String cause = blocked;
+        if (unreadable != null && answered == null) {
+            return "its build cannot hold the state of the deciding build, so its log is not compacted. " + unreadable;
+        }
+        if (cause != null) {
+            return "it cannot copy the state of the deciding build (" + cause + "). Fix the cause.";
         }
         return answered == null
                 ? null
@@ -142,7 +174,7 @@ final class StateCopier {
 
     /** Whether {@link #run} has anything to do. */
     boolean hasWork() {
-        return needsCopy() || unfit != null || stranded != null;
+        return needsCopy() || obstacle() != null;
     }
 
     /** Copies the state if that is due. Returns the nanoseconds until the next call. */
@@ -161,8 +193,12 @@ final class StateCopier {
                 || verification.contradiction() != null
                 || builds.of(now.leader()).getBuild() == builds.own();
         long start = System.nanoTime();
+        if (!Objects.equals(knownLeader, now.leader())) {
+            knownLeader = now.leader();
+            nextCopy = nextAwaitedCopy = start;
+        }
         long wait = (urgent ? nextAwaitedCopy : nextCopy) - start;
-        if (wait > 0 && !(failures == 0 && now.self().equals(now.leader()))) {
+        if (wait > 0 && !(failures + unfitAttempts == 0 && now.self().equals(now.leader()))) {
             return wait;
         }
         Verification.Contradiction found = verification.contradiction();
@@ -171,7 +207,13 @@ final class StateCopier {
             current = false;
             log.info("This member stands by, and serves from copies of a peer's state: {}", found.reason());
         }
-        boolean copied = copy(now);
+        copyingSince = start;
+        boolean copied;
+        try {
+            copied = copy(now);
+        } finally {
+            copyingSince = null;
+        }
         long end = System.nanoTime();
         long duration = end - start;
         if (copied) {
@@ -182,15 +224,19 @@ final class StateCopier {
             nextCopy = end + Math.max(INTERVAL_NANOS, Math.min(LONGEST_PAUSE_NANOS, PAUSE_PER_COPY * duration));
         } else {
             // Each attempt at a state that does not fit can leave rows on the disk until the next snapshot.
-            long pause = unfit != null
-                    ? Math.max(INTERVAL_NANOS, PAUSE_PER_COPY * duration) << Math.min(failures, 8)
-                    : stranded != null ? INTERVAL_NANOS : RETRY_NANOS;
+            long pause = failures == 0
+                    ? Math.max(INTERVAL_NANOS, PAUSE_PER_COPY * duration) << Math.min(unfitAttempts, 4)
+                    : obstacle() != null ? Math.max(INTERVAL_NANOS, duration) : RETRY_NANOS;
             nextCopy = nextAwaitedCopy = end + pause;
         }
         return 0;
     }
 
     private boolean copy(Standby.Host now) {
+        if (member.divergedPeers().contains(source)) {
+            // Its wrong rows may be older than any recorded change.
+            now.forgetChanges();
+        }
         List<String> answered = new ArrayList<>();
         String leader = now.leader();
         Comparator<String> likelyFirst = Comparator.<String, Boolean>comparing(peer -> !peer.equals(leader))
@@ -198,6 +244,7 @@ final class StateCopier {
         for (String peer : now.peers().stream().sorted(likelyFirst).toList()) {
             try {
                 now.copyFrom(peer, reason());
+                source = peer;
                 succeeded();
                 return true;
             } catch (IOException failed) {
@@ -210,8 +257,9 @@ final class StateCopier {
                             unreadable.getMessage());
                 }
                 unfit = String.valueOf(unreadable.getMessage());
-                stranded = null;
-                failures++;
+                stranded = blocked = null;
+                failures = 0;
+                unfitAttempts++;
                 return false;
             }
         }
@@ -223,19 +271,27 @@ final class StateCopier {
         if (failures++ == 0) {
             failingSince = System.nanoTime();
         }
-        if (unfit == null && System.nanoTime() - failingSince > STRANDED_NANOS) {
-            boolean first = stranded == null;
-            stranded = answered;
+        if (System.nanoTime() - failingSince > STRANDED_NANOS) {
+            boolean first = stranded == null && blocked == null;
+            boolean available = anyPeerHasTheState();
+            blocked = available ? answered : null;
+            stranded = available ? null : answered;
             if (first) {
-                log.warn("This member does not serve: {}", obstacle());
+                log.warn("This member has no current state: {}", obstacle());
             }
         }
     }
 
+    private boolean anyPeerHasTheState() {
+        return host.get().peers().stream()
+                .filter(peer -> !member.divergedPeers().contains(peer))
+                .map(peer -> Succession.ask(host.get(), peer))
+                .anyMatch(position -> position != null && position.getVerified() == Long.MAX_VALUE);
+    }
+
     private void succeeded() {
-        unfit = null;
-        stranded = null;
-        failures = 0;
+        unfit = stranded = blocked = null;
+        failures = unfitAttempts = 0;
     }
 
     boolean canBeTrusted() {
@@ -249,7 +305,7 @@ final class StateCopier {
     }
 
     private synchronized boolean continueAlone() {
-        if (!canBeTrusted()) {
+        if (!canBeTrusted() || anyPeerHasTheState()) {
             return false;
         }
         log.warn("An operator has chosen the state of this member, although {}", reason());

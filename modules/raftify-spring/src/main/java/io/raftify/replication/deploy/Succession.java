@@ -1,6 +1,10 @@
 package io.raftify.replication.deploy;
 
+import io.raftify.node.Standby;
+import io.raftify.replication.wire.PeerQuestion;
 import io.raftify.replication.wire.StatePosition;
+import java.io.IOException;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Map;
@@ -9,7 +13,19 @@ import org.jspecify.annotations.Nullable;
 /** Chooses the state that counts when no member has verified all commands, as after all were stopped and started with another build. */
 final class Succession {
 
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+
     private Succession() {}
+
+    /** Null if the peer does not answer. */
+    static @Nullable StatePosition ask(Standby.Host host, String peer) {
+        try {
+            return StatePosition.parseFrom(host.ask(
+                    peer, PeerQuestion.newBuilder().setPosition(true).build().toByteArray(), TIMEOUT));
+        } catch (IOException unheard) {
+            return null;
+        }
+    }
 
     /**
      * The member that is verified furthest, or null if its state is known to contradict an answer or a choice is not needed.

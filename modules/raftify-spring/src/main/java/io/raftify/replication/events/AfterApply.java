@@ -24,6 +24,13 @@ public record AfterApply(
         waiters.stateChanged();
     }
 
+    /** The state has moved on without the events of some commands. */
+    void skipped() {
+        events.restored();
+        feed.skipped();
+        waiters.stateChanged();
+    }
+
     public void restored() {
         events.restored();
         feed.restored();

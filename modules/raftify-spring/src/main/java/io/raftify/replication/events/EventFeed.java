@@ -95,6 +95,16 @@ public final class EventFeed {
         }
     }
 
+    /** Tells the readers that they have missed something, without ending their streams. */
+    synchronized void skipped() {
+        Runnable wake = wakeReader;
+        if (wake != null) {
+            overflow += queued.size() + 1;
+            queued.clear();
+            wake.run();
+        }
+    }
+
     /** Invalidates all cursors. */
     synchronized void restored() {
         if (wakeReader != null) {

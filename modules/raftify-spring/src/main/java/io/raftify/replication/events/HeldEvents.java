@@ -29,7 +29,7 @@ public final class HeldEvents {
         if (!inDoubt && held.isEmpty()) {
             target.applied(index, published);
         } else if (events + published.size() > EventQueue.CAPACITY) {
-            restored();
+            skipped();
         } else {
             if (!held.isEmpty() && held.getLast().events.isEmpty()) {
                 held.removeLast();
@@ -62,5 +62,11 @@ public final class HeldEvents {
     public synchronized void restored() {
         discard();
         target.restored();
+    }
+
+    /** As {@link #restored}, but keeps the streams of clients open, because it can happen many times a second. */
+    public synchronized void skipped() {
+        discard();
+        target.skipped();
     }
 }

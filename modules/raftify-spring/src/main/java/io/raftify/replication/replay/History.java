@@ -6,7 +6,6 @@ import io.raftify.node.UnsupportedEntryException;
 import io.raftify.replication.HistorySettings;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.admission.KeyOrderCheck;
-import io.raftify.replication.bytecode.BuildCode;
 import io.raftify.replication.bytecode.CodeFingerprint;
 import io.raftify.replication.divergence.Answers;
 import io.raftify.replication.divergence.Checkpoints;
@@ -19,18 +18,16 @@ import io.raftify.replication.state.ApplicationState;
 import io.raftify.replication.state.CodeVersion;
 import io.raftify.replication.state.FieldForm;
 import io.raftify.replication.state.StateDigests;
-import io.raftify.replication.support.Proxies;
-import io.raftify.replication.timers.TimerTable;
 import io.raftify.replication.wire.CommandOutcome;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -81,7 +78,7 @@ public final class History {
             StateDigests digests,
             Checkpoints checkpoints,
             Answers answers,
-            String revision) {
+            LongUnaryOperator identity) {
         answers.acceptResultsThrough(settings.acceptThrough());
         this.answers = answers;
         this.state = state;
@@ -93,14 +90,8 @@ public final class History {
         this.copies = new StateCopies(state, gate, dataLoss, digests);
         long fingerprint = CodeFingerprint.of(
                 beans.stream().<Class<?>>map(ReplicatedBean::type).toList());
-        List<Object> ofApplication = beans.stream()
-                .map(ReplicatedBean::target)
-                .filter(bean -> !(bean instanceof TimerTable) && !ReplicatedBean.isLibrary(bean.getClass()))
-                .toList();
-        this.version = new CodeVersion(
-                fingerprint,
-                digests.forms(),
-                new BuildCode(ofApplication, Proxies::target).identity(fingerprint, revision));
+
+        this.version = new CodeVersion(fingerprint, digests.forms(), identity.applyAsLong(fingerprint));
         this.ownCommands = beans.stream()
                 .filter(bean -> ReplicatedBean.isLibrary(bean.type()))
                 .flatMap(bean -> bean.commands().values().stream())

@@ -21,4 +21,9 @@ public interface TaskProposer {
 
     /** Why the command cannot be proposed now; null if it can. */
     @Nullable String heldBack(ReplicatedMethod command);
+
+    /** Whether this leader may not decide commands yet during a deployment, so that its handlers are not the ones that count. */
+    default boolean awaitsSwitch(long term) {
+        return false;
+    }
 }

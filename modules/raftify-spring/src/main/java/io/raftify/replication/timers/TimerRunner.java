@@ -48,6 +48,7 @@ final class TimerRunner implements AutoCloseable {
     private final TaskHandlers tasks;
     private final TimerTable table;
     private final StateGate gate;
+    private final TaskProposer proposer;
     private final PeerTasks peers;
     private final SeriesPlan plan;
     private final Duration drainTimeout;
@@ -97,6 +98,7 @@ final class TimerRunner implements AutoCloseable {
         this.tasks = tasks;
         this.table = tasks.table();
         this.gate = gate;
+        this.proposer = proposer;
         this.peers = peers;
         this.plan = plan;
         this.drainTimeout = drainTimeout;
@@ -221,7 +223,7 @@ final class TimerRunner implements AutoCloseable {
             touchedAt = 0;
             return 0;
         }
-        if (gate.verification().isSuspect()) {
+        if (gate.verification().isSuspect() || proposer.awaitsSwitch(term)) {
             return TICK_MILLIS;
         }
         if (table.size() > 0 && FormatFeature.TIMERS_ON_DISK.isOn(node.formatLevel())) {
