@@ -55,6 +55,7 @@ nav:
       - State: state.md
       - Supported types: types.md
       - Sealed types: sealed-types.md
+      - Converters: converters.md
       - Large state: large-state.md
       - Indexes: indexes.md
       - Bulk changes: bulk-changes.md

@@ -82,7 +82,8 @@ class DivergenceAcrossBuildsTests {
             int ofTheLibrary = own(context).length
                     + node.announced("n1", CommandAdmission.JAVA).length
                     + node.announced("n1", CommandAdmission.FIRST_VALUES).length
-                    + node.announced("n1", "exact-values").length;
+                    + node.announced("n1", "exact-values").length
+                    + node.announced("n1", "object-graphs").length;
             node.announce("of the application", new byte[RaftNode.MAX_ANNOUNCEMENT_BYTES - 10_000]);
             node.announce("of the application, too", new byte[10_000 - ofTheLibrary]);
 

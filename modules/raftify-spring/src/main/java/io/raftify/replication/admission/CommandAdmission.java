@@ -84,6 +84,7 @@ public final class CommandAdmission implements RaftNodeListener {
 
     private final PeerNames keyTypes = new PeerNames("key-types", (peer, difference) -> {});
     private final PeerFeature valueChecks = new PeerFeature("exact-values", BUILD);
+    private final PeerFeature objectGraphs = new PeerFeature("object-graphs", BUILD);
 
     /** Null until this member has announced its own. */
     private volatile @Nullable PeerKeyOrders keyOrders;
@@ -162,6 +163,7 @@ public final class CommandAdmission implements RaftNodeListener {
             keyTypes.announce(member, keyTypes());
             member.addListener(this);
             valueChecks.announce(member);
+            objectGraphs.announce(member);
             rejectedEntries.announce(member);
             member.addWarning("alteredValues", codecs.waiver()::warning);
             member.addWarning("argumentsDiffer", this::argumentsWarning);
@@ -184,6 +186,13 @@ public final class CommandAdmission implements RaftNodeListener {
     /** Whether the members reject values that serialization would change, which release 6886a1ca does not. */
     public boolean allMembersCheckValues(RaftNode member) {
         return valueChecks.isOnAllMembers(member);
+    }
+
+    /** The level at which to serialize arguments. A new cluster gets its level only with its first command. */
+    public int formatLevelOfNextCommand(RaftNode member) {
+        return !state.isBegun() && member.formatLevel() == 1 && objectGraphs.isOnAllMembers(member)
+                ? member.formatStatus().supported()
+                : member.formatLevel();
     }
 
     /** Of the state as it is now, by field. */

@@ -94,7 +94,7 @@ public final class CommandWriter {
         byte[] payload;
         List<CallKey> keys;
         try {
-            payload = codecs.encodeExactly(method, written, sortedArguments, node.formatLevel());
+            payload = codecs.encodeExactly(method, written, sortedArguments, admission.formatLevelOfNextCommand(node));
             keys = keys(method, written, payload, node);
         } catch (IllegalArgumentException unwritable) {
             throw new UnsupportedArgumentException(unwritable);

@@ -65,7 +65,9 @@ public final class CallPayload {
         try (JsonParser in = format.mapper().createParser(payload)) {
             in.nextToken();
             in.skipChildren();
-            return in.nextToken() == JsonToken.START_ARRAY ? format.mapper().readTree(in) : MissingNode.getInstance();
+            return in.nextToken() == JsonToken.START_ARRAY
+                    ? format.treeReader().readTree(in)
+                    : MissingNode.getInstance();
         }
     }
 

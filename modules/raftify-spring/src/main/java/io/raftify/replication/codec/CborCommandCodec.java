@@ -96,13 +96,18 @@ public final class CborCommandCodec implements CommandCodec {
 
     /** Walks the types of a command, so that the apply thread does not. */
     void prepare(ReplicatedMethod method) {
-        method.argumentTypes().forEach(type -> prepare(ValueType.of(type), argumentGraphs));
-        prepare(ValueType.of(method.resultType()), resultGraphs);
+        method.argumentTypes().forEach(type -> prepare(type, argumentGraphs));
+        prepare(method.resultType(), resultGraphs);
     }
 
-    private static void prepare(ValueType type, ValueGraphs graphs) {
+    private void prepare(Type declared, ValueGraphs graphs) {
+        ValueType type = ValueType.of(declared);
         var unusedKeys = CborFormat.hasCompositeKeys(type);
-        var unusedSize = type.isLarge();
+        if (!type.isLarge() && !ValueType.isScalar(type.raw())) {
+            // Jackson resolves all of its classes now, and those of a large model one at a time.
+            var unusedWriter = format.writer(type.resolvable());
+            var unusedReader = format.reader(type.resolvable());
+        }
         if (!type.isImmutable()) {
             graphs.prepare(type);
         }
@@ -270,13 +275,11 @@ public final class CborCommandCodec implements CommandCodec {
 
     /** Null if the tree cannot be read. */
     private static @Nullable Losses lossesOf(Values type, @Nullable Object value, byte[] tree) {
-        Object copy;
         try {
-            copy = type.reader().readValue(tree);
+            return Differences.of(value, type.reader().readValue(tree));
         } catch (RuntimeException | AssertionError unreadable) {
             return null;
         }
-        return Differences.of(value, copy);
     }
 
     /** What one argument loses as a tree; null if it has none that can be read. */

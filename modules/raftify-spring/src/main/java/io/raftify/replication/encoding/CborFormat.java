@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
+import org.springframework.util.function.SingletonSupplier;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.StreamWriteConstraints;
@@ -61,7 +62,10 @@ public final class CborFormat {
             .build();
 
     private final CBORMapper mapper;
-    private final ObjectReader trees;
+
+    /** Without the modules, because an application may have a converter for {@code JsonNode}. */
+    private final SingletonSupplier<CBORMapper> trees;
+
     private final EncodableTypes types;
 
     public CborFormat() {
@@ -74,7 +78,10 @@ public final class CborFormat {
 
     private CborFormat(CBORMapper mapper, boolean ofState) {
         this.mapper = mapper;
-        this.trees = mapper.reader().without(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES);
+        this.trees = SingletonSupplier.of(() -> mapper.rebuild()
+                .removeAllModules()
+                .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
+                .build());
         this.types = new EncodableTypes(mapper, ofState);
     }
 
@@ -202,11 +209,16 @@ public final class CborFormat {
     /** What was written as a tree; nothing in it is rounded or shortened. */
     public JsonNode readTree(byte[] bytes) {
         check(bytes);
-        return trees.readTree(bytes);
+        return treeReader().readTree(bytes);
+    }
+
+    /** Reads trees, without rounding and without {@link #check}. */
+    public ObjectReader treeReader() {
+        return trees.obtain().reader();
     }
 
     public byte[] writeTree(JsonNode tree) {
-        return mapper.writeValueAsBytes(tree);
+        return trees.obtain().writeValueAsBytes(tree);
     }
 
     public CBORMapper mapper() {

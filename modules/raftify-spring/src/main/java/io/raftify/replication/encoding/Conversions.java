@@ -21,7 +21,6 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
-import tools.jackson.databind.cfg.JsonNodeFeature;
 import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.StringNode;
 
@@ -48,7 +47,7 @@ public final class Conversions {
 
     private Conversions(CborFormat format, boolean numberedContainers) {
         this.format = format;
-        this.trees = format.mapper().reader().without(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES);
+        this.trees = format.treeReader();
         this.numberedContainers = numberedContainers;
     }
 

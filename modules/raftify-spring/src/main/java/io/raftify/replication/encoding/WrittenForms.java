@@ -89,6 +89,8 @@ public final class WrittenForms {
         private final TypeFold<List<Part>> parts = TypeFold.cached(this::findParts);
         private final TypeFold<String> labels = TypeFold.cached(this::findLabel);
         private final TypeFold<Long> hashes = TypeFold.cached(type -> hash(words(type)));
+        private final TypeFold<Boolean> tooLong =
+                TypeFold.cached(type -> remaining(type, new ArrayList<>(), MAX_REPETITIONS) < 0);
         private final TypeDigest digest = new TypeDigest(labels::apply, parts::apply);
 
         Dialect(boolean subtypes) {
@@ -96,7 +98,7 @@ public final class WrittenForms {
         }
 
         String words(ValueType type) {
-            if (remaining(type, new ArrayList<>(), MAX_REPETITIONS) < 0) {
+            if (tooLong.apply(type)) {
                 return "a model with the digest " + digest.of(type);
             }
             StringBuilder words = new StringBuilder();

@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.core.NestedExceptionUtils;
-import tools.jackson.databind.cfg.JsonNodeFeature;
 
 /** Deserializes the rows of one map, and deals with those that a record's constructor has come to reject. */
 public final class RejectedRows {
@@ -161,11 +160,6 @@ public final class RejectedRows {
     }
 
     private String json(byte[] cbor) {
-        return format.cbor()
-                .mapper()
-                .reader()
-                .without(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
-                .readTree(cbor)
-                .toString();
+        return format.cbor().treeReader().readTree(cbor).toString();
     }
 }
