@@ -71,10 +71,23 @@ class EntityShapesTests {
             public boolean equals(Object other) { return other instanceof Bag bag && items.equals(bag.items); }
             public int hashCode() { return items.hashCode(); }
         }
-        interface Chain<E> { List<E> toList(); }
+        static class Names extends ArrayList<String> { Names(List<String> names) { super(names); } }
+            static class NameLists implements ValueConverter<Names, List<String>> {
+                public List<String> toStored(Names names) { return names; }
+                public Names fromStored(List<String> list) { return new Names(list); }
+            }
+            static class Tags { final com.google.common.collect.SetMultimap<String, String> all = com.google.common.collect.HashMultimap.create(); }
+            static class TagViews implements ValueConverter<Tags, Map<String, Collection<String>>> {
+                public Map<String, Collection<String>> toStored(Tags tags) { return tags.all.asMap(); }
+                public Tags fromStored(Map<String, Collection<String>> map) { Tags tags = new Tags(); map.forEach(tags.all::putAll); return tags; }
+            }
+            interface Chain<E> { List<E> toList(); }
         record Links<E>(List<E> toList) implements Chain<E> {}
         static class Chains<E> implements ValueConverter<Chain<E>, List<E>> {
-            public List<E> toStored(Chain<E> chain) { return chain.toList(); }
+            public List<E> toStored(Chain<E> chain) { return new AbstractList<>() {
+                    public E get(int at) { return chain.toList().get(at); }
+                    public int size() { return chain.toList().size(); }
+                }; }
             public Chain<E> fromStored(List<E> list) { return new Links<>(list); }
         }
         """;
@@ -151,6 +164,12 @@ class EntityShapesTests {
                     "Map<Status, String>",
                     "Map.of(Status.CLOSED, \"ann\")",
                     "\"ann\".equals(v.get(Status.CLOSED))"),
+            new Shape("converted collection", "Names", "new Names(List.of(\"a\"))", "v.equals(List.of(\"a\"))"),
+            new Shape(
+                    "converted to a view",
+                    "Tags",
+                    "new TagViews().fromStored(Map.of(\"a\", List.of(\"b\")))",
+                    "v.all.containsEntry(\"a\", \"b\")"),
             new Shape("atomic number", "Counted", "new Counted().at(7)", "v.next.get() == 7"),
             new Shape("aggregate root", "Aggregate", "new Aggregate(\"abc\")", "v.id == 3 && v.registers()"),
             new Shape("transient content", "Bag", "new Bag().add(\"a\")", "v.items.equals(List.of(\"a\"))"),
@@ -184,7 +203,7 @@ class EntityShapesTests {
                     .replace("#INNER", nesting.unwrap.replace("#", shape.type))
                     .replace("#HOLDS", shape.holds));
         }
-        app = new CompiledApp(directory, source.toString(), "Chains");
+        app = new CompiledApp(directory, source.toString(), "Chains", "TagViews", "NameLists");
     }
 
     private static String beanOf(String shape) {

@@ -146,6 +146,7 @@ class ObjectValuesTests {
         public static class One {
             @ReplicatedState List<Entity> all = new ArrayList<>();
             @ReplicatedState Thread thread;
+                    @ReplicatedState com.google.common.collect.Table<String, String, Entity> table;
             @ReplicatedCommand("save") public Entity save(Entity entity, List<?> extra) { return entity; }
         }
         public static class Two {

@@ -3,7 +3,14 @@ package io.raftify.replication.encoding;
 import io.raftify.replication.types.ClassModel;
 import io.raftify.replication.types.Converter;
 import io.raftify.replication.types.ValueType;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +38,15 @@ public final class ConvertedValues {
     /** The stored form of a value of the declared class, without a round trip. */
     public static Object toStored(Class<?> declared, Object value) {
         Converter converter = converterOf(declared);
-        return run(converter, () -> converter.code().toStored(value));
+        Object stored = run(converter, () -> converter.code().toStored(value));
+        // A library's collection may be the value itself, or a view that refers to it.
+        boolean copied = !ClassModel.isJdk(stored.getClass())
+                && !(stored instanceof Queue<?>)
+                && (isConverted(stored) || !Comparators.isSorted(stored));
+        if (stored instanceof Collection<?> elements && copied) {
+            return stored instanceof Set<?> ? new LinkedHashSet<>(elements) : new ArrayList<>(elements);
+        }
+        return stored instanceof Map<?, ?> map && copied ? new LinkedHashMap<>(map) : stored;
     }
 
     /** The stored form, if it restores an equal value. */

@@ -64,6 +64,11 @@ final class TypeProblems {
                                 ? cause.replace(", or seal it", "") + ", or "
                                 : cause.replaceFirst("; .*", "") + "; ")
                         + converterFor(type.raw()));
+                for (ValueType argument : type.arguments()) {
+                    if (argument.isObject() && !rules.supports(argument)) {
+                        pending.add(new Place(argument, place.steps, null));
+                    }
+                }
             } else if (faulty.isEmpty() || !type.isObject() || seen.add(type)) {
                 Optional.ofNullable(rules.problemOf(type)).ifPresent(problem -> problems.add(path + problem));
                 for (Part part : faulty) {
@@ -94,7 +99,7 @@ final class TypeProblems {
                 || !Converter.isPossibleFor(raw)
                 || raw.getName().startsWith("kotlin.")
                 || raw.getName().startsWith("io.raftify.")
-                || !type.arguments().stream().allMatch(rules::supports)) {
+                || (rules.problemOf(type) == null && !type.arguments().stream().allMatch(rules::supports))) {
             return false;
         }
         return isOfLibrary(raw)

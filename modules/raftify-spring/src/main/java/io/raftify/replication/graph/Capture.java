@@ -168,7 +168,9 @@ public final class Capture {
     private void place(Shape shape, @Nullable Object given) {
         Object value = given == null
                 ? null
-                : forDigest && shape.isConverted() ? new Unshared(given) : containers.toCapture(shape, given);
+                : forDigest && shape.isConverted()
+                        ? new Unshared(given)
+                        : containers.toCapture(shape, given, forDigest);
         tape.add(value);
         if (value == null || shape.isValue()) {
             return;

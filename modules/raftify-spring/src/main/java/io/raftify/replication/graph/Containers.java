@@ -5,6 +5,7 @@ import io.raftify.replication.encoding.ContainerKind;
 import io.raftify.replication.encoding.UnfitValueException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -26,13 +27,27 @@ public enum Containers {
     OF_A_CALL;
 
     /** The container to capture. {@code List.of()} is one object in all places, and must not become one modifiable list. */
-    Object toCapture(Shape shape, Object value) {
+    Object toCapture(Shape shape, Object value, boolean forDigest) {
+        if (shape.isStoredForm() && Comparators.behind(value) == null) {
+            return forDigest ? withoutOrder(plainCopy(value)) : plainCopy(value);
+        }
         if (this != OF_A_CALL
                 || (shape.kind() != Shape.Kind.MAP && shape.kind() != Shape.Kind.COLLECTION)
                 || !isPlain(value)
                 || ContainerKind.isChangeable(value)) {
             return value;
         }
+        return plainCopy(value);
+    }
+
+    /** A library's hash order may differ between members. A digest ignores the order behind a view. */
+    private static Object withoutOrder(Object copy) {
+        return copy instanceof Map<?, ?> map
+                ? Collections.unmodifiableMap(map)
+                : copy instanceof Set<?> set ? Collections.unmodifiableSet(set) : copy;
+    }
+
+    private static Object plainCopy(Object value) {
         return value instanceof Map<?, ?> map
                 ? new LinkedHashMap<>(map)
                 : value instanceof Set<?> set ? new LinkedHashSet<>(set) : new ArrayList<>((Collection<?>) value);

@@ -1,11 +1,15 @@
 package io.raftify.replication.graph;
 
 import io.raftify.replication.encoding.UnfitValueException;
+import io.raftify.replication.types.Converter;
 import io.raftify.replication.types.SealedTypes;
 import io.raftify.replication.types.ValueType;
 import java.lang.reflect.Field;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
 
@@ -102,6 +106,7 @@ public final class Shape {
     private final @Nullable Orders orders;
     private final Class<?> raw;
     private final boolean sealed;
+    private final boolean storedForm;
     private List<Part> parts = List.of();
     private boolean flat;
 
@@ -113,6 +118,9 @@ public final class Shape {
         this.kind = Kind.of(type);
         this.type = type;
         this.raw = type.raw();
+        this.storedForm = owner != null
+                && Converter.of(owner) != null
+                && (raw == Map.class || raw == Set.class || raw == List.class || raw == Collection.class);
         this.orders = kind == Kind.MAP || kind == Kind.COLLECTION
                 ? new Orders(type.parts().get(0).type().raw(), owner, field)
                 : null;
@@ -147,6 +155,11 @@ public final class Shape {
 
     boolean isConverted() {
         return type.kind() == ValueType.Kind.CONVERTED;
+    }
+
+    /** Whether it is a collection or map that a converter returns, which may be any view of its value. */
+    boolean isStoredForm() {
+        return storedForm;
     }
 
     /** Of a collection or map. */

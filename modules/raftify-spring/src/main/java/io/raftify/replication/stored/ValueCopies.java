@@ -71,13 +71,8 @@ final class ValueCopies {
         Converter converter = Converter.of(value.getClass());
         if (converter != null) {
             Object stored = ConvertedValues.toStoredExactly(converter.target(), value);
-            // A library's list may be its own stored form.
-            return ConvertedValues.fromStored(converter.target(), copyContent(stored, true));
+            return ConvertedValues.fromStored(converter.target(), copy(stored, true));
         }
-        return copyContent(value, freeze);
-    }
-
-    private static Object copyContent(Object value, boolean freeze) {
         if (value instanceof byte[] bytes) {
             return bytes.clone();
         }

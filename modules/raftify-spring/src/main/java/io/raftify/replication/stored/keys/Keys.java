@@ -33,7 +33,7 @@ public final class Keys {
     public static final int RECORD = 2;
     public static final int ORDINAL_BYTES = 2;
     public static final String SUPPORTED =
-            "Use a string, number, UUID, date, time, Duration, enum, or a record or immutable class of these.";
+            "Use a string, number, UUID, date, time, Duration, enum, or a record or immutable class of these. A ValueConverter can store a library's type as one.";
     public static final Comparator<Object> ORDER = Comparator.comparing(Keys::encode, Arrays::compareUnsigned);
 
     private static final ClassValue<List<String>> CONSTANT_NAMES = new ClassValue<>() {
