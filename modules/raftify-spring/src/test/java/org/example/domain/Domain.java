@@ -78,7 +78,13 @@ public final class Domain {
 
     @Deterministic("only logged")
     public static long trace() {
-        return System.nanoTime();
+        LongSupplier ticks = new LongSupplier() {
+            @Override
+            public long getAsLong() {
+                return System.nanoTime();
+            }
+        };
+        return ticks.getAsLong();
     }
 
     public interface Ids {

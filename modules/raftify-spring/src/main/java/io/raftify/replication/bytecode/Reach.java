@@ -88,14 +88,23 @@ final class Reach {
         return reached;
     }
 
-    /** Omits {@code toString} where the class is not named: every object has one, mostly for the log. */
     private Collection<Node> successors(Node node) {
-        return node instanceof Instance || (node instanceof Signature call && call.owner() == Object.class)
-                ? graph.successors(node).stream()
-                        .filter(next -> !(next instanceof Body body
-                                && body.method().name.equals("toString")))
-                        .toList()
-                : graph.successors(node);
+        return graph.successors(node).stream()
+                .filter(next -> !(next instanceof Body body && isUnlikely(node, body)))
+                .toList();
+    }
+
+    private boolean isUnlikely(Node from, Body body) {
+        boolean anyClass = from instanceof Instance || (from instanceof Signature call && call.owner() == Object.class);
+        if (anyClass && body.method().name.equals("toString")) {
+            // Every object has one, mostly for the log.
+            return true;
+        }
+        // Like a lambda, an anonymous class belongs to the method that creates it.
+        return from instanceof Signature
+                && files.of(body.owner()).outerClass != null
+                && !objects.hasObjectsOf(body.owner())
+                && graph.successors(new Instance(body.owner())).contains(body);
     }
 
     private List<Site> sitesOf(Node node) {
