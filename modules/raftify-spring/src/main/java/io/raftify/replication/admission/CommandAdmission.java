@@ -190,7 +190,9 @@ public final class CommandAdmission implements RaftNodeListener {
 
     /** The level at which to serialize arguments. A new cluster gets its level only with its first command. */
     public int formatLevelOfNextCommand(RaftNode member) {
-        return !state.isBegun() && member.formatLevel() == 1 && objectGraphs.isOnAllMembers(member)
+        // A member that has not replayed its log yet also has no state and level 1.
+        boolean caughtUp = !state.isBegun() && member.status().caughtUp();
+        return caughtUp && !state.isBegun() && member.formatLevel() == 1 && objectGraphs.isOnAllMembers(member)
                 ? member.formatStatus().supported()
                 : member.formatLevel();
     }
