@@ -46,6 +46,9 @@ public final class Parking {
     private volatile @Nullable String reported;
     private volatile boolean maySeekVotes;
 
+    /** Whether a standby is applying the entries after its copy. Its mode can end at the first of them. */
+    private volatile boolean resuming;
+
     /** When no leader was known any more. Used by the clock's thread alone, as is the next one. */
     private long leaderlessSince = System.nanoTime();
 
@@ -71,7 +74,7 @@ public final class Parking {
     }
 
     private synchronized void report(String reason) {
-        if (!standsBy() && !reason.equals(reported)) {
+        if (!standsBy() && parked != null && !reason.equals(reported)) {
             reported = reason;
             log.warn(
                     "Member {} is parked: {}. It applies nothing until then and does not lead, but keeps the log and its"
@@ -96,12 +99,22 @@ public final class Parking {
 
     /** Whether the state machine serves all the same; see {@link Standby}. */
     public boolean standsBy() {
-        return standby.mode() != Standby.Mode.OFF;
+        return standby.mode() != Standby.Mode.OFF || resuming;
+    }
+
+    /** Keeps a standby serving while it runs the action. */
+    public void whileResuming(Runnable action) {
+        resuming = true;
+        try {
+            action.run();
+        } finally {
+            resuming = false;
+        }
     }
 
     /** Like {@link #refusal}, but null while copies of a peer's state keep this member current. */
     public @Nullable String lastingRefusal() {
-        return parked == null || standby.mode() == Standby.Mode.COPYING ? null : refusal();
+        return parked == null || standby.mode() == Standby.Mode.COPYING || resuming ? null : refusal();
     }
 
     /** A read waits for a later entry. */

@@ -92,7 +92,7 @@ public final class StandbyHost implements Standby.Host, AutoCloseable {
                 }
             }
             copy(peer, applier.stop(reason));
-            applier.resume(consensus::givenEntry);
+            apply.parking().whileResuming(() -> applier.resume(consensus::givenEntry));
         } finally {
             end();
         }

@@ -1,0 +1,52 @@
+package io.raftify.member.apply;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftify.node.Standby;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
+
+@NullMarked
+class StandbyParkingTests {
+
+    private Standby.Mode mode = Standby.Mode.COPYING;
+    private final List<String> reported = new ArrayList<>();
+    private final Parking parking = new Parking(
+            "n1",
+            Duration.ofSeconds(1),
+            new Standby() {
+                @Override
+                public Standby.Mode mode() {
+                    return mode;
+                }
+            },
+            reported::add);
+
+    @Test
+    void standbyKeepsServingWhileItAppliesTheEntriesAfterItsLastCopy() {
+        parking.park(7, "another build decides");
+
+        parking.whileResuming(() -> {
+            mode = Standby.Mode.OFF;
+            parking.look(true);
+            assertThat(parking.lastingRefusal()).isNull();
+            parking.lift();
+        });
+
+        assertThat(reported).isEmpty();
+    }
+
+    @Test
+    void standbyWithoutASourceIsReportedAsParked() {
+        parking.park(7, "another build decides");
+
+        mode = Standby.Mode.OFF;
+        parking.look(true);
+
+        assertThat(parking.lastingRefusal()).contains("parked after index 7");
+        assertThat(reported).containsExactly("another build decides");
+    }
+}
