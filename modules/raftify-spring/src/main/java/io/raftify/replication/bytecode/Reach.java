@@ -2,7 +2,6 @@ package io.raftify.replication.bytecode;
 
 import io.raftify.replication.bytecode.CallGraph.Access;
 import io.raftify.replication.bytecode.CallGraph.Body;
-import io.raftify.replication.bytecode.CallGraph.Callback;
 import io.raftify.replication.bytecode.CallGraph.Instance;
 import io.raftify.replication.bytecode.CallGraph.Node;
 import io.raftify.replication.bytecode.CallGraph.Signature;
@@ -69,7 +68,7 @@ final class Reach {
     }
 
     private boolean isReviewed(Node node) {
-        Node method = node instanceof Callback callback ? callback.creator() : node;
+        Node method = node instanceof CallGraph.Callback callback ? callback.creator() : node;
         return method instanceof Body body && code(body).isReviewed();
     }
 
@@ -108,7 +107,7 @@ final class Reach {
     }
 
     private List<Site> sitesOf(Node node) {
-        if (node instanceof Callback callback) {
+        if (node instanceof CallGraph.Callback callback) {
             Code creator = code(callback.creator());
             return creator.sites().stream()
                     .filter(site -> site.instruction().equals(callback.instruction()))
