@@ -1,6 +1,8 @@
 package io.raftify.test;
 
 import io.raftify.node.CommittedCommand;
+import io.raftify.node.LeaderNotes;
+import io.raftify.node.Standby;
 import io.raftify.node.StateMachine;
 import io.raftify.node.StateSnapshot;
 import io.raftify.node.StateTables;
@@ -87,6 +89,21 @@ final class PartialChanges implements StateMachine {
     @Override
     public boolean isBlockedByQuery(Duration patience) {
         return next.isBlockedByQuery(patience);
+    }
+
+    @Override
+    public boolean canSnapshot() {
+        return next.canSnapshot();
+    }
+
+    @Override
+    public LeaderNotes leaderNotes() {
+        return next.leaderNotes();
+    }
+
+    @Override
+    public Standby standby() {
+        return next.standby();
     }
 
     @Override

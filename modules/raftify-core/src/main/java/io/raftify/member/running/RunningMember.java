@@ -177,11 +177,13 @@ public final class RunningMember implements Replica, PeerRules {
         if (settings.join() && apply.storedIndex(consensus) == 0) {
             transport.joinFrom(settings.address());
         }
+        // Before a peer can hear this member's announcements.
+        standby.attach(standbyHost);
         transport.start(peerCalls);
         recovery.founder().checkStart(transport, consensus.storedTerm() == 0 && apply.storedIndex(consensus) == 0);
         applier.attachTables();
         notes.attach(calls::appendNote);
-        standby.attach(standbyHost);
+
         try {
             consensus.start();
         } catch (NodeStartException notStarted) {

@@ -29,6 +29,10 @@ final class Builds {
         this.member = member;
         this.host = host;
         this.own = BuildReport.newBuilder().setBuild(build).build();
+    }
+
+    /** Tells the peers that this member can stand by. */
+    synchronized void publish() {
         member.announce(PART, own.toByteArray());
     }
 

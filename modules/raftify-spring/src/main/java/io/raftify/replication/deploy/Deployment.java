@@ -46,7 +46,9 @@ public final class Deployment implements Standby, Rollout, AutoCloseable {
     private final Loop copying = new Loop("raftify-standby", this::copy);
     private final Loop switching = new Loop("raftify-switch", this::advance);
 
+    /** Stays null behind a state machine that wraps the beans' and does not pass this object on. That member cannot stand by. */
     private volatile Standby.@Nullable Host host;
+
     private volatile boolean caughtUp;
     private volatile boolean closing;
     private volatile boolean snapshotRefused;
@@ -87,6 +89,7 @@ public final class Deployment implements Standby, Rollout, AutoCloseable {
     @Override
     public void attach(Standby.Host attached) {
         host = attached;
+        builds.publish();
         wasOn = isOn();
     }
 
@@ -115,7 +118,7 @@ public final class Deployment implements Standby, Rollout, AutoCloseable {
 
     /** Whether another build is involved. Cheap, but a tenth of a second behind. */
     public boolean isUnderWay() {
-        return !quiet;
+        return !quiet && host != null;
     }
 
     @Override
@@ -148,6 +151,9 @@ public final class Deployment implements Standby, Rollout, AutoCloseable {
 
     @Override
     public void wake() {
+        if (host == null) {
+            return;
+        }
         copying.wake();
         switching.wake();
     }
@@ -203,6 +209,9 @@ public final class Deployment implements Standby, Rollout, AutoCloseable {
 
     @Override
     public @Nullable String refusal(long term) {
+        if (host == null) {
+            return null;
+        }
         if (closing && isOn()) {
             return "it has begun its shutdown snapshot";
         }
@@ -226,7 +235,9 @@ public final class Deployment implements Standby, Rollout, AutoCloseable {
 
     @Override
     public void atComparison() {
-        confirmation.atComparison();
+        if (host != null) {
+            confirmation.atComparison();
+        }
     }
 
     /** Whether a query has to {@link #awaitVerification}. */
