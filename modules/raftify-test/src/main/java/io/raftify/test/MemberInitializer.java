@@ -68,6 +68,7 @@ record MemberInitializer(
         properties.add("raftify.client.members=");
         properties.add("raftify.standalone=false");
         properties.add("raftify.cluster.join=false");
+        properties.add("raftify.repair.from-leader=false"); // A test must see a divergence, not its repair.
         properties.add("raftify.transport.ssl.bundle="); // Slices have no bundles, and this network uses none.
         properties.add("raftify.node-id=" + nodeId);
         peers.forEach((peer, address) -> properties.add("raftify.cluster.peers." + peer + "=" + address));

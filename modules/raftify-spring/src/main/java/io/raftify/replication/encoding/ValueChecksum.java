@@ -80,7 +80,7 @@ public final class ValueChecksum {
         }
         long checksum = ofContent(value);
         String subtype = exact ? SUBTYPES.get(SealedTypes.classOf(value)) : "";
-        checksum = subtype.isEmpty() ? checksum : mix(ofText(subtype), checksum);
+        checksum = subtype.isEmpty() ? checksum : mix(/* checksum= */ ofText(subtype), /* next= */ checksum);
         path.remove(value);
         done.put(value, checksum);
         return checksum;
