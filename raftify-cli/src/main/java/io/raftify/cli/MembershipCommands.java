@@ -48,7 +48,10 @@ final class MembershipCommands {
                 if (status.has("format")) {
                     table.row("format", format(status.path("format")));
                 }
-                if (!status.path("deployment").path("builds").isEmpty()) { table.row("build", build(status, text(status, "nodeId"))); } addUnreachablePeers(status, table);
+                if (!status.path("deployment").path("builds").isEmpty()) {
+                    table.row("build", build(status, text(status, "nodeId")));
+                }
+                addUnreachablePeers(status, table);
                 status.path("warnings")
                         .properties()
                         .forEach(warning ->
@@ -264,22 +267,41 @@ final class MembershipCommands {
                 role.equals("learner") || role.equals("removed") ? "no" : "yes",
                 text(status, "appliedIndex"),
                 "-",
-                "asked at " + cli.at(), build(status, text(status, "nodeId")));
+                "asked at " + cli.at(),
+                build(status, text(status, "nodeId")));
         for (JsonNode peer : status.path("peers")) {
             table.row(
                     text(peer, "nodeId"),
                     peer.path("connected").asBoolean() ? currentRole(peer, status) : "unreachable",
                     peer.path("voter").asBoolean() ? "yes" : "no",
                     text(peer, "appliedIndex"),
-                    text(peer, "lag"), text(peer, "address"), build(status, text(peer, "nodeId"))); } table.print(cli.out());
-if (status.path("deployment").hasNonNull("waitingFor")) { cli.out().println(text(status.path("deployment"), "waitingFor")); } }
+                    text(peer, "lag"),
+                    text(peer, "address"),
+                    build(status, text(peer, "nodeId")));
+        }
+        table.print(cli.out());
+        if (status.path("deployment").hasNonNull("waitingFor")) {
+            cli.out().println(text(status.path("deployment"), "waitingFor"));
+        }
+    }
 
-private static String build(JsonNode status, String member) {
-JsonNode deployment = status.path("deployment");
-JsonNode build = deployment.path("builds").path(member);
-if (build.isMissingNode()) { return "-"; }
-if (deployment.path("standbys").valueStream().anyMatch(id -> id.asString().equals(member))) { return build.asString() + " (stands by)"; }
-return build.asString() + (deployment.hasNonNull("waitingFor") && build.equals(deployment.path("deciding")) ? " (decides)" : ""); }
+    private static String build(JsonNode status, String member) {
+        JsonNode deployment = status.path("deployment");
+        JsonNode build = deployment.path("builds").path(member);
+        if (build.isMissingNode()) {
+            return "-";
+        }
+        if (deployment
+                .path("standbys")
+                .valueStream()
+                .anyMatch(id -> id.asString().equals(member))) {
+            return build.asString() + " (stands by)";
+        }
+        return build.asString()
+                + (deployment.hasNonNull("waitingFor") && build.equals(deployment.path("deciding"))
+                        ? " (decides)"
+                        : "");
+    }
 
     /** A peer reports its role once a second, so the asked member knows of a new leader sooner. */
     private static String currentRole(JsonNode peer, JsonNode status) {

@@ -30,7 +30,9 @@ class UpgradeIT {
     @Test
     void whatIsNewIsHeldBackUntilAllMembersKnowItAndRollingBackWorksUntilItWasUsed() throws Exception {
         Options options = Options.parse("upgrade", new String[] {
-            "upgrade", "--jvm-options", "-Xmx512m -XX:TieredStopAtLevel=1 -Draftify.snapshot.entries=25 -Draftify.deployment.standby=false"
+            "upgrade",
+            "--jvm-options",
+            "-Xmx512m -XX:TieredStopAtLevel=1 -Draftify.snapshot.entries=25 -Draftify.deployment.standby=false"
         });
         try (SampleCluster cluster = new SampleCluster(options)) {
             Path next = NextBuild.of(options.jar(), options.work().getParent());
