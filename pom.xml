@@ -467,6 +467,8 @@
               <target name="lint" unless="maven.test.skip">
                 <property name="lint.root" location="${maven.multiModuleProjectDirectory}"/>
                 <property name="lint.module" location="${project.basedir}" basedir="${lint.root}" relative="true"/>
+                <!-- Ant would skip the sources that a failed run has compiled. -->
+                <delete dir="${project.build.directory}/lint" quiet="true"/>
                 <mkdir dir="${project.build.directory}/lint"/>
                 <javac srcdir="${lint.root}" excludesfile="${lint.root}/.mvn/lint-exempt.txt" sourcepath=""
                        destdir="${project.build.directory}/lint" includeDestClasses="false" createMissingPackageInfoClass="false"

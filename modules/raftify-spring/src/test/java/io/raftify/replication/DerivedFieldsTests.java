@@ -149,7 +149,7 @@ class DerivedFieldsTests {
         }
 
         @ReplicatedState
-        private Order order = new Order();
+        private Earlier.Order order = new Earlier.Order();
 
         @ReplicatedCommand("add")
         public void add(long cents) {

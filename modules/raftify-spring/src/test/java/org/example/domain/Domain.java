@@ -221,8 +221,8 @@ public final class Domain {
         private final List<Integer> lines = new ArrayList<>();
         private transient int total;
 
-        private int views;
-        private String note = "";
+        int views;
+        String note = "";
 
         @Derived
         private int size;
