@@ -398,7 +398,17 @@ public final class Calls {
                 case OVERLOADED -> refusedByLeader(by, reason, OverloadedException::new);
                 case DISK_FULL -> refusedByLeader(by, reason, DiskFullException::new);
                 case UNSUPPORTED -> refusedByLeader(by, reason, Calls::unsupported);
+                case UNSUPPORTED_FOR_NOW -> awaitSwitch(by, reason);
                 case TOO_LARGE -> refusedByLeader(by, reason, ProposalTooLargeException::new);
+            }
+        }
+
+        /** Gives up at half the timeout: at the deadline, an attempt in flight would leave the outcome unknown. */
+        private void awaitSwitch(String leader, String reason) {
+            if (System.nanoTime() - begun < (deadline - begun) / 2) {
+                tryAgain(leader, reason);
+            } else {
+                refusedByLeader(leader, reason, Calls::unsupported);
             }
         }
 

@@ -64,7 +64,8 @@ final class LogAdmission implements Calls.Leader {
             ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, unverified));
         } else if (unsupported != null) {
             ended.accept(Outcome.of(
-                    unsupported.brief() ? Outcome.Kind.NOT_TAKEN : Outcome.Kind.UNSUPPORTED, unsupported.reason()));
+                    unsupported.brief() ? Outcome.Kind.UNSUPPORTED_FOR_NOW : Outcome.Kind.UNSUPPORTED,
+                    unsupported.reason()));
         } else if (disabled != null) {
             // Of the outcomes that every release knows, this one ends the call at once as one to retry later.
             ended.accept(Outcome.of(Outcome.Kind.OVERLOADED, disabled));

@@ -44,7 +44,9 @@ public record Outcome(Kind kind, byte[] result, String reason) {
         /** Never applied: its key is new, and no other key is old enough to make room for it. */
         KEYS_FULL,
         /** Not in the log: the leader's build of the application cannot apply it. */
-        UNSUPPORTED;
+        UNSUPPORTED,
+        /** As {@link #UNSUPPORTED}, but another build is about to take over. */
+        UNSUPPORTED_FOR_NOW;
 
         private static final Kind[] ALL = values();
 

@@ -26,6 +26,7 @@ import io.raftify.node.ProposalRejectedException;
 import io.raftify.node.ProposalTooLargeException;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.StorageType;
+import io.raftify.node.UnsupportedEntryException;
 import io.raftify.storage.memory.InMemoryMemberStore;
 import io.raftify.testing.TestRounds;
 import io.raftify.transport.CallFailure;
@@ -49,6 +50,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -198,6 +200,27 @@ class CallsTest {
             looking.interrupt();
             looking.join();
         }
+    }
+
+    @Test
+    void callThatOnlyTheNextBuildKnowsWaitsForTheSwitch() throws Exception {
+        CompletableFuture<byte[]> call = propose(LONG);
+        next().answer(Outcome.of(Kind.UNSUPPORTED_FOR_NOW));
+        next().answer(done());
+        assertDone(call);
+    }
+
+    @Tag("extended")
+    @Test
+    void callIsUnsupportedRatherThanUnknownIfTheSwitchIsLate() throws Exception {
+        CompletableFuture<byte[]> call = propose(Duration.ofSeconds(6));
+        while (!call.isDone()) {
+            next().answer(Outcome.of(Kind.UNSUPPORTED_FOR_NOW));
+        }
+        assertThatThrownBy(call::join)
+                .cause()
+                .isExactlyInstanceOf(ProposalRejectedException.class)
+                .hasCauseInstanceOf(UnsupportedEntryException.class);
     }
 
     private void assertRefused(Kind kind, Class<? extends Exception> told) throws Exception {
