@@ -89,9 +89,16 @@ jobs:
           java-version: ${{ matrix.java }}
           cache: maven
       - run: sudo env PATH="$PATH:$CONDA/bin" .ci/install-tools
+      - if: matrix.suite == 'pods'
+        run: |
+          kind create cluster --name raftify --kubeconfig "$RUNNER_TEMP/kubeconfig" --wait 2m
+          node=$(docker inspect -f '{{.NetworkSettings.Networks.kind.IPAddress}}' raftify-control-plane)
+          for network in 10.96.0.0/16 10.244.0.0/16; do sudo ip route add "$network" via "$node"; done
+          echo "RAFTIFY_KUBECONFIG=$RUNNER_TEMP/kubeconfig" >>"$GITHUB_ENV"
+          echo "RAFTIFY_LOAD_IMAGE=kind load docker-image --name raftify" >>"$GITHUB_ENV"
       # As root, since some rigs need network namespaces and disks of their own. Each night plays other seeds.
       - run: |
-          sudo --preserve-env=JAVA_HOME env PATH="$PATH" .ci/run ${{ matrix.suite }} \
+          sudo --preserve-env=JAVA_HOME,RAFTIFY_KUBECONFIG,RAFTIFY_LOAD_IMAGE env PATH="$PATH" .ci/run ${{ matrix.suite }} \
             -Dchaos.strict=true -Dchaos.operator.rounds=30 -Dchaos.clusters=2 \
             -Dchaos.seed="$(date +%Y%m%d)00000" -Draftify.test.seed="$(date +%Y%m%d)"
       - if: failure()

@@ -18,7 +18,10 @@ final class Certificates {
     private final Map<String, TestAuthority> authorities = new HashMap<>();
     private final Path work;
 
-    Certificates(Path work) {
+    private final String namespace;
+
+    Certificates(Path work, String namespace) {
+        this.namespace = namespace;
         this.work = work;
     }
 
@@ -46,7 +49,12 @@ final class Certificates {
             case "box-office-peer-tls" ->
                 issue("peers", secret, members, List.of("serverAuth", "clientAuth"), directory);
             case "box-office-server-tls" ->
-                issue("grpc", secret, List.of("*.box-office-members.shop.svc"), List.of("serverAuth"), directory);
+                issue(
+                        "grpc",
+                        secret,
+                        List.of("*.box-office-members." + namespace + ".svc"),
+                        List.of("serverAuth"),
+                        directory);
             case "box-office-client-tls" -> issue("grpc", secret, List.of(), List.of("clientAuth"), directory);
             default -> throw new AssertionError("The manual names no Secret " + secret);
         }

@@ -53,7 +53,7 @@ final class LocalPods implements AutoCloseable {
 
     LocalPods(Path work) {
         this.work = work;
-        this.certificates = new Certificates(work);
+        this.certificates = new Certificates(work, Release.NAMESPACE);
     }
 
     /** Stops surplus and outdated pods, starts missing ones, and waits until all are ready. The client has the Deployment's name. */

@@ -19,7 +19,7 @@ import javax.tools.JavaCompiler;
 import javax.tools.ToolProvider;
 
 /** The next version of the sample: the packaged one, and the classes of {@code src/test/next} in it or in their place. */
-final class NextBuild {
+public final class NextBuild {
 
     private static final Path SOURCES = Path.of("src/test/next").toAbsolutePath();
     private static final String CLASSES = "BOOT-INF/classes/";
@@ -28,9 +28,14 @@ final class NextBuild {
 
     /** @return the executable jar */
     static Path of(Path jar, Path work) throws IOException {
+        return of(jar, SOURCES, work);
+    }
+
+    /** Returns an executable jar that has the classes of these sources. */
+    public static Path of(Path jar, Path sources, Path work) throws IOException {
         SampleCluster.empty(work.resolve("next-classes"));
         Path classes = Files.createDirectories(work.resolve("next-classes"));
-        compile(classes);
+        compile(sources, classes);
         Path next = work.resolve("sample-app-next.jar");
         try (JarFile from = new JarFile(jar.toFile());
                 JarOutputStream to = new JarOutputStream(Files.newOutputStream(next))) {
@@ -63,11 +68,11 @@ final class NextBuild {
         }
     }
 
-    private static void compile(Path classes) throws IOException {
+    private static void compile(Path sources, Path classes) throws IOException {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         List<String> arguments = new ArrayList<>(
                 List.of("-parameters", "-d", classes.toString(), "-cp", System.getProperty("java.class.path")));
-        below(SOURCES).forEach(source -> arguments.add(source.toString()));
+        below(sources).forEach(source -> arguments.add(source.toString()));
         if (compiler.run(null, null, null, arguments.toArray(String[]::new)) != 0) {
             throw new IllegalStateException("The next version of the sample does not compile");
         }

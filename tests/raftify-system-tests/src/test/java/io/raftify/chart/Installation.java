@@ -1,0 +1,135 @@
+package io.raftify.chart;
+
+import static io.raftify.chart.Release.JSON;
+import static io.raftify.chart.Release.NAME;
+import static io.raftify.chart.Release.TIMEOUT;
+import static org.awaitility.Awaitility.await;
+
+import io.raftify.sample.LocalTool;
+import io.raftify.testing.Processes;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
+import tools.jackson.databind.JsonNode;
+
+/** The chart in a new namespace of the cluster that {@code RAFTIFY_KUBECONFIG} names. No other cluster is ever used. */
+final class Installation implements AutoCloseable {
+    static final String KUBECONFIG = "RAFTIFY_KUBECONFIG";
+
+    private final String namespace = "raftify-" + UUID.randomUUID().toString().substring(0, 8);
+    private final Map<String, String> values = new LinkedHashMap<>();
+
+    Installation(Path work) throws Exception {
+        kubectl("create", "namespace", namespace);
+        kubectl("label", "namespace", namespace, "pod-security.kubernetes.io/enforce=restricted");
+        Certificates certificates = new Certificates(work, namespace);
+        List<String> members =
+                IntStream.range(0, 4).mapToObj(Installation::member).toList();
+        for (String purpose : List.of("peer", "server", "client")) {
+            String secret = NAME + "-" + purpose + "-tls";
+            Path files = Files.createDirectory(work.resolve(secret));
+            certificates.fromSecret(secret, members, files);
+            kubectl("create", "secret", "generic", secret, "--from-file=" + files);
+        }
+        set("tls", "secret");
+        set("members.resources.requests.cpu", "200m");
+        set("clients.resources.requests.cpu", "200m");
+        set("networkPolicy.httpFrom[0].ipBlock.cidr", "0.0.0.0/0");
+    }
+
+    static String member(int number) {
+        return NAME + "-" + number;
+    }
+
+    void set(String name, String value) {
+        values.put(name, value);
+    }
+
+    /** Installs or upgrades the release, and does not wait for its pods. */
+    void apply() throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of("upgrade", "--install", NAME, Release.CHART.toString()));
+        values.forEach((name, value) -> command.add("--set=" + name + "=" + value));
+        helm(command.toArray(String[]::new));
+    }
+
+    /** Waits until exactly this many members exist, and all are ready and have the current template. */
+    void awaitMembers(int count) {
+        eventually(count + " ready members", () -> {
+            JsonNode set = get("statefulset/" + NAME);
+            List<JsonNode> pods = get("pods")
+                    .path("items")
+                    .valueStream()
+                    .filter(pod -> pod.at("/metadata/name").asString().matches(NAME + "-\\d+"))
+                    .toList();
+            return set.at("/status/observedGeneration").equals(set.at("/metadata/generation"))
+                    && pods.size() == count
+                    && pods.stream()
+                            .allMatch(pod -> isReady(pod)
+                                    && pod.at("/metadata/labels/controller-revision-hash")
+                                            .equals(set.at("/status/updateRevision")));
+        });
+    }
+
+    static boolean isReady(JsonNode pod) {
+        return pod.at("/status/containerStatuses/0/ready").asBoolean(false)
+                && !pod.path("metadata").has("deletionTimestamp");
+    }
+
+    static void eventually(String what, Callable<Boolean> condition) {
+        await(what)
+                .atMost(TIMEOUT)
+                .pollInterval(Duration.ofSeconds(2))
+                .pollDelay(Duration.ZERO)
+                .until(condition);
+        System.out.println(Instant.now() + " " + what);
+    }
+
+    URI service(String name) throws IOException, InterruptedException {
+        return URI.create(
+                "http://" + get("service/" + name).at("/spec/clusterIP").asString());
+    }
+
+    URI pod(int member) throws IOException, InterruptedException {
+        return URI.create(
+                "http://" + get("pod/" + member(member)).at("/status/podIP").asString() + ":8080");
+    }
+
+    JsonNode get(String object) throws IOException, InterruptedException {
+        return JSON.readTree(kubectl("get", object, "--ignore-not-found", "--output=json"));
+    }
+
+    String kubectl(String... arguments) throws IOException, InterruptedException {
+        return run("kubectl", arguments).successfully();
+    }
+
+    void helm(String... arguments) throws IOException, InterruptedException {
+        run("helm", arguments).successfully();
+    }
+
+    private Processes.Exited run(String program, String... arguments) throws IOException, InterruptedException {
+        String cluster = Path.of(System.getenv(KUBECONFIG)).toRealPath().toString();
+        ProcessBuilder command = new ProcessBuilder(
+                LocalTool.findOrSkip(program), "--kubeconfig=" + cluster, "--namespace=" + namespace);
+        command.command().addAll(List.of(arguments));
+        command.environment().keySet().removeIf(name -> name.startsWith("HELM_") || name.startsWith("KUBE"));
+        return Processes.run(command, TIMEOUT);
+    }
+
+    @Override
+    public void close() throws IOException, InterruptedException {
+        System.out.println(run("kubectl", "get", "pods,events").output());
+        System.out.println(run("kubectl", "logs", "--selector=app.kubernetes.io/instance", "--prefix", "--tail=200")
+                .output());
+        kubectl("delete", "namespace", namespace, "--wait=false");
+    }
+}
