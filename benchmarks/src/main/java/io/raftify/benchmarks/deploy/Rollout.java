@@ -18,6 +18,9 @@ record Rollout(BeanCluster cluster, Settings settings, int perSecond) {
 
     private static final int LARGEST_AMOUNT = 100;
 
+    /** A query counts toward the time of the command that it follows. */
+    private static final int COMMANDS_PER_QUERY = 10;
+
     /** The calls of the whole rollout. */
     Measurement to(Payments build) throws Exception {
         int leader = cluster.members().indexOf(cluster.leader());
@@ -67,7 +70,16 @@ record Rollout(BeanCluster cluster, Settings settings, int perSecond) {
         int callers = settings.callers();
         int entries = settings.entries();
         int share = Math.max(1, perSecond / 2);
-        member.run(host -> host.startPacedCallers(callers, share, payments(host, entries)));
+        member.run(host -> {
+            Runnable pay = payments(host, entries);
+            Payments payments = host.bean(Payments.class);
+            host.startPacedCallers(callers, share, () -> {
+                pay.run();
+                if (ThreadLocalRandom.current().nextInt(COMMANDS_PER_QUERY) == 0) {
+                    payments.balance(0);
+                }
+            });
+        });
     }
 
     static Runnable payments(Host host, int entries) {

@@ -3,6 +3,7 @@ package io.raftify.replication.deploy;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftify.node.RaftNode;
 import io.raftify.node.Standby;
+import io.raftify.replication.upgrade.Announced;
 import io.raftify.replication.wire.BuildReport;
 import java.util.Collection;
 import java.util.HexFormat;
@@ -21,6 +22,7 @@ final class Builds {
     /** Every release announces this part, so a member that has only that one cannot stand by. */
     private static final String HEARD_PART = "build";
 
+    private final Announced<BuildReport> reports = new Announced<>(PART, HEARD_PART, Builds::parse);
     private final RaftNode member;
     private final Supplier<Standby.Host> host;
     private volatile BuildReport own;
@@ -60,9 +62,17 @@ final class Builds {
         if (host.get().self().equals(id)) {
             return own;
         }
-        byte[] announced = id == null ? null : member.announced(id, PART);
+        BuildReport heard = id == null ? null : reports.hear(member, id);
+        return heard == null ? BuildReport.getDefaultInstance() : heard;
+    }
+
+    boolean leaderRunsOwn() {
+        return of(host.get().leader()).getBuild() == own();
+    }
+
+    private static BuildReport parse(byte[] announced) {
         try {
-            return announced == null ? BuildReport.getDefaultInstance() : BuildReport.parseFrom(announced);
+            return BuildReport.parseFrom(announced);
         } catch (InvalidProtocolBufferException ofALaterRelease) {
             return BuildReport.getDefaultInstance();
         }
@@ -70,10 +80,10 @@ final class Builds {
 
     /** By member, for those that have announced a build. */
     SortedMap<String, BuildReport> all() {
-        SortedMap<String, BuildReport> reports = new TreeMap<>(Map.of(host.get().self(), own));
-        host.get().peers().forEach(peer -> reports.put(peer, of(peer)));
-        reports.values().removeIf(report -> report.getBuild() == 0);
-        return reports;
+        SortedMap<String, BuildReport> all = new TreeMap<>(Map.of(host.get().self(), own));
+        host.get().peers().forEach(peer -> all.put(peer, of(peer)));
+        all.values().removeIf(report -> report.getBuild() == 0);
+        return all;
     }
 
     /** Whether there are peers, and none is known to be unable to stand by. */
@@ -81,10 +91,8 @@ final class Builds {
         Collection<String> peers = host.get().peers();
         return !peers.isEmpty()
                 && peers.stream()
-                        .noneMatch(peer -> member.announced(peer, PART) == null
-                                // Again, because the first announcement may have arrived in between.
-                                && member.announced(peer, HEARD_PART) != null
-                                && member.announced(peer, PART) == null);
+                        .map(peer -> reports.hear(member, peer))
+                        .allMatch(heard -> heard == null || heard.getBuild() != 0);
     }
 
     boolean runsOtherBuild(String peer) {

@@ -130,7 +130,7 @@ public final class Deployment implements Standby, Rollout, AutoCloseable {
                 && host().isStopped()
                 && isOn()
                 && !host().self().equals(host().leader())
-                && builds.of(host().leader()).getBuild() == builds.own()) {
+                && builds.leaderRunsOwn()) {
             snapshotRefused = false;
             copier.replaceUnreadableSnapshot();
         }
@@ -177,10 +177,7 @@ public final class Deployment implements Standby, Rollout, AutoCloseable {
     /** No replay could produce a copied state again, so it is on the disk before this build decides anything. */
     private void save() {
         Standby.Host now = host();
-        if (now.hasUnsavedCopy()
-                && !now.isStopped()
-                && saving.isDone()
-                && builds.of(now.leader()).getBuild() == builds.own()) {
+        if (now.hasUnsavedCopy() && !now.isStopped() && saving.isDone() && builds.leaderRunsOwn()) {
             saving = member.snapshot()
                     // A second snapshot needs a new entry.
                     .thenCompose(index -> now.hasUnsavedCopy()
@@ -196,7 +193,7 @@ public final class Deployment implements Standby, Rollout, AutoCloseable {
     private synchronized void announce() {
         String obstacle = Objects.requireNonNullElse(copier.obstacle(), "");
         boolean comparable = !verification.hasForeignDoubt() || verification.wasMatched();
-        boolean ownLeader = builds.of(host().leader()).getBuild() == builds.own();
+        boolean ownLeader = builds.leaderRunsOwn();
         builds.announce(BuildReport.newBuilder()
                 .setStandby(copier.standsBy())
                 .setLeaving(closing)
@@ -284,7 +281,7 @@ public final class Deployment implements Standby, Rollout, AutoCloseable {
             return true;
         }
         boolean costly = isInDoubt() || (copier.standsBy() && !toleratesStaleState);
-        return costly && state.isLarge() && builds.of(host().leader()).getBuild() != builds.own();
+        return costly && state.isLarge() && !builds.leaderRunsOwn();
     }
 
     /** See {@link LocalState#query}. */

@@ -50,7 +50,7 @@ final class Progress {
         if (builds.ofMajority() != builds.own()) {
             return early && !builds.votersOf(0).isEmpty();
         }
-        return builds.of(host.get().leader()).getBuild() != builds.own()
+        return !builds.leaderRunsOwn()
                 || !own.getSettled()
                 || builds.votersOf(builds.own()).stream()
                                 .filter(id -> builds.of(id).getSettled())

@@ -188,10 +188,7 @@ final class StateCopier {
             resynced = now.seenIndex();
             state.resync();
         }
-        boolean urgent = now.isAwaited()
-                || !current
-                || verification.contradiction() != null
-                || builds.of(now.leader()).getBuild() == builds.own();
+        boolean urgent = now.isAwaited() || !current || verification.contradiction() != null || builds.leaderRunsOwn();
         long start = System.nanoTime();
         if (!Objects.equals(knownLeader, now.leader())) {
             knownLeader = now.leader();

@@ -6,6 +6,7 @@ import io.raftify.node.RaftNodeListener;
 import io.raftify.replication.state.CodeVersion;
 import io.raftify.replication.state.FieldForm;
 import io.raftify.replication.state.KeyOrders;
+import io.raftify.replication.upgrade.Announced;
 import io.raftify.replication.wire.Checkpoint;
 import io.raftify.replication.wire.DigestReport;
 import io.raftify.replication.wire.FieldDigest;
@@ -15,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -41,6 +43,9 @@ public final class PeerVersions {
     private record Own(CodeVersion version, CodeVersion loose, KeyOrders keyOrders) {}
 
     private final RaftNode member;
+    private final Announced<Optional<CodeVersion>> versions = new Announced<>(PART, PART, PeerVersions::parse);
+    private final Announced<Optional<CodeVersion>> looseLayouts =
+            new Announced<>(LOOSE_PART, LOOSE_PART, PeerVersions::parse);
     private volatile @Nullable Own own;
     private volatile BooleanSupplier standsBy = () -> false;
 
@@ -94,7 +99,7 @@ public final class PeerVersions {
 
     Set<String> uncomparedWith(String peer) {
         Own mine = own;
-        CodeVersion theirs = of(peer, PART);
+        CodeVersion theirs = of(peer, versions);
         Set<String> fields = new TreeSet<>();
         if (mine != null && theirs == null && member.announced(peer, DivergenceWatch.PART) != null) {
             mine.version.fields().forEach(field -> fields.add(field.name()));
@@ -110,7 +115,7 @@ public final class PeerVersions {
     /** The fields in which two states after the same command are not known to be equal; null if the peer's version is unknown. */
     public @Nullable Set<String> differences(Checkpoint here, String peer, Checkpoint there) {
         Own mine = own;
-        CodeVersion theirs = of(peer, PART);
+        CodeVersion theirs = of(peer, versions);
         return mine == null || theirs == null
                 ? null
                 : new WholeState(mine.version, here).differencesFrom(new WholeState(theirs, there));
@@ -155,7 +160,7 @@ public final class PeerVersions {
     /** The fingerprint of a peer's code if it is known and differs from this member's; otherwise 0. */
     long otherBuild(String peer) {
         Own mine = own;
-        CodeVersion theirs = of(peer, PART);
+        CodeVersion theirs = of(peer, versions);
         return mine == null || theirs == null || theirs.hasSameCodeAs(mine.version) ? 0 : theirs.identity();
     }
 
@@ -166,7 +171,7 @@ public final class PeerVersions {
 
     boolean runsOtherCode(String peer) {
         Own mine = own;
-        CodeVersion theirs = of(peer, PART);
+        CodeVersion theirs = of(peer, versions);
         return mine != null
                 && theirs != null
                 && (!theirs.hasSameCodeAs(mine.version)
@@ -185,7 +190,7 @@ public final class PeerVersions {
     /** The names here of the peer's fields whose digests are comparable, by their names there. */
     private Map<String, String> comparable(String peer, Own mine, CodeVersion theirs) {
         Map<String, String> names = new HashMap<>();
-        CodeVersion loose = of(peer, LOOSE_PART);
+        CodeVersion loose = of(peer, looseLayouts);
         byte[] orders = keyOrders(peer);
         if (loose != null) {
             names.putAll(sameLayouts(mine.loose, loose));
@@ -214,7 +219,7 @@ public final class PeerVersions {
     /** The digests of a peer that are comparable with those here, under the names here; null if its version is unknown. */
     @Nullable DigestReport translate(String peer, DigestReport report) {
         Own mine = own;
-        CodeVersion theirs = of(peer, PART);
+        CodeVersion theirs = of(peer, versions);
         if (mine == null || theirs == null) {
             return null;
         }
@@ -235,13 +240,17 @@ public final class PeerVersions {
         return translated.build();
     }
 
-    private @Nullable CodeVersion of(String peer, String part) {
-        byte[] announced = member.announced(peer, part);
+    private @Nullable CodeVersion of(String peer, Announced<Optional<CodeVersion>> part) {
+        Optional<CodeVersion> heard = part.hear(member, peer);
+        return heard == null ? null : heard.orElse(null);
+    }
+
+    private static Optional<CodeVersion> parse(byte[] announced) {
         try {
-            return announced == null ? null : CodeVersion.parse(announced);
+            return Optional.of(CodeVersion.parse(announced));
         } catch (IOException malformed) {
-            log.debug("The version that {} announces cannot be read", peer, malformed);
-            return null;
+            log.debug("The version that a peer announces cannot be read", malformed);
+            return Optional.empty();
         }
     }
 }
