@@ -151,7 +151,10 @@ public final class RaftifyCoordinationAutoConfiguration extends CoordinationStat
         private static final Duration READ_TIMEOUT = Duration.ofSeconds(1);
 
         @Bean(ORIGIN)
-        Origin raftifyLockOrigin(RaftNode node, StateWatch raftStateWatch) {
+        Origin raftifyLockOrigin(RaftNode node, StateWatch raftStateWatch, Claims claims, Notices raftNotices) {
+            // The answer to a renewal tells a waiter of a grant that it has missed.
+            raftNotices.onGap(
+                    () -> claims.stream().filter(claim -> claim.token() == 0).forEach(Claim::renewSoon));
             return new Origin(false, () -> mayWait(raftStateWatch), () -> node.readIndex(READ_TIMEOUT));
         }
 

@@ -117,10 +117,16 @@ public interface Standby {
         return false;
     }
 
-    /** Why this build could not apply a command that is proposed to it as the leader; null if it could. */
-    default @Nullable Unsupported unsupported(ByteBuffer command) {
+    /** What this build, as the leader, objects to in a proposed command; null if it can be appended as it is. */
+    default @Nullable Objection review(String proposer, ByteBuffer command) {
         return null;
     }
+
+    /** Why a command is not appended as it was proposed. */
+    sealed interface Objection {}
+
+    /** The proposer's build describes the command otherwise, so the log gets these bytes instead. */
+    record Amended(ByteBuffer command) implements Objection {}
 
     /**
      * A command that the leader's build cannot apply.
@@ -128,7 +134,7 @@ public interface Standby {
      * @param reason a clause
      * @param brief whether another build is about to take over, so that the call should wait
      */
-    record Unsupported(String reason, boolean brief) {}
+    record Unsupported(String reason, boolean brief) implements Objection {}
 
     /** Whether {@link RaftNode#trust} can make this member continue although it is parked. */
     default boolean canBeTrusted() {

@@ -21,6 +21,7 @@ import io.raftify.replication.apply.CommandApplication;
 import io.raftify.replication.apply.CommandEffects;
 import io.raftify.replication.apply.CommandReader;
 import io.raftify.replication.apply.MigratedCommands;
+import io.raftify.replication.atomic.RollbackRules;
 import io.raftify.replication.call.QueryCaller;
 import io.raftify.replication.deploy.Deployment;
 import io.raftify.replication.deploy.Deployments;
@@ -102,6 +103,8 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
     private final Supplier<RetiredBeans> retired;
     private final BiFunction<StateDigests, Checkpoints, History> histories;
     private final CommandReader reader;
+    private final RollbackRules rollbackRules;
+    private final Runnable clearCaches;
     private final CommandApplication application;
     private final StateImage image;
     private final DataLossCheck dataLoss;
@@ -130,6 +133,8 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         this.histories = parts::history;
         this.dataLoss = parts.dataLoss;
         this.reader = parts.commandReader();
+        this.rollbackRules = parts.rollbackRules;
+        this.clearCaches = parts.caches::clear;
         this.application = parts.commandApplication(this::formatLevel);
         this.digests = new StateDigests(applicationState);
         this.checkpoints =
@@ -283,7 +288,8 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
                 guarded.applying(command);
             }
             CommandOutcome outcome = applyNow(command, effects);
-            origin.applied(command.index());
+            origin.applied(command.index(), answers.isOwnDecision());
+            answers.published(() -> events.hash(effects.events()));
             if (guarded != null) {
                 guarded.applied(command, outcome);
             } else {
@@ -434,7 +440,13 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         }
         boolean another = invalidated || applicationState.isBegun();
         events.discard();
-        gate.alone(() -> replace(state));
+        gate.alone(() -> {
+            replace(state);
+            if (deployments.test(Deployment::isOn)) {
+                origin.doubtIfIncomplete();
+            }
+            return Boolean.TRUE;
+        });
         replaced(snapshot, state, another);
     }
 
@@ -472,6 +484,12 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         timers.tablesRestored();
         deployments.ifPresent(deployment -> deployment.snapshotRefused(false));
         restored = true;
+        if (dataLoss.mayDrop(state)) {
+            origin.droppedData();
+        }
+        if (another) {
+            clearCaches.run();
+        }
         answers.restored(origin.lastCommand());
         if (history != null) {
             history.restored();
@@ -539,6 +557,11 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
             return retired.get().skips(command.getCommand())
                     ? null
                     : reader.problemWith(command, deployments.test(Deployment::isUnderWay));
+        }
+
+        @Override
+        public @Nullable CommandEnvelope withOwnRollback(CommandEnvelope command) {
+            return rollbackRules.impose(command, formatLevel);
         }
 
         @Override

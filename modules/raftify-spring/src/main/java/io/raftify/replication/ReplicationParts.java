@@ -5,12 +5,14 @@ import io.raftify.node.StateMachine;
 import io.raftify.replication.admission.ApplicationBuild;
 import io.raftify.replication.admission.CommandAdmission;
 import io.raftify.replication.admission.LikelyCulprits;
+import io.raftify.replication.advice.CommandCaches;
 import io.raftify.replication.advice.NestedAdvice;
 import io.raftify.replication.apply.CommandApplication;
 import io.raftify.replication.apply.CommandReader;
 import io.raftify.replication.apply.KnownCommands;
 import io.raftify.replication.atomic.AtomicScopes;
 import io.raftify.replication.atomic.CommandAnalysis;
+import io.raftify.replication.atomic.RollbackRules;
 import io.raftify.replication.atomic.StoredWriteRules;
 import io.raftify.replication.bytecode.BuildCode;
 import io.raftify.replication.bytecode.ClassFiles;
@@ -97,9 +99,12 @@ final class ReplicationParts {
     final CommandWatch watch = new CommandWatch();
     final Divergence divergence = new Divergence(gate::condemn, gate::mended);
     final Answers answers = new Answers(gate.verification());
+    final RollbackRules rollbackRules =
+            new RollbackRules(catalog, () -> analysis().storedWrites());
     final Compatibility compatibility;
     final Deployments deployments;
     final HeldEvents heldEvents;
+    final CommandCaches caches;
     final Codecs codecs;
     final ApplicationState state;
     final TaskHandlers tasks;
@@ -122,7 +127,7 @@ final class ReplicationParts {
 
     private final Context context;
     private final ClassFiles files;
-    private final NestedAdvice advice = new NestedAdvice(gate);
+    private final NestedAdvice advice;
     private final CallRules rules;
     private final RollbackPolicy rollback;
     private final StateExits exits;
@@ -148,6 +153,8 @@ final class ReplicationParts {
         this.rollback = rollback;
         this.compatibility = compatibility;
         this.exits = new StateExits(gate, compatibility);
+        this.caches = new CommandCaches(context.beanFactory());
+        this.advice = new NestedAdvice(gate, caches);
         this.thrownHere = new ThrownHere(exits);
         this.state = new ApplicationState(stateFormat, gate);
         this.tasks = new TaskHandlers(new TimerTable(state.storedMaps()::tables));
@@ -156,6 +163,9 @@ final class ReplicationParts {
         this.heldEvents = new HeldEvents(afterApply, exits, gate.verification());
         KnownCommands known = new KnownCommands(catalog, tasks, this::build, this::retired, deployments.isEnabled());
         this.appliedCommands = new AppliedCommands(known::canHold, command -> retired.skips(command));
+        if (deployments.isEnabled()) {
+            appliedCommands.forgetUnused(tasks.table()::tasksInUse);
+        }
         // The admission needs the member for every command, so the lookup is cached.
         this.admission = new CommandAdmission(
                 SingletonSupplier.of(context.node()::getIfAvailable),
@@ -290,7 +300,15 @@ final class ReplicationParts {
                         .filter(bean -> !(bean instanceof TimerTable) && !ReplicatedBean.isLibrary(bean.getClass()))
                         .toList(),
                 Proxies::target,
-                singletons::contains);
+                singletons::contains,
+                this::beansOf);
+    }
+
+    private Stream<?> beansOf(Class<?> type) {
+        ConfigurableListableBeanFactory beans = context.beanFactory();
+        return Stream.of(beans.getBeanNamesForType(type, true, false))
+                .flatMap(name -> Stream.ofNullable(
+                        beans.containsSingleton(name) ? beans.getSingleton(name) : beans.getType(name, false)));
     }
 
     private CommandCaller newCommandCaller() {

@@ -46,7 +46,7 @@ final class LogAdmission implements Calls.Leader {
                 && room.reserve().admits(entry, stateMachine);
         String unverified = NoteStamp.refusal(stateMachine.leaderNotes(), consensus.storedTerm(), entry);
         String disabled = NoteStamp.rejection(stateMachine.leaderNotes(), entry);
-        Standby.Unsupported unsupported = NoteStamp.unsupported(stateMachine.standby(), entry);
+        Standby.Objection objection = NoteStamp.review(stateMachine.standby(), entry);
         String usedUp = chosen && tooFewHaveRoom != null ? room.refusalOfReserve() : null;
         if (parked != null) {
             ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, parked));
@@ -62,7 +62,7 @@ final class LogAdmission implements Calls.Leader {
             ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, "member " + self + " does not lead"));
         } else if (unverified != null) {
             ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, unverified));
-        } else if (unsupported != null) {
+        } else if (objection instanceof Standby.Unsupported unsupported) {
             ended.accept(Outcome.of(
                     unsupported.brief() ? Outcome.Kind.UNSUPPORTED_FOR_NOW : Outcome.Kind.UNSUPPORTED,
                     unsupported.reason()));
@@ -79,7 +79,10 @@ final class LogAdmission implements Calls.Leader {
         } else if (!(chosen ? room.fitsReserve(entry.length) : room.fits(entry.length))) {
             ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, "the room on the disk is being measured"));
         } else {
-            byte[] leveled = format.stamp(entry);
+            byte[] leveled = format.stamp(
+                    objection instanceof Standby.Amended amended
+                            ? NoteStamp.withCommand(entry, amended.command())
+                            : entry);
             if (leveled == null) {
                 ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, "the format level is being determined"));
             } else {

@@ -1,5 +1,6 @@
 package io.raftify.member.calls;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
@@ -43,8 +44,8 @@ final class NoteStamp {
         }
     }
 
-    /** A leader that appended such an entry could not answer its caller, and nobody would decide it. */
-    static Standby.@Nullable Unsupported unsupported(Standby standby, byte[] entry) {
+    /** See {@link Standby#review}. */
+    static Standby.@Nullable Objection review(Standby standby, byte[] entry) {
         if (standby.build() == 0) {
             return null;
         }
@@ -52,9 +53,23 @@ final class NoteStamp {
             CodedInputStream input = UnsafeByteOperations.unsafeWrap(entry).newCodedInput();
             input.enableAliasing(true);
             Entry parsed = Entry.parser().parseFrom(input);
-            return parsed.hasCommand() ? standby.unsupported(parsed.getCommand().asReadOnlyByteBuffer()) : null;
+            return parsed.hasCommand()
+                    ? standby.review(parsed.getProposer(), parsed.getCommand().asReadOnlyByteBuffer())
+                    : null;
         } catch (InvalidProtocolBufferException unreadable) {
             return null;
+        }
+    }
+
+    static byte[] withCommand(byte[] entry, ByteBuffer command) {
+        try {
+            return Entry.newBuilder()
+                    .mergeFrom(entry)
+                    .setCommand(ByteString.copyFrom(command))
+                    .build()
+                    .toByteArray();
+        } catch (InvalidProtocolBufferException impossible) {
+            throw new IllegalStateException("A reviewed entry cannot be parsed", impossible);
         }
     }
 

@@ -148,6 +148,11 @@ public final class CommandAdmission implements RaftNodeListener {
         return deployments.test(Deployment::isUnderWay);
     }
 
+    /** Whether this member runs no commands of the deciding build. */
+    public boolean standsBy() {
+        return deployments.test(Deployment::skipsCommands);
+    }
+
     public RejectedEntryCheck rejectedEntries() {
         return rejectedEntries;
     }

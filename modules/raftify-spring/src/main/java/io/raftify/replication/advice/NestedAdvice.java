@@ -32,6 +32,7 @@ import org.springframework.cache.interceptor.CacheInterceptor;
 public final class NestedAdvice {
 
     private final StateGate gate;
+    private final CommandCaches caches;
     private final Map<MethodInterceptor, Optional<MethodInterceptor>> validations = new ConcurrentHashMap<>();
 
     /** For the methods that commands are known to call: whether they use a database or anything else outside the member. */
@@ -40,7 +41,8 @@ public final class NestedAdvice {
     private final Set<String> needingRules = new ConcurrentSkipListSet<>();
     private volatile IntSupplier formatLevel = () -> 1;
 
-    public NestedAdvice(StateGate gate) {
+    public NestedAdvice(StateGate gate, CommandCaches caches) {
+        this.caches = caches;
         this.gate = gate;
     }
 
@@ -76,7 +78,12 @@ public final class NestedAdvice {
             case ASYNC, LEADER_ONLY -> replicated.isEmpty() ? null : skipping(advice, type, replicated::contains);
             case TRANSACTION, RESILIENCE ->
                 skipping(advice, type, method -> !external.getOrDefault(method, !replicated.contains(method)));
-            case CACHE -> new CacheUpdates((CacheInterceptor) advice, type);
+            case CACHE ->
+                caches.unlessInDoubt(
+                        gate.verification()::hasForeignDoubt,
+                        (CacheInterceptor) advice,
+                        type,
+                        new CacheUpdates((CacheInterceptor) advice, type));
             case VALIDATION -> validationFor(advice);
             case SECURITY, HARMLESS, UNKNOWN -> null;
         };
@@ -115,6 +122,9 @@ public final class NestedAdvice {
                     continue;
                 }
                 AdviceKind kind = AdviceKind.of(advisor);
+                if (advisor.getAdvice() instanceof CacheInterceptor cache) {
+                    caches.add(cache, method, type);
+                }
                 if (installed instanceof CommandAwareAdvisor
                         && (replicated.contains(method)
                                 || (kind != AdviceKind.ASYNC && kind != AdviceKind.LEADER_ONLY))) {

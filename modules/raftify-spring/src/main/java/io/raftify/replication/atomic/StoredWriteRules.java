@@ -96,16 +96,22 @@ public final class StoredWriteRules {
     /** Records the rules in an envelope. */
     public void describe(ReplicatedMethod method, CommandEnvelope.Builder envelope) {
         if (hasStoredMaps && !ReplicatedBean.isLibrary(method.beanClass())) {
-            List<CommandReach.Assumption> assumptions = reversible.get(method.command());
+
             envelope.setStoredWrites(StoredWrites.newBuilder()
                     .setValueWidth(sizes.valueWidth())
                     .setElementWidth(sizes.elementWidth())
                     .setIndexes(indexes)
                     .setSmallWriteBytes(WriteBudget.smallWriteBytes(heap.bytes()))
                     .setUnlimited(unlimited)
-                    .setReversible(
-                            assumptions != null && assumptions.stream().allMatch(CommandReach.Assumption::holds)));
+                    .setReversible(isReversible(method)));
         }
+    }
+
+    boolean isReversible(ReplicatedMethod method) {
+        List<CommandReach.Assumption> assumptions = reversible.get(method.command());
+        return assumptions != null
+                && !ReplicatedBean.isLibrary(method.beanClass())
+                && assumptions.stream().allMatch(CommandReach.Assumption::holds);
     }
 
     /** Returns the action that gives the replicated fields of immutable types their present values again. */

@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -28,7 +29,11 @@ import java.util.zip.CRC32C;
 import org.objectweb.asm.ClassReader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.ObjectFactory;
+import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -48,6 +53,7 @@ public final class BuildCode {
             "(ThreadLocal|ScopedValue|ContextHolder|SynchronizationManager|/MDC|ServletRequest|HttpSession|grpc/Context)$");
 
     private final Predicate<Object> isBean;
+    private final Function<Class<?>, Stream<?>> beansOf;
     private final ApplicationCode application;
     private final FrameworkClasses framework;
 
@@ -72,6 +78,20 @@ public final class BuildCode {
      * @param isBean whether an object is a singleton of the context; others may differ between members, as the content of a cache does
      */
     public BuildCode(Collection<Object> beans, UnaryOperator<Object> unwrap, Predicate<Object> isBean) {
+        this(beans, unwrap, isBean, type -> Stream.empty());
+    }
+
+    /**
+     * Also covers the beans behind a provider or a lazy proxy.
+     *
+     * @param beansOf gives the beans of a type, and the class of each that is created on demand
+     */
+    public BuildCode(
+            Collection<Object> beans,
+            UnaryOperator<Object> unwrap,
+            Predicate<Object> isBean,
+            Function<Class<?>, Stream<?>> beansOf) {
+        this.beansOf = beansOf;
         this.isBean = object -> isBean.test(unwrap.apply(object));
         List<Class<?>> types =
                 beans.stream().<Class<?>>map(ClassUtils::getUserClass).toList();
@@ -121,6 +141,9 @@ public final class BuildCode {
                         && !field.getType().isPrimitive()
                         && !field.isAnnotationPresent(ReplicatedState.class);
                 Object value = injectable && field.trySetAccessible() ? field.get(object) : null;
+                if (value != null) {
+                    addDeferred(field, value, pending);
+                }
                 // A container counts only for the beans in it.
                 if (value != null
                         && (isBean.test(value)
@@ -128,6 +151,21 @@ public final class BuildCode {
                                         && (Modifier.isFinal(field.getModifiers())
                                                 || value.getClass().getClassLoader() == null)))) {
                     pending.add(value);
+                }
+            }
+        }
+    }
+
+    private void addDeferred(Field field, Object value, Deque<Object> pending) throws IOException {
+        if (value instanceof ObjectFactory<?>
+                || (value instanceof Advised && AopProxyUtils.getSingletonTarget(value) == null)) {
+            ResolvableType declared = ResolvableType.forField(field);
+            Class<?> wanted = (value instanceof ObjectFactory<?> ? declared.getGeneric(0) : declared).toClass();
+            for (Object bean : read(wanted) ? beansOf.apply(wanted).toList() : List.of()) {
+                if (bean instanceof Class<?> type) {
+                    read(ClassUtils.getUserClass(type));
+                } else {
+                    pending.add(bean);
                 }
             }
         }

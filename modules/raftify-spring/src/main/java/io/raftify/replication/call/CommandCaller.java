@@ -224,7 +224,7 @@ public final class CommandCaller implements TaskProposer {
          * read brings it that far at once; by itself it would learn of the command with the next heartbeat.
          */
         CompletableFuture<CommandOutcome> appliedHere(CommandOutcome outcome) {
-            return outcome.hasException() && node != null && !thrownHere.isThere(seed)
+            return outcome.hasException() && node != null && !thrownHere.isThere(seed) && !admission.standsBy()
                     ? node.readIndex(left()).handle((index, notHere) -> outcome)
                     : CompletableFuture.completedFuture(outcome);
         }

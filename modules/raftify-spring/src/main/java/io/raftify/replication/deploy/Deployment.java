@@ -52,6 +52,7 @@ public final class Deployment implements Standby, Rollout, AutoCloseable {
     private volatile boolean caughtUp;
     private volatile boolean closing;
     private volatile boolean snapshotRefused;
+    private volatile boolean triedOtherBuild;
     private volatile boolean quiet;
     private volatile boolean wasOn;
     private CompletableFuture<?> saving = CompletableFuture.completedFuture(null);
@@ -108,6 +109,10 @@ public final class Deployment implements Standby, Rollout, AutoCloseable {
         return isOn() && builds.runsOtherBuild(peer);
     }
 
+    public boolean skipsCommands() {
+        return copier.standsBy() && !builds.leaderRunsOwn();
+    }
+
     /** Whether the leader, or a majority of the voters, passes the test. This member passes it. */
     public boolean mayDecide(Predicate<String> peerTest) {
         Predicate<String> test = id -> id.equals(host().self()) || peerTest.test(id);
@@ -130,9 +135,13 @@ public final class Deployment implements Standby, Rollout, AutoCloseable {
                 && host().isStopped()
                 && isOn()
                 && !host().self().equals(host().leader())
-                && builds.leaderRunsOwn()) {
-            snapshotRefused = false;
-            copier.replaceUnreadableSnapshot();
+                && builds.of(host().leader()).getBuild() != 0) {
+            boolean fits = builds.leaderRunsOwn();
+            if (fits || !triedOtherBuild) {
+                snapshotRefused = !fits;
+                triedOtherBuild = true;
+                copier.replaceUnreadableSnapshot(fits);
+            }
         }
         if (copier.hasWork()) {
             copying.wake();
@@ -141,6 +150,13 @@ public final class Deployment implements Standby, Rollout, AutoCloseable {
         boolean eventsWait = releaseEvents.getAsBoolean();
         if (caughtUp && (eventsWait || !verification.wasMatched())) {
             confirmation.requestIfCheap();
+        }
+        if (caughtUp
+                && wasOn
+                && !verification.hasForeignDoubt()
+                && verification.awaitsForeignResults()
+                && !host().isStopped()) {
+            var unused = verification.request(false);
         }
         announce();
         quiet = !builds.isMixed() && !verification.hasForeignDoubt() && !copier.needsCopy() && !host().hasUnsavedCopy();
@@ -233,6 +249,7 @@ public final class Deployment implements Standby, Rollout, AutoCloseable {
     @Override
     public void atComparison() {
         if (host != null) {
+            var unused = releaseEvents.getAsBoolean();
             confirmation.atComparison();
         }
     }
@@ -309,10 +326,15 @@ public final class Deployment implements Standby, Rollout, AutoCloseable {
     }
 
     @Override
-    public Standby.@Nullable Unsupported unsupported(ByteBuffer command) {
+    public Standby.@Nullable Objection review(String proposer, ByteBuffer command) {
         String problem;
         try {
-            problem = state.problemWith(CommandEnvelope.parseFrom(command));
+            CommandEnvelope envelope = CommandEnvelope.parseFrom(command);
+            problem = state.problemWith(envelope);
+            CommandEnvelope amended = problem == null ? state.withOwnRollback(envelope) : null;
+            if (amended != null && isOn() && builds.of(proposer).getBuild() != build()) {
+                return new Standby.Amended(ByteBuffer.wrap(amended.toByteArray()));
+            }
         } catch (InvalidProtocolBufferException unreadable) {
             problem = "it is not a command of a replicated bean";
         }

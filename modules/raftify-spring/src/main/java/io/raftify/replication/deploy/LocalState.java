@@ -25,6 +25,9 @@ public interface LocalState {
     /** Why this build could not apply the command, as a clause; null if it could. */
     @Nullable String problemWith(CommandEnvelope command);
 
+    /** The command with this build's rules for undoing it; null if it has those. */
+    @Nullable CommandEnvelope withOwnRollback(CommandEnvelope command);
+
     /** Runs a peer's query. */
     CommandOutcome query(CommandEnvelope query);
 }

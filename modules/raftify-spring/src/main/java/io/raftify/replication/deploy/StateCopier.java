@@ -65,6 +65,10 @@ final class StateCopier {
     private volatile @Nullable Long copyingSince;
 
     private volatile boolean current;
+
+    /** Whether this member is parked, and stays so unless the next copy fits. */
+    private volatile boolean onTrial;
+
     private String source = "";
     private @Nullable String knownLeader;
     private int unfitAttempts;
@@ -101,7 +105,7 @@ final class StateCopier {
     }
 
     Standby.Mode mode() {
-        if (!standsBy() || stranded != null) {
+        if (!standsBy() || stranded != null || onTrial) {
             return Standby.Mode.OFF;
         }
         return unfit != null ? Standby.Mode.FORWARDING : Standby.Mode.COPYING;
@@ -119,7 +123,8 @@ final class StateCopier {
     }
 
     /** The snapshot may hold effects that another build only computed, and that the deciding state never had. */
-    void replaceUnreadableSnapshot() {
+    void replaceUnreadableSnapshot(boolean copyWillFit) {
+        onTrial = !copyWillFit;
         difference = "it cannot read its snapshot";
     }
 
@@ -242,12 +247,18 @@ final class StateCopier {
             try {
                 now.copyFrom(peer, reason());
                 source = peer;
+                onTrial = false;
                 succeeded();
                 return true;
             } catch (IOException failed) {
                 log.debug("No copy of the state of {}", peer, failed);
                 answered.add(peer + ": " + failed.getMessage());
             } catch (UnsupportedEntryException unreadable) {
+                if (onTrial) {
+                    difference = null;
+                    onTrial = false;
+                    return false;
+                }
                 if (unfit == null) {
                     log.warn(
                             "This member sends its queries to the leader, because its build cannot hold that state. {}",

@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,9 @@ public final class Answers implements LeaderNotes {
 
     /** The result of a command that threw. Otherwise the upper half stands for the result's type, and the lower for its value. */
     public static final long THREW = 0;
+
+    /** In place of the hash of events that cannot be compared. */
+    public static final int UNKNOWN_EVENTS = 0;
 
     /** More than a leader can have in flight. Older results count as never compared. */
     private static final int MAX_WAITING = 100_000;
@@ -39,7 +43,7 @@ public final class Answers implements LeaderNotes {
         void leadsUnverified();
     }
 
-    private record Result(long index, long hash, String command, boolean foreign) {}
+    private record Result(long index, long hash, int events, String command, boolean foreign) {}
 
     private final Verification verification;
     private final DisabledCommands disabled = new DisabledCommands();
@@ -77,6 +81,7 @@ public final class Answers implements LeaderNotes {
     private long lastTerm;
     private long lastResult;
     private long lastFollowed;
+    private int lastEvents;
 
     public Answers(Verification verification) {
         this.verification = verification;
@@ -191,13 +196,18 @@ public final class Answers implements LeaderNotes {
             return new byte[0];
         }
         LeaderNote.Builder note = LeaderNote.newBuilder().setBuild(build);
-        int count = Math.min(unsent.size(), (maxBytes - NOTE_OVERHEAD) / BYTES_PER_RESULT);
+        boolean withEvents = isMixed();
+        int count = Math.min(
+                unsent.size(), (maxBytes - NOTE_OVERHEAD) / (BYTES_PER_RESULT + (withEvents ? Integer.BYTES : 0)));
         long through = count == unsent.size()
                 ? lastResult
                 : unsent.stream().skip(count).findFirst().orElseThrow().index - 1;
         for (int i = 0; i < count; i++) {
             Result result = unsent.remove();
             note.addDistances(through - result.index).addResults(result.hash);
+            if (withEvents) {
+                note.addEvents(result.events);
+            }
         }
         return note.setThrough(through).build().toByteArray();
     }
@@ -239,6 +249,7 @@ public final class Answers implements LeaderNotes {
             giveUpThrough(index - 1);
             Result own = unchecked.peek();
             if (own != null && own.index == index) {
+                compareEvents(own, i < note.getEventsCount() ? note.getEvents(i) : UNKNOWN_EVENTS);
                 compare(unchecked.remove(), note.getResults(i));
             }
         }
@@ -266,9 +277,16 @@ public final class Answers implements LeaderNotes {
         }
     }
 
+    private void compareEvents(Result own, int leaders) {
+        if (own.foreign && (leaders == UNKNOWN_EVENTS || leaders != own.events)) {
+            verification.otherEvents(own.index);
+        }
+    }
+
     private void giveUpThrough(long index) {
         while (!unchecked.isEmpty() && unchecked.element().index <= index) {
             Result own = unchecked.remove();
+            compareEvents(own, UNKNOWN_EVENTS);
             // A digest may have verified it meanwhile.
             if (own.foreign && own.index > verification.standing().verified()) {
                 verification.unmatched(own.index);
@@ -303,6 +321,16 @@ public final class Answers implements LeaderNotes {
         }
     }
 
+    private boolean isMixed() {
+        Context known = context;
+        return known != null && known.anyPeerRunsOtherCode();
+    }
+
+    /** Called on the apply thread before {@link #applied}. Only a deployment pays for the hash of the command's events. */
+    public void published(IntSupplier events) {
+        lastEvents = (ownEntry ? isMixed() : isForeign()) ? events.getAsInt() : UNKNOWN_EVENTS;
+    }
+
     /** A command was applied. */
     public synchronized void applied(long index, String command, long result) {
         lastResult = index;
@@ -315,12 +343,12 @@ public final class Answers implements LeaderNotes {
             if (unsent.size() == MAX_WAITING) {
                 unsent.remove();
             }
-            unsent.add(new Result(index, result, command, false));
+            unsent.add(new Result(index, result, lastEvents, command, false));
         } else if (decidingBuild != 0) {
             if (unchecked.size() == MAX_WAITING) {
                 giveUpThrough(unchecked.element().index);
             }
-            unchecked.add(new Result(index, result, command, isForeign()));
+            unchecked.add(new Result(index, result, lastEvents, command, isForeign()));
         }
     }
 

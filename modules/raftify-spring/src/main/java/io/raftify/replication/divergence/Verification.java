@@ -82,6 +82,8 @@ public final class Verification {
     /** The entry after which a peer's digest last matched commands of another build; 0 if none has. */
     private long matchedAt;
 
+    private volatile long lastOtherEvents;
+
     /**
      * Shows that this member's code does not give the deciding build's state. No digest resolves that, only another state.
      *
@@ -127,6 +129,25 @@ public final class Verification {
                             + " or has other types",
                     false));
         }
+    }
+
+    /** The last command of another build whose events here are not known to be the leader's. */
+    public long lastOtherEvents() {
+        return lastOtherEvents;
+    }
+
+    void otherEvents(long index) {
+        lastOtherEvents = index;
+    }
+
+    /** Up to this entry, the commands of other builds are verified, and their events were compared. */
+    public synchronized long eventsComparedThrough() {
+        return Math.min(foreignDoubt ? verified : Long.MAX_VALUE, awaitsForeignResults() ? checked : Long.MAX_VALUE);
+    }
+
+    /** Whether the leader has yet to tell the result and the events of a command that another build decided. */
+    public synchronized boolean awaitsForeignResults() {
+        return checked < lastForeign && contradiction == null;
     }
 
     /** Whether a peer has verified any command of another build. */
@@ -185,8 +206,8 @@ public final class Verification {
         return lastMismatch <= verified ? "" : firstMismatch;
     }
 
-    /** A command that another build decides is about to run. */
-    synchronized void foreign(long index) {
+    /** A command that another build decides is about to run, or that build has altered the state after it. */
+    public synchronized void foreign(long index) {
         doubt(index);
         lastForeign = index;
         changed();
@@ -354,8 +375,8 @@ public final class Verification {
         var unused = request(compare);
     }
 
-    /** For a snapshot, which is no more certain than the state that it holds. Writes nothing if there is no doubt. */
-    public synchronized void write(DataOutputStream out) throws IOException {
+    /** For a snapshot, which is no more certain than the state that it holds. Without doubt, it writes only the padding. */
+    public synchronized void write(DataOutputStream out, boolean padded) throws IOException {
         verifiedByPeer &= unverified;
         if (unverified) {
             out.writeLong(verified);
@@ -363,6 +384,8 @@ public final class Verification {
             // The results that wait for the leader's are not stored.
             out.writeLong(lastForeign > checked ? Math.max(lastUnmatched, lastForeign) : lastUnmatched);
             out.writeLong(lastMismatch);
+        } else if (padded) {
+            out.write(new byte[STORED_BYTES]);
         }
     }
 

@@ -28,12 +28,14 @@ public record AfterApply(
     void skipped() {
         events.restored();
         feed.skipped();
+        notices.gap();
         waiters.stateChanged();
     }
 
     public void restored() {
         events.restored();
         feed.restored();
+        notices.gap();
         waiters.stateChanged();
     }
 

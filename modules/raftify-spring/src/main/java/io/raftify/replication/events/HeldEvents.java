@@ -6,7 +6,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 
-/** Keeps the events of a command that another build decided from the listeners until its effect is verified. Thread-safe. */
+/** Keeps the events of a command that another build decided from the listeners until they and its effect are verified. Thread-safe. */
 public final class HeldEvents {
 
     private record Held(long index, List<Object> events) {}
@@ -15,12 +15,18 @@ public final class HeldEvents {
     private final StateExits exits;
     private final Verification verification;
     private final Deque<Held> held = new ArrayDeque<>();
+    private final EventHashes hashes = new EventHashes();
     private int events;
+    private long resyncedThrough;
 
     public HeldEvents(AfterApply target, StateExits exits, Verification verification) {
         this.target = target;
         this.exits = exits;
         this.verification = verification;
+    }
+
+    public int hash(List<Object> published) {
+        return hashes.of(published);
     }
 
     /** Called on the apply thread, before the next command. */
@@ -42,8 +48,16 @@ public final class HeldEvents {
 
     /** Passes on what has been verified. Returns whether events still wait. */
     public synchronized boolean release() {
-        while (!held.isEmpty()
-                && (!verification.hasForeignDoubt() || held.element().index <= verification.verifiedThrough())) {
+        // In this order, because a difference is recorded before its entry counts as compared.
+        long confirmed = held.isEmpty() ? 0 : verification.eventsComparedThrough();
+        long differing = verification.lastOtherEvents();
+        if (differing > resyncedThrough && !held.isEmpty()) {
+            held.clear();
+            events = 0;
+            target.skipped();
+        }
+        resyncedThrough = differing;
+        while (!held.isEmpty() && held.element().index <= confirmed) {
             Held next = held.remove();
             events -= next.events.size();
             target.applied(next.index, next.events);

@@ -1,7 +1,9 @@
 package io.raftify.replication.events;
 
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 
 /**
@@ -26,6 +28,7 @@ public final class Notices {
     private final Map<String, Listener> listeners = new ConcurrentHashMap<>();
     private volatile BiConsumer<String, String> sender = (topic, notice) -> {};
     private volatile Runnable subscribed = () -> {};
+    private final List<Runnable> gapActions = new CopyOnWriteArrayList<>();
 
     /** Called by a command on every member; each forwards it to its own clients. Never blocks or throws. */
     public void send(String topic, String notice) {
@@ -52,6 +55,15 @@ public final class Notices {
     /** Sets the action that follows a subscription. */
     public void onSubscription(Runnable action) {
         subscribed = action;
+    }
+
+    /** Adds an action, which must not block, for when this member's state has moved on without running some commands. */
+    public void onGap(Runnable action) {
+        gapActions.add(action);
+    }
+
+    void gap() {
+        gapActions.forEach(Runnable::run);
     }
 
     void sendThrough(BiConsumer<String, String> feed) {

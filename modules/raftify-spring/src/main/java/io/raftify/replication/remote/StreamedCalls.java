@@ -93,6 +93,7 @@ public final class StreamedCalls {
         private @Nullable CallProgress progress;
         private @Nullable SessionPosition position;
         private BooleanSupplier argumentsChanged = () -> false;
+        private long awaitedIndex;
 
         Call(Invocation request, CallOrigin origin, Consumer<Answer> client) {
             this.request = request;
@@ -179,6 +180,11 @@ public final class StreamedCalls {
                 return CompletableFuture.completedFuture(0L);
             }
             CompletableFuture<Long> applied = node.get().awaitApplied(index, readTimeout.get());
+            if (applied.isCompletedExceptionally()) {
+                // A standby can ask the leader. On any other member, the query fails at this index again.
+                awaitedIndex = index;
+                return CompletableFuture.completedFuture(0L);
+            }
             if (applied.isDone()) {
                 return applied;
             }
@@ -200,7 +206,7 @@ public final class StreamedCalls {
             CallProgress tracked = blocking
                     ? CallProgress.track(executor(origin.quick()))
                     : CallProgress.detach(executor(origin.quick()), request.hasTyped());
-            SessionPosition seen = SessionPosition.open(0);
+            SessionPosition seen = SessionPosition.open(awaitedIndex);
             progress = tracked;
             position = seen;
             Object value = null;

@@ -20,6 +20,9 @@ public final class StateOrigin implements LibraryState {
     private volatile long ownCode;
     private volatile long snapshotCode;
 
+    /** Whether a build has dropped data of this state, and has decided no command since. The deciding build still has that data. */
+    private boolean incomplete;
+
     public StateOrigin(LibraryState host, Verification verification) {
         this.host = host;
         this.verification = verification;
@@ -29,8 +32,21 @@ public final class StateOrigin implements LibraryState {
         ownCode = fingerprint;
     }
 
-    public void applied(long index) {
+    public void applied(long index, boolean ownDecision) {
         lastCommand = index;
+        incomplete &= !ownDecision;
+    }
+
+    /** Makes a snapshot wait for a comparison with the leader, if the build that wrote it had dropped data. */
+    public void doubtIfIncomplete() {
+        if (incomplete && isSnapshotOfOtherCode() && lastCommand > 0) {
+            verification.foreign(lastCommand);
+        }
+    }
+
+    /** This build may have dropped data of the state that it has just restored. */
+    public void droppedData() {
+        incomplete |= isSnapshotOfOtherCode();
     }
 
     /** The log index of the last command in the state; 0 if there is none or it is unknown. */
@@ -52,19 +68,23 @@ public final class StateOrigin implements LibraryState {
         host.write(out);
         out.writeLong(lastCommand);
         out.writeLong(ownCode);
-        verification.write(out);
+        verification.write(out, incomplete);
+        if (incomplete) {
+            out.writeBoolean(true);
+        }
     }
 
     @Override
     public Runnable read(DataInputStream in) throws IOException {
         Runnable restoreHost = host.read(in);
-        int size = 2 * Long.BYTES + Verification.STORED_BYTES;
+        int size = 2 * Long.BYTES + Verification.STORED_BYTES + 1;
         ByteBuffer trailer = ByteBuffer.wrap(Arrays.copyOf(in.readNBytes(size), size));
         return () -> {
             restoreHost.run();
             lastCommand = trailer.getLong(0);
             snapshotCode = trailer.getLong(Long.BYTES);
             verification.restore(trailer.position(2 * Long.BYTES));
+            incomplete = trailer.get() != 0;
         };
     }
 }

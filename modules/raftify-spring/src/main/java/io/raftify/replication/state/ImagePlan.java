@@ -184,6 +184,7 @@ final class ImagePlan {
                             entry.field(),
                             entry.schema());
                     if (!entry.formerly().contains(Entry.INITIAL)) {
+                        beanNames.addUnclaimed(entry.owner());
                         unclaimed.add(
                                 new UnclaimedData(UnclaimedData.Kind.BEAN_FIELD, entry.owner() + "." + entry.field()));
                     }
@@ -192,6 +193,7 @@ final class ImagePlan {
                     log.warn(
                             "The snapshot holds state that bean '{}' wrote itself and does not read any more",
                             entry.owner());
+                    beanNames.addUnclaimed(entry.owner());
                     unclaimed.add(new UnclaimedData(UnclaimedData.Kind.STREAM, entry.owner()));
                 }
                 case LIBRARY ->

@@ -128,6 +128,13 @@ public final class TimerTable implements StreamedPart {
         return tasks;
     }
 
+    /** The tasks that have a row, a dead letter or a series now. */
+    public synchronized SortedSet<String> tasksInUse() {
+        SortedSet<String> tasks = tasks();
+        tasks.removeIf(task -> pending(task) + deadLetterCount(task) == 0 && !series.containsKey(task));
+        return tasks;
+    }
+
     /** Reads the queue of a task, which must not escape; {@code ifNone} if the task has never had a row. */
     synchronized <T extends @Nullable Object> T read(String task, Function<TaskQueue, T> reader, T ifNone) {
         TaskQueue queue = queues.get(task);

@@ -8,12 +8,15 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Which commands were applied at least once, as the log says; the same on every member at the same index.
@@ -33,6 +36,7 @@ public final class AppliedCommands implements LibraryState {
 
     private final Predicate<Applied> known;
     private final Predicate<String> skipped;
+    private @Nullable Supplier<Set<String>> tasksInUse;
 
     /**
      * A command as entries hold it, and the bean whose state it changed.
@@ -88,6 +92,11 @@ public final class AppliedCommands implements LibraryState {
         this.skipped = skipped;
     }
 
+    /** Lets a build read a snapshot without the beans and tasks that hold no data there, as a rollback needs. */
+    public void forgetUnused(Supplier<Set<String>> tasksInUse) {
+        this.tasksInUse = tasksInUse;
+    }
+
     public void add(Applied applied, long index) {
         first.putIfAbsent(applied, index);
     }
@@ -134,6 +143,16 @@ public final class AppliedCommands implements LibraryState {
             out.writeUTF(each.getKey().bean());
             out.writeLong(each.getValue());
         }
+        // Earlier releases ignore what follows.
+        if (tasksInUse != null
+                && inOrder.keySet().stream().anyMatch(applied -> applied.bean().equals(Applied.TIMER_TABLE))) {
+            Set<String> tasks = tasksInUse.get();
+            out.writeBoolean(true);
+            out.writeInt(tasks.size());
+            for (String task : tasks) {
+                out.writeUTF(task);
+            }
+        }
     }
 
     /**
@@ -151,18 +170,25 @@ public final class AppliedCommands implements LibraryState {
     public Runnable read(DataInputStream in, BeanNames names) throws IOException {
         Set<String> beans = new HashSet<>();
         Map<Applied, Long> read = new ConcurrentHashMap<>();
-        int count = in.readInt();
-        for (int i = 0; i < count; i++) {
-            Applied written = new Applied(in.readUTF(), in.readInt(), in.readUTF(), in.readUTF());
-            long index = in.readLong();
-            beans.add(written.bean());
+        Map<Applied, Long> stored = new LinkedHashMap<>();
+        for (int left = in.readInt(); left > 0; left--) {
+            stored.put(new Applied(in.readUTF(), in.readInt(), in.readUTF(), in.readUTF()), in.readLong());
+        }
+        Set<String> tasks = readTasksInUse(in);
+        for (Map.Entry<Applied, Long> each : stored.entrySet()) {
+            Applied written = each.getKey();
+            long index = each.getValue();
             Applied applied = written.withBean(names.current(written.bean()));
             if (!known.test(applied)) {
                 applied = written.withBean(names.successor(written.bean()));
             }
             if (!known.test(applied)) {
+                if (tasksInUse != null && leftNoData(written, names, tasks)) {
+                    continue;
+                }
                 throw unknown(written, index);
             }
+            beans.add(written.bean());
             // A member that skips a command does not park at it, so it must be held back again if the bean returns.
             read.merge(
                     skipped.test(applied.command()) ? Applied.within(applied.command(), applied.bean()) : applied,
@@ -171,6 +197,25 @@ public final class AppliedCommands implements LibraryState {
         }
         beansInSnapshot = beans;
         return () -> first = read;
+    }
+
+    /** Null if the snapshot does not say. */
+    private static @Nullable Set<String> readTasksInUse(DataInputStream in) throws IOException {
+        if (in.read() <= 0) {
+            return null;
+        }
+        Set<String> tasks = new HashSet<>();
+        for (int left = in.readInt(); left > 0; left--) {
+            tasks.add(in.readUTF());
+        }
+        return tasks;
+    }
+
+    private static boolean leftNoData(Applied applied, BeanNames names, @Nullable Set<String> tasks) {
+        if (!applied.bean().equals(Applied.TIMER_TABLE)) {
+            return !names.hasUnclaimedData(applied.bean());
+        }
+        return tasks != null && (applied.isTask() ? !tasks.contains(applied.command()) : tasks.isEmpty());
     }
 
     private static UnsupportedEntryException unknown(Applied applied, long index) {

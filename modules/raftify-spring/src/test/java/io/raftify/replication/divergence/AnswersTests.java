@@ -218,7 +218,7 @@ class AnswersTests {
 
     private static byte[] stored(Member member) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        member.verification.write(new DataOutputStream(bytes));
+        member.verification.write(new DataOutputStream(bytes), false);
         return bytes.toByteArray();
     }
 

@@ -1,0 +1,38 @@
+package io.raftify.replication.events;
+
+import io.raftify.replication.divergence.Answers;
+import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.ValueChecksum;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.springframework.core.ResolvableType;
+import org.springframework.util.function.SingletonSupplier;
+
+/** Lets two builds compare the events of a command. Used by the apply thread. */
+final class EventHashes {
+    private final Supplier<CborFormat> format = SingletonSupplier.of(CborFormat::new);
+    private final Map<Class<?>, Boolean> values = new HashMap<>();
+
+    int of(List<Object> events) {
+        long hash = 0;
+        try {
+            for (Object event : events) {
+                if (!values.computeIfAbsent(event.getClass(), this::isValue)) {
+                    return Answers.UNKNOWN_EVENTS;
+                }
+                hash = ValueChecksum.appendExactly(
+                        hash, List.of(event.getClass().getName(), event));
+            }
+        } catch (RuntimeException unreadable) {
+            return Answers.UNKNOWN_EVENTS;
+        }
+        return Long.hashCode(hash) | 1;
+    }
+
+    /** Anything else could lead to the whole application. */
+    private boolean isValue(Class<?> type) {
+        return format.get().problemWith(ResolvableType.forClass(type)).isEmpty();
+    }
+}
