@@ -4,6 +4,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.raftify.client.ClusterConnection;
 import io.raftify.client.wire.Answer;
 import io.raftify.client.wire.Answers;
 import io.raftify.client.wire.Invocation;
@@ -287,7 +288,11 @@ final class CallStream extends ServerCall.Listener<Invocations> {
     private void close(Status status) {
         if (!closed) {
             closed = true;
-            call.close(status, new Metadata());
+            Metadata trailers = new Metadata();
+            if (status.isOk()) {
+                trailers.put(ClusterConnection.DRAINED, "true");
+            }
+            call.close(status, trailers);
         }
     }
 

@@ -298,6 +298,8 @@ final class CallStream extends ClientCall.Listener<Answers> {
             if (shared && code != Code.UNAVAILABLE && code != Code.OK) {
                 // The cause may be the stream itself, or another call in it.
                 attempt.sendAlone(refused);
+            } else if (code == Code.OK && trailers.containsKey(ClusterConnection.DRAINED)) {
+                attempt.unread();
             } else {
                 attempt.failed(ofCall(status, refused).asRuntimeException(trailers), "");
             }

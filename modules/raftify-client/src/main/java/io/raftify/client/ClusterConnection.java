@@ -3,6 +3,7 @@ package io.raftify.client;
 import io.grpc.ChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.Status.Code;
 import io.raftify.client.CallFailedException.Fate;
@@ -22,6 +23,10 @@ import java.util.function.Consumer;
  * @since 0.1.0
  */
 public final class ClusterConnection implements AutoCloseable {
+
+    /** A trailer by which a member says that it has started none of the stream's unanswered calls. */
+    public static final Metadata.Key<String> DRAINED =
+            Metadata.Key.of("raftify-drained", Metadata.ASCII_STRING_MARSHALLER);
 
     /** The default message limit of a gRPC server, less room for the frame. */
     private static final int MAX_CALL_BYTES = (4 << 20) - 64;

@@ -269,6 +269,18 @@ final class Failover<T> {
             send();
         }
 
+        /** The member has ended the stream before it read the request. */
+        void unread() {
+            synchronized (Failover.this) {
+                sent &= ended;
+            }
+            failed(
+                    Status.UNAVAILABLE
+                            .withDescription("the stream ended before the call arrived")
+                            .asRuntimeException(),
+                    "");
+        }
+
         void succeeded(T value) {
             synchronized (Failover.this) {
                 if (ended || !inFlight.remove(this)) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.InsecureChannelCredentials;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.Status.Code;
 import io.raftify.client.wire.Answer;
@@ -114,6 +115,16 @@ class ClusterConnectionTests {
                 .returns(Code.INVALID_ARGUMENT.value(), Failure::getCode)
                 .returns("UnsupportedArgumentException", Failure::getType)
                 .returns("scripted", Failure::getMessage);
+    }
+
+    @Test
+    void callThatCrossesAGracefulEndOfItsStreamIsKnownNotToBeApplied() {
+        Metadata drained = new Metadata();
+        drained.put(ClusterConnection.DRAINED, "true");
+        first.script = (stream, call) -> stream.end(Status.OK, drained);
+        second.failWith(Code.INVALID_ARGUMENT, "UnsupportedArgumentException");
+
+        assertThat(failure(LONG).getType()).isEqualTo("UnsupportedArgumentException");
     }
 
     @Test

@@ -120,10 +120,14 @@ final class ScriptedMember implements AutoCloseable {
             }
         }
 
-        synchronized void end(Status status) {
+        void end(Status status) {
+            end(status, new Metadata());
+        }
+
+        synchronized void end(Status status, Metadata trailers) {
             if (!ended) {
                 ended = true;
-                call.close(status, new Metadata());
+                call.close(status, trailers);
             }
         }
 
