@@ -48,6 +48,7 @@ import io.raftify.replication.replay.DataLossCheck;
 import io.raftify.replication.replay.History;
 import io.raftify.replication.replay.RetiredBeans;
 import io.raftify.replication.scan.BeanDiscovery;
+import io.raftify.replication.scan.BuildContext;
 import io.raftify.replication.scan.ClientCheck;
 import io.raftify.replication.scan.ProxiedBeans;
 import io.raftify.replication.state.ApplicationState;
@@ -59,15 +60,12 @@ import io.raftify.replication.timers.TimerAccess;
 import io.raftify.replication.timers.TimerTable;
 import io.raftify.replication.upgrade.AppliedCommands;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
@@ -288,27 +286,14 @@ final class ReplicationParts {
     }
 
     private BuildCode buildCode() {
-        Set<Object> singletons = Collections.newSetFromMap(new IdentityHashMap<>());
-        Stream.of(context.beanFactory().getSingletonNames())
-                .map(context.beanFactory()::getSingleton)
-                .filter(Objects::nonNull)
-                .map(Proxies::target)
-                .forEach(singletons::add);
+
         return new BuildCode(
                 catalog.beans().stream()
                         .map(ReplicatedBean::target)
                         .filter(bean -> !(bean instanceof TimerTable) && !ReplicatedBean.isLibrary(bean.getClass()))
                         .toList(),
                 Proxies::target,
-                singletons::contains,
-                this::beansOf);
-    }
-
-    private Stream<?> beansOf(Class<?> type) {
-        ConfigurableListableBeanFactory beans = context.beanFactory();
-        return Stream.of(beans.getBeanNamesForType(type, true, false))
-                .flatMap(name -> Stream.ofNullable(
-                        beans.containsSingleton(name) ? beans.getSingleton(name) : beans.getType(name, false)));
+                new BuildContext(context.beanFactory()));
     }
 
     private CommandCaller newCommandCaller() {

@@ -20,7 +20,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -47,13 +46,33 @@ public final class BuildCode {
     private static final int CONSTANT_UTF8 = 1;
     private static final int CONSTANT_CLASS = 7;
     private static final int MAX_OBJECTS = 100_000;
+    private static final String PUBLISHER = "org/springframework/context/ApplicationEventPublisher";
     private static final Pattern JAR = Pattern.compile("[^/!]+-\\d[^/!]*\\.jar");
     private static final Pattern IN_SIGNATURE = Pattern.compile("L([\\w$/]+)[;<]");
     private static final Pattern THREAD_STATE = Pattern.compile(
             "(ThreadLocal|ScopedValue|ContextHolder|SynchronizationManager|/MDC|ServletRequest|HttpSession|grpc/Context)$");
 
+    /** The beans of the application. Where one is created on demand, its class stands for it. */
+    public interface Context {
+        /** Objects other than singletons may differ between members, as the content of a cache does. */
+        boolean isSingleton(Object object);
+
+        default Stream<?> beansOf(Class<?> type) {
+            return Stream.empty();
+        }
+
+        /** The class whose {@code @Bean} method has created the singleton. */
+        default Optional<Class<?>> factoryOf(Object singleton) {
+            return Optional.empty();
+        }
+
+        default Stream<?> eventListeners(ApplicationCode application) {
+            return Stream.empty();
+        }
+    }
+
     private final Predicate<Object> isBean;
-    private final Function<Class<?>, Stream<?>> beansOf;
+    private final Context context;
     private final ApplicationCode application;
     private final FrameworkClasses framework;
 
@@ -75,24 +94,10 @@ public final class BuildCode {
      * Reads the class files.
      *
      * @param unwrap gives the object behind a proxy, or the proxy if that object depends on the caller
-     * @param isBean whether an object is a singleton of the context; others may differ between members, as the content of a cache does
      */
-    public BuildCode(Collection<Object> beans, UnaryOperator<Object> unwrap, Predicate<Object> isBean) {
-        this(beans, unwrap, isBean, type -> Stream.empty());
-    }
-
-    /**
-     * Also covers the beans behind a provider or a lazy proxy.
-     *
-     * @param beansOf gives the beans of a type, and the class of each that is created on demand
-     */
-    public BuildCode(
-            Collection<Object> beans,
-            UnaryOperator<Object> unwrap,
-            Predicate<Object> isBean,
-            Function<Class<?>, Stream<?>> beansOf) {
-        this.beansOf = beansOf;
-        this.isBean = object -> isBean.test(unwrap.apply(object));
+    public BuildCode(Collection<Object> beans, UnaryOperator<Object> unwrap, Context context) {
+        this.context = context;
+        this.isBean = object -> context.isSingleton(unwrap.apply(object));
         List<Class<?>> types =
                 beans.stream().<Class<?>>map(ClassUtils::getUserClass).toList();
         framework = FrameworkClasses.forBeans(types);
@@ -105,6 +110,9 @@ public final class BuildCode {
             try {
                 if (seen.add(next)) {
                     visit(next, pending);
+                }
+                if (named.contains(PUBLISHER) && seen.add(PUBLISHER)) {
+                    context.eventListeners(application).forEach(pending::add);
                 }
             } catch (IOException | ReflectiveOperationException | RuntimeException | LinkageError unreadable) {
                 log.debug("The build's identity omits some code of {}", next.getClass(), unreadable);
@@ -126,6 +134,14 @@ public final class BuildCode {
     }
 
     private void visit(Object object, Deque<Object> pending) throws IOException, IllegalAccessException {
+        if (object instanceof Class<?> notYetCreated) {
+            read(ClassUtils.getUserClass(notYetCreated));
+            return;
+        }
+        Class<?> factory = context.factoryOf(object).orElse(null);
+        if (factory != null) {
+            read(factory);
+        }
         scoped |= AopUtils.isAopProxy(object);
         Class<?> type = ClassUtils.getUserClass(object);
         if (type.getClassLoader() == null || type.isArray()) {
@@ -148,6 +164,7 @@ public final class BuildCode {
                 if (value != null
                         && (isBean.test(value)
                                 || (isBean.test(object)
+                                        && !(value instanceof Class<?>)
                                         && (Modifier.isFinal(field.getModifiers())
                                                 || value.getClass().getClassLoader() == null)))) {
                     pending.add(value);
@@ -161,12 +178,8 @@ public final class BuildCode {
                 || (value instanceof Advised && AopProxyUtils.getSingletonTarget(value) == null)) {
             ResolvableType declared = ResolvableType.forField(field);
             Class<?> wanted = (value instanceof ObjectFactory<?> ? declared.getGeneric(0) : declared).toClass();
-            for (Object bean : read(wanted) ? beansOf.apply(wanted).toList() : List.of()) {
-                if (bean instanceof Class<?> type) {
-                    read(ClassUtils.getUserClass(type));
-                } else {
-                    pending.add(bean);
-                }
+            if (read(wanted)) {
+                context.beansOf(wanted).forEach(pending::add);
             }
         }
     }

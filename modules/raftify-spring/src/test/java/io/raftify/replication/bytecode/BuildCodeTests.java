@@ -2,13 +2,18 @@ package io.raftify.replication.bytecode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftify.replication.scan.BuildContext;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import org.example.limits.Auditor;
+import org.example.limits.LargeLimit;
+import org.example.limits.SmallLimit;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 
 @NullMarked
 class BuildCodeTests {
@@ -45,6 +50,28 @@ class BuildCodeTests {
         service.lazy = new Tiered();
 
         assertThat(identity(service, "")).isEqualTo(cold);
+    }
+
+    @Test
+    void classOfABeanMethodIsPartOfTheBuild() {
+        assertThat(identityOf(SmallLimit.class))
+                .isEqualTo(identityOf(SmallLimit.class))
+                .isNotEqualTo(identityOf(LargeLimit.class));
+    }
+
+    @Test
+    void listenersOfAPublishingBeanArePartOfTheBuild() {
+        assertThat(identityOf(SmallLimit.class, Auditor.class)).isNotEqualTo(identityOf(SmallLimit.class));
+    }
+
+    private static long identityOf(Class<?>... configuration) {
+        try (AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext(configuration)) {
+            return new BuildCode(
+                            List.of(context.getBean("till")),
+                            UnaryOperator.identity(),
+                            new BuildContext(context.getBeanFactory()))
+                    .identity(1, "");
+        }
     }
 
     private static long identity(Service service, String revision) {

@@ -1,0 +1,66 @@
+package io.raftify.replication.scan;
+
+import io.raftify.replication.bytecode.ApplicationCode;
+import io.raftify.replication.bytecode.BuildCode;
+import io.raftify.replication.support.Proxies;
+import java.lang.reflect.Method;
+import java.util.IdentityHashMap;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.event.EventListener;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/** Shows an application context to {@link BuildCode}, and creates no bean. */
+@NullMarked
+public final class BuildContext implements BuildCode.Context {
+    private final ConfigurableListableBeanFactory beans;
+    private final IdentityHashMap<Object, String> singletons = new IdentityHashMap<>();
+
+    public BuildContext(ConfigurableListableBeanFactory beans) {
+        this.beans = beans;
+        for (String name : beans.getSingletonNames()) {
+            Object singleton = beans.getSingleton(name);
+            if (singleton != null) {
+                singletons.put(Proxies.target(singleton), name);
+            }
+        }
+    }
+
+    @Override
+    public boolean isSingleton(Object object) {
+        return singletons.containsKey(object);
+    }
+
+    @Override
+    public Stream<?> beansOf(Class<?> type) {
+        return Stream.of(beans.getBeanNamesForType(type, true, false))
+                .flatMap(name -> Stream.ofNullable(
+                        beans.containsSingleton(name) ? beans.getSingleton(name) : beans.getType(name, false)));
+    }
+
+    @Override
+    public Optional<Class<?>> factoryOf(Object singleton) {
+        String name = singletons.get(singleton);
+        return name != null
+                        && beans.containsBeanDefinition(name)
+                        && beans.getMergedBeanDefinition(name) instanceof RootBeanDefinition definition
+                ? Optional.ofNullable(definition.getResolvedFactoryMethod()).map(Method::getDeclaringClass)
+                : Optional.empty();
+    }
+
+    @Override
+    public Stream<?> eventListeners(ApplicationCode application) {
+
+        return singletons.keySet().stream()
+                .filter(bean -> application.contains(ClassUtils.getUserClass(bean)))
+                .filter(bean -> bean instanceof ApplicationListener<?>
+                        || Stream.of(ReflectionUtils.getAllDeclaredMethods(bean.getClass()))
+                                .anyMatch(method -> AnnotatedElementUtils.hasAnnotation(method, EventListener.class)));
+    }
+}
