@@ -7,9 +7,12 @@ import static org.awaitility.Awaitility.await;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
+import io.raftify.node.ClusterChange;
 import io.raftify.node.NoLeaderException;
 import io.raftify.node.RaftNode;
 import io.raftify.node.ReadUnavailableException;
+import io.raftify.node.StateAgreement;
+import io.raftify.node.StateMachine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -101,6 +104,37 @@ class EditedCommandTests {
                             members.ids().stream().allMatch(id -> warning(members, id, "commandsDisabled") == null));
             assertThat(ledger(members, leader).pay(1)).isEqualTo(111);
             assertTotalEverywhere(members, 111);
+        }
+    }
+
+    @Test
+    void memberThatDiffersFromTheLeaderNeitherAnswersNorDecidesWhileTheThirdIsDown() throws Exception {
+        try (Members members = start("raftify.read.timeout=2s", "raftify.proposal.timeout=12s")) {
+            String leader = members.leader();
+            String edited = members.others(leader).get(0);
+            String third = members.others(leader).get(1);
+            ledger(members, leader).pay(10);
+            deploy(members, edited, Edit.SETTING_TAKES_A_FEE);
+            members.stop(third);
+            assertThat(ledger(members, leader).pay(100)).isEqualTo(110);
+            await().atMost(DEADLINE)
+                    .until(() ->
+                            members.bean(edited, StateMachine.class).agreement().kind()
+                                    == StateAgreement.Kind.UNDECIDED);
+
+            assertThatExceptionOfType(ReadUnavailableException.class).isThrownBy(ledger(members, edited)::total);
+            assertThat(ledger(members, leader).total()).isEqualTo(110);
+
+            node(members, leader).change(ClusterChange.lead(edited), DEADLINE).get();
+            assertThatExceptionOfType(NoLeaderException.class)
+                    .isThrownBy(() -> ledger(members, edited).pay(1));
+            assertThat(warning(members, leader, "statesDiffer")).contains("Start the missing member");
+
+            members.start(third);
+            await().atMost(DEADLINE).until(() -> warning(members, edited, "diverged") != null);
+            assertThat(ledger(members, third).pay(1)).isEqualTo(111);
+            await().atMost(DEADLINE).until(() -> warning(members, leader, "statesDiffer") == null);
+            assertThat(ledger(members, leader).total()).isEqualTo(111);
         }
     }
 

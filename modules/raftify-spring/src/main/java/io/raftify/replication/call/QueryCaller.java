@@ -287,7 +287,7 @@ public final class QueryCaller {
             boolean current = wanted.consistency() == ReadConsistency.LINEARIZABLE
                     || wanted.consistency() == ReadConsistency.LEADER_LEASE;
             if (current
-                    && gate.verification().isSuspect()
+                    && (gate.verification().isSuspect() || gate.verification().isDisputed())
                     && observed.isAnswered()
                     && !deployments.test(Deployment::isInDoubt)) {
                 Waiting.blocking(() -> {

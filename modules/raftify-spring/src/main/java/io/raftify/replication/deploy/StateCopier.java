@@ -139,7 +139,8 @@ final class StateCopier {
         String answered = stranded;
         String cause = blocked;
         if (unreadable != null && answered == null) {
-            return "its build cannot hold the state of the deciding build, so its log is not compacted. " + unreadable;
+            return "its build cannot hold the state of the deciding build, so its log is not compacted. Deploy the deciding build on it. Only if its own build is to take over: "
+                    + unreadable;
         }
         if (cause != null) {
             return "it cannot copy the state of the deciding build (" + cause + "). Fix the cause.";

@@ -187,6 +187,9 @@ public final class Answers implements LeaderNotes {
         if (term != ledTerm && (decidingBuild != build || known.anyPeerRunsOtherCode())) {
             return "the new leader is still applying the entries of its predecessor";
         }
+        if (verification.isDisputed()) {
+            return "its state differs from that of the previous leader, and no majority says which is right. Start the missing member";
+        }
         return verification.isUnverified() ? known.unverified() : rollout.refusal(term);
     }
 

@@ -25,6 +25,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiPredicate;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -74,6 +75,9 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
     private boolean postponed;
 
     private int ticks;
+
+    /** The warning about a difference that has stayed without a majority. */
+    private volatile @Nullable String stalemate;
 
     private final ScheduledExecutorService comparing = DaemonThreads.executor("raftify-divergence-watch", 1);
 
@@ -198,7 +202,8 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
                 status,
                 leads && divergence.reason() == null,
                 agreedIndex == lastCommand.getAsLong() ? agreeing : Set.of(),
-                verification.contradiction() == null
+                !verification.isDisputed()
+                        && verification.contradiction() == null
                         && !(verification.hasForeignDoubt() && answers.rollout().isOn()));
     }
 
@@ -215,6 +220,7 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
         divergence.onDigests(this::announceOwn);
         member.addListener(this);
         member.addWarning("checkFailing", exchange::warning);
+        member.addWarning("statesDiffer", () -> stalemate);
     }
 
     private void announceOwn() {
@@ -224,6 +230,11 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
 
     @Override
     public void announced(String nodeId) {
+        compareSoon();
+    }
+
+    @Override
+    public void leaderChanged(long term, @Nullable String leaderId) {
         compareSoon();
     }
 
@@ -267,6 +278,7 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
                     .forEach(theirs -> disputedThrough = Math.max(disputedThrough, theirs.getIndex()));
         }
         boolean disputed = false;
+        boolean againstLeader = false;
         postponed = false;
         // What a member has answered from a state that was already wrong gives it no authority.
         Set<String> discredited = new HashSet<>();
@@ -318,6 +330,8 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
             if (vote.undecided() || taken.size() > (status.peers().size() + 1) / 2) {
                 // Oldest first, so a later decision overrides it.
                 disputed = vote.undecided();
+                againstLeader =
+                        disputed && mine.getIndex() <= answers.lastFollowed() && differsFromLeader(taken, status);
             }
             if (told.containsValue(vote)) {
                 told.put(mine.getIndex(), vote);
@@ -327,7 +341,20 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
                 tell(status.nodeId(), mine, taken, vote);
             }
         }
+        verification.disputed(againstLeader);
         divergence.undecided(disputed);
+        if (!disputed) {
+            stalemate = null;
+        }
+    }
+
+    /** A difference from an earlier leader still counts, because that one has answered the callers. */
+    private boolean differsFromLeader(Map<String, Checkpoint> taken, NodeStatus status) {
+        Map<String, Checkpoint> pair = new TreeMap<>(taken);
+        pair.keySet().removeIf(id -> !id.equals(status.nodeId()) && !id.equals(status.leaderId()));
+        return verification.isDisputed()
+                || verification.mismatch() != null
+                || !DigestVote.of(pair, pair.size()).agreed();
     }
 
     private static Set<String> sharing(Checkpoint mine, Map<String, DigestReport> reports, String self) {
@@ -455,7 +482,7 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
                 members.stream().filter(id -> runsOtherVersion(self, id)).toList();
         return others.isEmpty()
                 ? "the state was changed outside a command, a command is not deterministic or was edited without a new"
-                        + " version, or a class in the state got a field with an initializer"
+                        + " version or raftify.deployment.revision, or a class in the state got a field with an initializer"
                 : Divergence.DIFFERENT_CODE + " (" + self + " differs from " + String.join(", ", others)
                         + "), and a command probably changed its behavior without a new version";
     }
@@ -491,6 +518,8 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
         long index = mine.getIndex();
         String cause = cause(self, members);
         if (vote.undecided()) {
+            stalemate = "The state of " + members + " differs in " + vote.fields()
+                    + ", and no majority says who is right. Start the missing member, or remove it if it is lost.";
             log.error(
                     "The state of members {} differs after entry {} in {}, and no majority says who is right: {}."
                             + " Bring the other members up, so that they decide.",

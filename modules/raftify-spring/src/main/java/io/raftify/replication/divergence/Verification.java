@@ -77,6 +77,7 @@ public final class Verification {
     private volatile boolean unverified;
     private volatile boolean suspect;
     private volatile boolean foreignDoubt;
+    private volatile boolean disputed;
     private volatile @Nullable Contradiction contradiction;
 
     /** The entry after which a peer's digest last matched commands of another build; 0 if none has. */
@@ -179,6 +180,15 @@ public final class Verification {
      */
     public boolean isSuspect() {
         return suspect;
+    }
+
+    /** Whether the state differs from the leader's while no majority says which is right. That has no weight in the verdict. */
+    public boolean isDisputed() {
+        return disputed;
+    }
+
+    void disputed(boolean now) {
+        disputed = now;
     }
 
     /** Whether there is any doubt, including another value from the same build. */
@@ -344,7 +354,9 @@ public final class Verification {
                             + " yet known to match the leader's, which runs other code or settings. Retry, or ask"
                             + " the leader.");
                 }
-                requestConfirmation();
+                if (!disputed) {
+                    requestConfirmation();
+                }
                 synchronized (this) {
                     if (!isConfirmed(seen)) {
                         TimeUnit.NANOSECONDS.timedWait(this, POLL_NANOS);
@@ -358,7 +370,7 @@ public final class Verification {
     }
 
     private synchronized boolean isConfirmed(long index) {
-        return !suspect || verified >= index || (checked >= index && lastUnmatched <= verified);
+        return !disputed && (!suspect || verified >= index || (checked >= index && lastUnmatched <= verified));
     }
 
     private void requestConfirmation() {
