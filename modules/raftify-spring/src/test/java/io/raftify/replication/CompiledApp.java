@@ -7,12 +7,14 @@ import io.raftify.internal.FormatFeature;
 import io.raftify.replication.state.StateDigests;
 import io.raftify.testnode.SingleMemberNode;
 import java.io.ByteArrayOutputStream;
+import java.io.File;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
@@ -37,8 +39,39 @@ final class CompiledApp {
 
     /** Registers the converters with these simple names. */
     CompiledApp(Path parent, String members, String... converters) throws IOException {
+        this(parent, List.of(), members, converters);
+    }
+
+    CompiledApp(Path parent, List<Path> jars, String members, String... converters) throws IOException {
+        Path directory = compile(parent, "App", IMPORTS + "public class App {" + members + "}", jars);
+        Files.writeString(
+                Files.createDirectory(directory.resolve("META-INF")).resolve("spring.factories"),
+                Stream.of(converters)
+                        .map("shop.App$"::concat)
+                        .collect(Collectors.joining(",", ValueConverter.class.getName() + "=", "")));
+        List<URL> urls = new ArrayList<>(List.of(directory.toUri().toURL()));
+        for (Path jar : jars) {
+            urls.add(jar.toUri().toURL());
+        }
+        loader = new URLClassLoader(urls.toArray(URL[]::new), getClass().getClassLoader());
+    }
+
+    /** Compiles one source file into a jar. */
+    static Path jar(Path parent, String name, String source) throws IOException {
+        Path jar = parent.resolve(name + ".jar");
+        String classes = compile(parent, name, source, List.of()).toString();
+        assertThat(java.util.spi.ToolProvider.findFirst("jar")
+                        .orElseThrow()
+                        .run(System.out, System.err, "cf", jar.toString(), "-C", classes, "."))
+                .isZero();
+        return jar;
+    }
+
+    private static Path compile(Path parent, String name, String text, List<Path> jars) throws IOException {
         Path directory = Files.createTempDirectory(parent, "app");
-        Path source = Files.writeString(directory.resolve("App.java"), IMPORTS + "public class App {" + members + "}");
+        Path source = Files.writeString(directory.resolve(name + ".java"), text);
+        String classPath = jars.stream().map(jar -> jar + File.pathSeparator).collect(Collectors.joining())
+                + System.getProperty("java.class.path");
         ByteArrayOutputStream errors = new ByteArrayOutputStream();
         int status = ToolProvider.getSystemJavaCompiler()
                 .run(
@@ -48,18 +81,12 @@ final class CompiledApp {
                         "-proc:none",
                         "-parameters",
                         "-cp",
-                        System.getProperty("java.class.path"),
+                        classPath,
                         "-d",
                         directory.toString(),
                         source.toString());
         assertThat(status).as(errors.toString(StandardCharsets.UTF_8)).isZero();
-        Files.writeString(
-                Files.createDirectory(directory.resolve("META-INF")).resolve("spring.factories"),
-                Stream.of(converters)
-                        .map("shop.App$"::concat)
-                        .collect(Collectors.joining(",", ValueConverter.class.getName() + "=", "")));
-        loader = new URLClassLoader(
-                new URL[] {directory.toUri().toURL()}, getClass().getClassLoader());
+        return directory;
     }
 
     Class<?> type(String name) {

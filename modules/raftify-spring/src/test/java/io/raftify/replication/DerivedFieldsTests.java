@@ -96,7 +96,7 @@ class DerivedFieldsTests {
     void aFieldThatIsNeverFilledOrNeverResetIsAFinding(CapturedOutput output) {
         with(Careless.class)
                 .run(context -> assertThat(output)
-                        .contains("without computing it (Basket.count)", "which no command resets (Basket.total)"));
+                        .contains("without computing it (Basket.count)", "does not reset it (Basket.total)"));
     }
 
     static class Order {

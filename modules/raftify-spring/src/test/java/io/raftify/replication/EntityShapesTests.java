@@ -16,6 +16,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each shape of an entity, in each nesting, as an argument, a result, state and a query's result. It behaves the same in all of them. */
 @NullMarked
@@ -46,7 +48,8 @@ class EntityShapesTests {
             Map<String, Integer> map = new TreeMap<>(Comparator.comparing((String key) -> key.charAt(0)).reversed());
             static Sorted by(Comparator<String> order) { Sorted made = new Sorted(); made.map = new TreeMap<>(order); return made.filled(); }
             Sorted filled() { map.put("a", 1); map.put("ccc", 3); return this; }
-            Sorted wrapped() { map = Collections.unmodifiableMap(map); return this; }
+            static Sorted ofSpring() { Sorted made = new Sorted(); made.map = new org.springframework.util.LinkedCaseInsensitiveMap<>(); return made.filled(); }
+                Sorted wrapped() { map = Collections.unmodifiableMap(map); return this; }
             String with(String key) { map.put(key, 0); String keys = map.keySet().toString(); map.remove(key); return keys; }
         }
         static class Ticket {
@@ -59,7 +62,12 @@ class EntityShapesTests {
             Order(int count) { for (int i = 0; i < count; i++) lines.add(new Line(this)); }
         }
         static class Line { final Order order; Line(Order order) { this.order = order; } }
-        static class Counted { final AtomicLong next = new AtomicLong(); Counted at(long value) { next.set(value); return this; } }
+        static class Link {
+                Link previous;
+                static Link chain(int length) { Link last = new Link(); last.previous = length > 1 ? chain(length - 1) : null; return last; }
+                int length() { return previous == null ? 1 : 1 + previous.length(); }
+            }
+            static class Counted { final AtomicLong next = new AtomicLong(); Counted at(long value) { next.set(value); return this; } }
         static class Aggregate extends org.springframework.data.domain.AbstractAggregateRoot<Aggregate> {
             final int id;
             Aggregate(String name) { id = name.length(); registerEvent(new Object()); }
@@ -170,6 +178,8 @@ class EntityShapesTests {
                     "Tags",
                     "new TagViews().fromStored(Map.of(\"a\", List.of(\"b\")))",
                     "v.all.containsEntry(\"a\", \"b\")"),
+            new Shape("Spring's map that ignores case", "Sorted", "Sorted.ofSpring()", "v.map.containsKey(\"CCC\")"),
+            new Shape("long chain", "Link", "Link.chain(300)", "v.length() == 300"),
             new Shape("atomic number", "Counted", "new Counted().at(7)", "v.next.get() == 7"),
             new Shape("aggregate root", "Aggregate", "new Aggregate(\"abc\")", "v.id == 3 && v.registers()"),
             new Shape("transient content", "Bag", "new Bag().add(\"a\")", "v.items.equals(List.of(\"a\"))"),
@@ -250,7 +260,7 @@ class EntityShapesTests {
 
     @Test
     void lowerLevelRejectsWhatWouldArriveWrong() {
-        for (String bean : List.of(beanOf("ignoring case"), beanOf("parent and children"))) {
+        for (String bean : List.of(beanOf("transient content"), beanOf("parent and children"))) {
             app.run(bean, member -> {
                 member.node().setFormatLevel(3);
                 assertThatThrownBy(() -> member.call("save", app.call(bean, "sample")))
@@ -261,13 +271,14 @@ class EntityShapesTests {
         }
     }
 
-    @Test
-    void lowerLevelKeepsAcceptingAConstantAndWarns() {
-        String bean = beanOf("constant");
+    @ParameterizedTest
+    @CsvSource({"constant, Status", "ignoring case, Sorted.map"})
+    void lowerLevelKeepsAcceptingWhatMayWorkAndWarns(String shape, String named) {
+        String bean = beanOf(shape);
         app.run(bean, member -> {
             member.node().setFormatLevel(3);
             assertThat(member.call("save", app.call(bean, "sample"))).isEqualTo(false);
-            assertThat(member.node().warnings().get("inexactValues")).contains("Status", "raftify upgrade");
+            assertThat(member.node().warnings().get("inexactValues")).contains(named, "raftify upgrade");
         });
     }
 

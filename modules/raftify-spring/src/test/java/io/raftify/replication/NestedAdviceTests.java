@@ -12,6 +12,7 @@ import io.raftify.annotation.ReplicatedState;
 import io.raftify.internal.FormatFeature;
 import io.raftify.leadership.LeaderOnly;
 import io.raftify.leadership.LeaderOnlyAdvisor;
+import io.raftify.node.CommittedCommand;
 import io.raftify.testnode.SingleMemberNode;
 import jakarta.validation.ConstraintViolationException;
 import jakarta.validation.Validator;
@@ -20,6 +21,8 @@ import jakarta.validation.constraints.Positive;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Instant;
+import java.util.Deque;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.Consumer;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -34,6 +37,7 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.cache.annotation.CacheEvict;
+import org.springframework.cache.annotation.CachePut;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
@@ -41,6 +45,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Role;
+import org.springframework.core.task.TaskExecutor;
 import org.springframework.resilience.annotation.ConcurrencyLimit;
 import org.springframework.resilience.annotation.EnableResilientMethods;
 import org.springframework.resilience.annotation.Retryable;
@@ -93,6 +98,37 @@ class NestedAdviceTests {
     }
 
     @Test
+    void theCommandsOfAnAsyncTaskAreAppliedOnce() {
+        context(QueuedTasks.class, Shop.class, Points.class, Helper.class, Late.class)
+                .run(context -> {
+                    SingleMemberNode node = context.getBean(SingleMemberNode.class);
+                    node.setFormatLevel(FormatFeature.NESTED_ADVICE.level());
+                    QueuedTasks tasks = context.getBean(QueuedTasks.class);
+                    Points points = context.getBean(Points.class);
+                    context.getBean(Shop.class).buyThroughHelper();
+                    context.getBean(Shop.class).buyThroughHelper();
+                    tasks.runAll();
+                    assertThat(points.total()).isEqualTo(2);
+
+                    // One entry, as three members apply it.
+                    byte[] entry = node.entries().get(1);
+                    for (int member = 0; member < 3; member++) {
+                        node.arrives(new CommittedCommand(
+                                        node.entries().size() + 1, 1, System.currentTimeMillis(), "same", "n2", entry))
+                                .join();
+                    }
+                    tasks.runAll();
+                    assertThat(points.total()).isEqualTo(3);
+
+                    // A replay of an entry from 1970, whose keys have expired.
+                    node.arrives(ReplicationTestSupport.committed(node.entries().size() + 1, entry))
+                            .join();
+                    tasks.runAll();
+                    assertThat(points.total()).isEqualTo(3);
+                });
+    }
+
+    @Test
     void anOlderFormatLevelKeepsItsBehaviorAndWarns() {
         with(Asynchronous.class, member -> {
             member.node.setFormatLevel(3);
@@ -129,6 +165,19 @@ class NestedAdviceTests {
 
             member.shop.buyThroughHelper();
             assertThat(member.points.total()).isEqualTo(11);
+        });
+    }
+
+    @Test
+    void aPutInsideACommandEvicts() {
+        with(Caching.class, member -> {
+            assertThat(member.points.total()).isZero();
+            assertThatThrownBy(member.shop::buyAndRegret).hasMessage("rolled back from 5");
+            assertThat(member.points.total()).isZero();
+
+            member.points.award(1);
+            assertThatThrownBy(member.shop::buyAndRegret).hasMessage("rolled back from 6");
+            assertThat(member.points.total()).isEqualTo(1);
         });
     }
 
@@ -219,6 +268,12 @@ class NestedAdviceTests {
             total += points;
         }
 
+        @ReplicatedCommand("points.add")
+        public int add(int points) {
+            total += points;
+            return total;
+        }
+
         @ReplicatedCommand("points.book")
         public void book(@Future Instant when, @Positive int seats) {
             total += seats;
@@ -247,6 +302,11 @@ class NestedAdviceTests {
         @CacheEvict("total")
         public void award() {
             points.award(1);
+        }
+
+        @CachePut("total")
+        public int addFive() {
+            return points.add(5);
         }
 
         @Deterministic("each member has its own database")
@@ -292,6 +352,11 @@ class NestedAdviceTests {
             return points.total();
         }
 
+        @ReplicatedCommand(value = "shop.regret", atomic = true)
+        public void buyAndRegret() {
+            throw new IllegalStateException("rolled back from " + helper.addFive());
+        }
+
         @ReplicatedCommand("shop.late-total")
         public int lateTotal() {
             return late.total();
@@ -315,6 +380,22 @@ class NestedAdviceTests {
 
     @EnableAsync
     static class Asynchronous {}
+
+    @EnableAsync
+    static class QueuedTasks implements TaskExecutor {
+        private final Deque<Runnable> queued = new ConcurrentLinkedDeque<>();
+
+        @Override
+        public void execute(Runnable task) {
+            queued.add(task);
+        }
+
+        void runAll() {
+            while (!queued.isEmpty()) {
+                queued.remove().run();
+            }
+        }
+    }
 
     @EnableResilientMethods
     static class Resilient {}

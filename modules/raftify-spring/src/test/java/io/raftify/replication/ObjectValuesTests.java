@@ -4,14 +4,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.HashMultimap;
+import io.raftify.node.OutcomeUnknownException;
+import io.raftify.replication.codec.CborCommandCodec;
+import io.raftify.replication.codec.Codecs;
+import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.outcome.OutcomeReader;
+import io.raftify.replication.outcome.QueryResults;
+import io.raftify.replication.wire.CommandOutcome;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.BeanUtils;
+import org.springframework.core.ResolvableType;
 import org.springframework.test.util.ReflectionTestUtils;
 
 /** Values that a tree does not hold: what is refused, and what happens to them when the application changes. */
@@ -151,6 +163,13 @@ class ObjectValuesTests {
         }
         public static class Two {
             @ReplicatedState com.google.protobuf.Timestamp time;
+                    record ByTags(List<String> tags) {}
+                    record ByColor(String color) {}
+                    record Row(int[] sizes, List<String> notes) {}
+                    @ReplicatedState final StoredMap<Long, Row> mutable = StoredMap.create();
+                    @ReplicatedState final StoredMap<Long, String> rows = StoredMap.create();
+                    final StoredIndex<ByTags, Long, String> byTags = rows.index(ByTags.class);
+                    final StoredIndex<ByColor, Long, String> byColor = rows.index(ByColor.class);
             @ReplicatedCommand("tag") public void tag(com.google.common.collect.HashMultimap<String, String> tags) {}
         }
         """)
@@ -163,6 +182,10 @@ class ObjectValuesTests {
                         .containsOnlyOnce("Entity.any")
                         .contains(
                                 "'extra'",
+                                "ByTags cannot be an index",
+                                "ByColor has the component",
+                                "'sizes'",
+                                "'notes'",
                                 "'thread'",
                                 "ValueConverter<JsonNode, String>",
                                 "ValueConverter<Timestamp, String>",
@@ -195,6 +218,182 @@ class ObjectValuesTests {
                     .isInstanceOf(UnsupportedArgumentException.class)
                     .hasMessageContaining("HashMultimap keeps its content");
             assertThat(member.node().warnings().get("inexactValues")).contains("HashMultimap", "Post.DRAFT");
+        });
+    }
+
+    @Test
+    void whatATreeOrASnapshotOmitsIsNamed() throws IOException {
+        CompiledApp app = new CompiledApp(directory, """
+                static class Address { String city; }
+                static class Country { final String code = "se"; }
+                static class Order {
+                    Address billing, shipping; Country from, to; HashSet<Address> earlier = new HashSet<>();
+                    transient int discount; transient Object lock = new Object();
+                }
+                static class Codes { Map<String, Integer> byLength; }
+                public static class Orders {
+                    @ReplicatedState Codes codes = new Codes();
+                    @ReplicatedCommand("save") public void save(Order order) {}
+                    @ReplicatedCommand("sort") public void sort() {
+                        codes.byLength = Collections.unmodifiableMap(new TreeMap<>(Comparator.comparing(String::length)));
+                    }
+                    static Order sample(boolean shared, int discount) {
+                        Order order = new Order();
+                        order.from = order.to = new Country();
+                        order.billing = new Address();
+                        order.shipping = shared ? order.billing : new Address();
+                        order.discount = discount;
+                        for (int i = 0; i < 20; i++) { Address each = new Address(); each.city = "c" + i; order.earlier.add(each); }
+                        return order;
+                    }
+                }
+                """);
+        app.run("Orders", member -> {
+            member.call("save", app.call("Orders", "sample", false, 0));
+            assertThat(member.node().warnings()).doesNotContainKey("inexactValues");
+
+            member.call("save", app.call("Orders", "sample", true, 5));
+            member.call("sort");
+            member.node().writeSnapshot();
+            assertThat(member.node().warnings().get("inexactValues"))
+                    .contains("Order.shipping", "Order.discount", "Codes.byLength");
+        });
+    }
+
+    @Test
+    void storedValueThatWouldStopIgnoringCaseIsRejected() throws IOException {
+        new CompiledApp(directory, """
+                static final class Mail { final Map<String, String> headers; Mail(Map<String, String> headers) { this.headers = headers; } }
+                public static class Mails {
+                    @ReplicatedState final StoredMap<Long, Mail> rows = StoredMap.create();
+                    @ReplicatedCommand("add") public boolean add() {
+                        Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+                        headers.put("To", "ann");
+                        rows.put(1L, new Mail(headers));
+                        return rows.get(1L).headers.containsKey("To");
+                    }
+                }
+                """).run("Mails", member -> {
+            assertThatThrownBy(() -> member.call("add"))
+                    .hasMessageContaining("Mail.headers would no longer ignore the case");
+            member.node().setFormatLevel(3);
+            assertThat(member.call("add")).isEqualTo(true);
+        });
+    }
+
+    @Test
+    void resultOfAnotherVersionKeepsItsConstantOrIsRefused() throws Exception {
+        String source = STATUS + """
+                static class Ticket {
+                    static final Comparator<String> BY_LENGTH = Comparator.comparing(String::length);
+                    Status status; Set<String> tags; String note = "new";
+                    static Ticket sample() { Ticket made = new Ticket(); made.status = Status.OPEN; made.tags = new TreeSet<>(BY_LENGTH); return made; }
+                    static boolean isExact(Ticket read) { return read.status == Status.OPEN && read.tags instanceof TreeSet; }
+                }
+                """;
+        CompiledApp writer = new CompiledApp(directory, source);
+        CompiledApp withoutNote = new CompiledApp(directory, source.replace("String note = \"new\";", ""));
+        CompiledApp withoutComparator = new CompiledApp(directory, source.replace("BY_LENGTH", "OTHER"));
+        Function<CompiledApp, ReplicatedMethod> command =
+                app -> TypePositions.command(ResolvableType.forClass(app.type("Ticket")));
+        CborCommandCodec codec = new CborCommandCodec(new CborFormat());
+        CommandOutcome outcome = QueryResults.write(
+                        codec,
+                        command.apply(writer),
+                        writer.call("Ticket", "sample"),
+                        CommandOutcome.newBuilder().setCodec(codec.id()))
+                .build();
+        Supplier<OutcomeReader> reader =
+                () -> new OutcomeReader(new Codecs(new CborCommandCodec(new CborFormat()), List.of()));
+
+        Object read = Objects.requireNonNull(reader.get().value(command.apply(withoutNote), outcome, null));
+        assertThat(withoutNote.call("Ticket", "isExact", read)).isEqualTo(true);
+        assertThatThrownBy(() -> reader.get().value(command.apply(withoutComparator), outcome, null))
+                .isInstanceOf(OutcomeUnknownException.class)
+                .hasMessageContaining("comparator");
+    }
+
+    @Test
+    void stateKeepsTheComparatorThatAnArgumentBrought() throws IOException {
+        CompiledApp app = new CompiledApp(directory, """
+                static class Request {
+                    static final Comparator<String> BY_LENGTH = Comparator.comparing(String::length);
+                    Set<String> named = new TreeSet<>(BY_LENGTH), initial = new TreeSet<>(Comparator.comparing((String key) -> -key.charAt(0)));
+                }
+                public static class Orders {
+                    @ReplicatedState final List<Set<String>> all = new ArrayList<>();
+                    @ReplicatedCommand("save") public void save(Request request) { all.add(request.named); all.add(request.initial); }
+                    @ReplicatedCommand("fill") public String fill() { all.forEach(set -> set.addAll(List.of("aa", "b", "ccc"))); return all.toString(); }
+                }
+                """);
+        app.run(
+                "Orders",
+                first -> app.run("Orders", next -> {
+                    first.call("save", BeanUtils.instantiateClass(app.type("Request")));
+                    next.node().restore(first.node().writeSnapshot());
+                    assertThat(next.call("fill")).isEqualTo("[[b, aa, ccc], [ccc, b, aa]]");
+                }));
+    }
+
+    @Test
+    void typeWithRecordKeysMayBeNull() throws IOException {
+        new CompiledApp(directory, """
+                record Slot(int row, int column) {}
+                static class Stock { Map<Slot, Integer> counts; }
+                public static class Stocks {
+                    @ReplicatedState Stock stock;
+                    @ReplicatedCommand("set") public Stock set(Stock given) { return stock = given; }
+                }
+                """)
+                .run(
+                        "Stocks",
+                        member -> assertThat(member.call("set", new Object[1])).isEqualTo("nothing"));
+    }
+
+    @Test
+    void oneStrictStartNamesTypesAndCodeTogether() throws IOException {
+        new CompiledApp(directory, """
+                static class Entity { Date created; @Derived long total = 1; String id = UUID.randomUUID().toString(); }
+                public static class Rows {
+                    @ReplicatedState final List<Entity> all = new ArrayList<>();
+                    @ReplicatedCommand("add") public void add() { all.add(new Entity()); }
+                }
+                """)
+                .context("Rows")
+                .withBean(
+                        "level",
+                        ReplicationSettings.class,
+                        () -> new ReplicationSettings(
+                                "n1", Duration.ofMinutes(1), Duration.ofMinutes(1), DeterminismCheck.STRICT, null),
+                        bean -> bean.setPrimary(true))
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasMessageContainingAll(
+                                "Entity.created", "Entity.total has an initial value", "makes a random id")
+                        .hasMessageNotContaining("not replicated"));
+    }
+
+    @Test
+    void wrappedMapKeepsSortingAndTheFieldsOfASubclassAreNamed() throws IOException {
+        CompiledApp app = new CompiledApp(directory, """
+                static class Labeled extends TreeMap<String, Integer> { String label = "a"; }
+                static class Box {
+                    Map<String, Integer> map;
+                    static Box of(boolean wrapped) { Box box = new Box(); box.map = wrapped ? Collections.synchronizedMap(new TreeMap<>()) : new Labeled(); return box; }
+                    static String filled(Box box) { box.map.put("b", 1); box.map.put("a", 2); return box.map.toString(); }
+                }
+                public static class Boxes {
+                    @ReplicatedState Box kept;
+                    @ReplicatedCommand("fill") public String fill(Box box) { kept = Box.of(true); return Box.filled(box); }
+                    @ReplicatedQuery public Box get() { return kept; }
+                }
+                """);
+        app.run("Boxes", member -> {
+            assertThat(member.call("fill", app.call("Box", "of", true))).isEqualTo("{a=2, b=1}");
+            assertThat(app.call("Box", "filled", member.call("get"))).isEqualTo("{a=2, b=1}");
+            member.call("fill", app.call("Box", "of", false));
+            assertThat(member.node().warnings().get("inexactValues"))
+                    .contains("Labeled in Box.map would lose its own fields");
         });
     }
 }

@@ -263,7 +263,7 @@ final class TypePositions {
         }
     }
 
-    private static ReplicatedMethod command(ResolvableType type) {
+    static ReplicatedMethod command(ResolvableType type) {
         return new ReplicatedMethod(
                 NAME,
                 1,

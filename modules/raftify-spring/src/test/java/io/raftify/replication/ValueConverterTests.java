@@ -13,6 +13,8 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.BeanUtils;
 import org.springframework.core.ResolvableType;
 import org.springframework.test.util.ReflectionTestUtils;
@@ -176,5 +178,77 @@ class ValueConverterTests {
         return Objects.requireNonNull(Converter.of(app.type("Span")))
                 .storedName()
                 .substring(1);
+    }
+
+    @Test
+    void nestedViewsAreCopied() throws IOException {
+        CompiledApp app = new CompiledApp(directory, """
+                static class Grid { final List<List<String>> rows; Grid(List<List<String>> rows) { this.rows = rows; } }
+                record Cells(List<List<String>> rows) {}
+                static class Grids implements ValueConverter<Grid, Cells> {
+                    public Cells toStored(Grid grid) {
+                        return new Cells(grid.rows.stream().map(row -> com.google.common.collect.Lists.transform(row, String::trim)).toList());
+                    }
+                    public Grid fromStored(Cells cells) { return new Grid(cells.rows()); }
+                }
+                public static class Sheet {
+                    @ReplicatedState Grid grid;
+                    @ReplicatedCommand("fill") public void fill() { grid = new Grid(List.of(new ArrayList<>(List.of("a")))); }
+                    @ReplicatedCommand("clear") public void clear() { grid.rows.get(0).clear(); }
+                    @ReplicatedQuery public Grid get() { return grid; }
+                }
+                """, "Grids");
+        app.run("Sheet", member -> {
+            member.call("fill");
+            Object before = member.call("get");
+            byte[] snapshot = member.node().writeSnapshot();
+            member.call("clear");
+            member.node().restore(snapshot);
+
+            assertThat(List.of(before, member.call("get"))).extracting("rows").containsOnly(List.of(List.of("a")));
+        });
+    }
+
+    @Test
+    void whatEqualsIgnoresIsCheckedToo() throws IOException {
+        CompiledApp app = new CompiledApp(directory, """
+                static class User {
+                    final String name; final List<String> roles; int cachedHash;
+                    User(String name, List<String> roles) { this.name = name; this.roles = roles; }
+                    public boolean equals(Object other) { return other instanceof User; }
+                    static User of(String name, List<String> roles) { User made = new User(name, roles); made.cachedHash = 7; return made; }
+                }
+                static class Users implements ValueConverter<User, List<String>> {
+                    public List<String> toStored(User user) { return user.roles; }
+                    public User fromStored(List<String> roles) { return new User("ann", List.of()); }
+                }
+                public static class Team {
+                    @ReplicatedState User lead;
+                    @ReplicatedCommand("set") public void set(User user) { lead = user; }
+                }
+                """, "Users");
+        app.run("Team", member -> {
+            member.call("set", app.call("User", "of", "ann", List.of()));
+            for (Object changed : List.of(
+                    app.call("User", "of", "bob", List.of()), app.call("User", "of", "ann", List.of("admin")))) {
+                assertThatThrownBy(() -> member.call("set", changed))
+                        .hasMessageContaining("would restore another User");
+            }
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "interface Scale { long of(long n); } static class Cents implements Scale { public long of(long n) { return n * #; } } static class Spans implements Base { final Scale scale = new Cents(); public Span fromStored(Row row) { return new Span(scale.of(row.n)); } } enum Unit {}",
+                "interface Scaled extends Base { default Span fromStored(Row row) { return new Span(row.n * #); } } static class Spans implements Scaled {} enum Unit {}",
+                "static class Spans implements Base { public Span fromStored(Row row) { return new Span(row.n * row.unit.factor); } } enum Unit { CENT(#); final int factor; Unit(int factor) { this.factor = factor; } }"
+            })
+    void fingerprintCoversCodeThatIsReachedIndirectly(String converter) throws IOException {
+        String source =
+                "record Span(long n) {} record Row(long n, Unit unit) {} interface Base extends ValueConverter<Span, Row> { default Row toStored(Span span) { return null; } }"
+                        + converter;
+        assertThat(fingerprint(new CompiledApp(directory, source.replace("#", "100"), "Spans")))
+                .isNotEqualTo(fingerprint(new CompiledApp(directory, source.replace("#", "10"), "Spans")));
     }
 }

@@ -1,6 +1,5 @@
 package io.raftify.replication.advice;
 
-import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.List;
@@ -10,19 +9,24 @@ import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.DirectFieldAccessor;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.cache.Cache;
 import org.springframework.cache.interceptor.CacheInterceptor;
 import org.springframework.cache.interceptor.CacheOperation;
 import org.springframework.cache.interceptor.CacheOperationSource;
 import org.springframework.cache.interceptor.CacheableOperation;
 import org.springframework.core.ReactiveAdapter;
 import org.springframework.core.ReactiveAdapterRegistry;
+import org.springframework.util.function.SingletonSupplier;
 
-/** Cache advice inside a command. The method always runs; evictions and puts follow it, and cannot change its outcome. */
+/** Cache advice inside a command. The method always runs; evictions follow it, and cannot change its outcome. */
 final class CacheUpdates implements MethodInterceptor {
 
     private static final Logger log = LoggerFactory.getLogger(CacheUpdates.class);
 
     private final CacheInterceptor cache;
+    private final SingletonSupplier<CacheInterceptor> evicting = SingletonSupplier.of(this::evictingCopy);
     private final Class<?> type;
 
     CacheUpdates(CacheInterceptor cache, Class<?> type) {
@@ -39,12 +43,12 @@ final class CacheUpdates implements MethodInterceptor {
         }
         Finished finished;
         try {
-            finished = new Finished(call, call.proceed(), null);
+            finished = new Finished(call.proceed(), null);
         } catch (Exception thrown) {
-            finished = new Finished(call, null, thrown);
+            finished = new Finished(null, thrown);
         }
         try {
-            Object updating = cache.invoke(finished);
+            Object updating = evicting.obtain().invoke(new ReplacedInvocation(call, finished::proceed));
             ReactiveAdapter reactive = updating == null
                     ? null
                     : ReactiveAdapterRegistry.getSharedInstance().getAdapter(updating.getClass());
@@ -65,6 +69,25 @@ final class CacheUpdates implements MethodInterceptor {
         return finished.proceed();
     }
 
+    /** A put would hand out an object of the state, or a value that the command then rolls back. */
+    @SuppressWarnings("serial")
+    private CacheInterceptor evictingCopy() {
+        CacheInterceptor copy = new CacheInterceptor() {
+            @Override
+            protected void doPut(Cache target, Object key, @Nullable Object value) {
+                doEvict(target, key, false);
+            }
+        };
+        copy.configure(cache::getErrorHandler, cache::getKeyGenerator, cache::getCacheResolver, null);
+        copy.setCacheOperationSource(cache.getCacheOperationSource());
+        // Spring has no getter for it.
+        if (new DirectFieldAccessor(cache).getPropertyValue("beanFactory") instanceof BeanFactory beans) {
+            copy.setBeanFactory(beans);
+        }
+        copy.afterSingletonsInstantiated();
+        return copy;
+    }
+
     static Collection<CacheOperation> operations(CacheInterceptor cache, Method method, Class<?> type) {
         CacheOperationSource source = cache.getCacheOperationSource();
         Collection<CacheOperation> operations = source == null ? null : source.getCacheOperations(method, type);
@@ -73,36 +96,13 @@ final class CacheUpdates implements MethodInterceptor {
 
     /** A call that repeats its outcome instead of running again. */
     private record Finished(
-            MethodInvocation call,
-            @Nullable Object result,
-            @Nullable Exception thrown) implements MethodInvocation {
+            @Nullable Object result, @Nullable Exception thrown) {
 
-        @Override
-        public @Nullable Object proceed() throws Exception {
+        @Nullable Object proceed() throws Exception {
             if (thrown != null) {
                 throw thrown;
             }
             return result;
-        }
-
-        @Override
-        public Method getMethod() {
-            return call.getMethod();
-        }
-
-        @Override
-        public @Nullable Object[] getArguments() {
-            return call.getArguments();
-        }
-
-        @Override
-        public @Nullable Object getThis() {
-            return call.getThis();
-        }
-
-        @Override
-        public AccessibleObject getStaticPart() {
-            return call.getStaticPart();
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.raftify.replication.advice;
 
+import io.raftify.annotation.CommandContext;
 import io.raftify.internal.FormatFeature;
 import io.raftify.replication.bytecode.ApplicationAnalysis.NestedCall;
 import io.raftify.replication.model.CommandAwareClock;
@@ -8,10 +9,13 @@ import io.raftify.replication.support.Declarations;
 import java.lang.reflect.Method;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.IntSupplier;
@@ -41,6 +45,9 @@ public final class NestedAdvice {
     private final Set<String> needingRules = new ConcurrentSkipListSet<>();
     private volatile IntSupplier formatLevel = () -> 1;
 
+    /** Numbers the tasks of the running command. */
+    private final Map<CommandContext, AsyncTask> starters = Collections.synchronizedMap(new WeakHashMap<>());
+
     public NestedAdvice(StateGate gate, CommandCaches caches) {
         this.caches = caches;
         this.gate = gate;
@@ -58,9 +65,15 @@ public final class NestedAdvice {
                 if (!proxy.isFrozen()
                         && advisor instanceof PointcutAdvisor pointed
                         && advisor.getAdvice() instanceof MethodInterceptor advice) {
-                    MethodInterceptor inside = ruleFor(AdviceKind.of(advisor), advice, type, replicated);
+                    AdviceKind kind = AdviceKind.of(advisor);
+                    MethodInterceptor inside = ruleFor(kind, advice, type, replicated);
                     if (inside != null) {
-                        proxy.replaceAdvisor(advisor, new CommandAwareAdvisor(pointed, this::appliesNow, inside));
+                        proxy.replaceAdvisor(
+                                advisor,
+                                new CommandAwareAdvisor(
+                                        pointed,
+                                        () -> appliesNow() || (kind == AdviceKind.ASYNC && AsyncTask.current() != null),
+                                        inside));
                     }
                 }
             }
@@ -75,7 +88,12 @@ public final class NestedAdvice {
     private @Nullable MethodInterceptor ruleFor(
             AdviceKind kind, MethodInterceptor advice, Class<?> type, Set<Method> replicated) {
         return switch (kind) {
-            case ASYNC, LEADER_ONLY -> replicated.isEmpty() ? null : skipping(advice, type, replicated::contains);
+            case ASYNC -> {
+                MethodInterceptor asTask = call -> advice.invoke(starter().start(call));
+                MethodInterceptor inCommand = skipping(asTask, type, replicated::contains);
+                yield call -> (appliesNow() ? inCommand : asTask).invoke(call);
+            }
+            case LEADER_ONLY -> replicated.isEmpty() ? null : skipping(advice, type, replicated::contains);
             case TRANSACTION, RESILIENCE ->
                 skipping(advice, type, method -> !external.getOrDefault(method, !replicated.contains(method)));
             case CACHE ->
@@ -87,6 +105,14 @@ public final class NestedAdvice {
             case VALIDATION -> validationFor(advice);
             case SECURITY, HARMLESS, UNKNOWN -> null;
         };
+    }
+
+    private AsyncTask starter() {
+        CommandContext command = gate.context();
+        return command != null
+                ? starters.computeIfAbsent(
+                        command, each -> new AsyncTask("raftify-async:" + each.commandId(), each.time()))
+                : Objects.requireNonNull(AsyncTask.current());
     }
 
     /** Creating the validator may create other beans, so no lock is held meanwhile. */
@@ -140,7 +166,7 @@ public final class NestedAdvice {
     private static String problemWith(AdviceKind kind, Advisor advisor) {
         return switch (kind) {
             case ASYNC ->
-                "which is @Async: every member starts the task, again after a restart, and each command that the task calls is applied that often. Make the method a @ReplicatedCommand, or schedule a @LeaderEffect.";
+                "which is @Async: every member starts the task, again after a restart, and a command that it calls is repeated unless its arguments are the same each time. Make the method a @ReplicatedCommand, or schedule a @LeaderEffect.";
             case LEADER_ONLY ->
                 "which is @LeaderOnly: only one member runs it, so whatever state it changes differs. Schedule a @LeaderEffect.";
             case SECURITY ->

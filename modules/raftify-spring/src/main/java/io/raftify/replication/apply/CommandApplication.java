@@ -94,10 +94,11 @@ public final class CommandApplication {
                 watch.begun();
                 return runOrCondemn(command, context);
             });
-            return outcome.setValue(UnsafeByteOperations.unsafeWrap(value))
+            return context.effects()
+                    .resultCheck()
+                    .addTo(outcome)
+                    .setValue(UnsafeByteOperations.unsafeWrap(value))
                     .setResultForm(forms.of(method.resultType(), command.codec().id()))
-                    .setResultProblem(context.effects().resultCheck().problem())
-                    .setResultGraph(context.effects().resultCheck().graph())
                     .build();
         } catch (ThrownException thrown) {
             return outcome.setException(BusinessExceptions.write(thrown.getCause(), formatLevel.getAsInt()))
@@ -249,7 +250,7 @@ public final class CommandApplication {
             }
             value = cbor.noTree();
         }
-        context.effects().resultCheck(check.within(LARGEST_RESULT - value.length));
+        context.effects().resultCheck(cbor.within(LARGEST_RESULT - value.length, command.method(), check));
         return value;
     }
 

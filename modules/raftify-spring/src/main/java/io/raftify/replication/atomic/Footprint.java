@@ -49,7 +49,7 @@ public final class Footprint {
             "org\\.slf4j\\.Logger|org\\.apache\\.(commons\\.logging\\.Log|logging\\.log4j\\.Logger)",
             "io\\.micrometer\\.core\\.instrument\\.(Counter|Timer|DistributionSummary|MeterRegistry)",
             "java\\.util\\.(Comparator|HexFormat|regex\\.Pattern|logging\\.Logger)",
-            "java\\.(lang\\.Void|math\\.MathContext|nio\\.(charset\\.Charset|file\\.Path)|time\\.format\\.DateTimeFormatter)",
+            "java\\.(lang\\.Void|math\\.MathContext|nio\\.(charset\\.Charset|file\\.Path)|time\\.(Clock|InstantSource|format\\.DateTimeFormatter))",
             "io\\.raftify\\.(node\\.ClusterClock|replication\\.StoredIndex)"));
 
     /** Objects that a final field holds, with their kind. */

@@ -27,6 +27,9 @@ public interface Application {
     /** The name of the {@code @Bean} method that returned the object; null if there is none. */
     @Nullable String factoryMethodOf(Object bean);
 
+    /** The {@code @Bean} methods of the context. */
+    List<Method> factoryMethods();
+
     boolean isMock(Object object);
 
     /** Whether the clock returns the command's time inside a command. */

@@ -88,6 +88,8 @@ public final class ApplicationAnalysis {
                     entries(application, Application.Bean::queries).keySet());
             WriteRule writes = new WriteRule(queries, state, findings);
             queries.sites().forEach(site -> writes.checkInQuery(site, commands));
+            Stream.of(commands, queries)
+                    .forEach(reach -> reach.sites().forEach(new ConstantRule(reach, state, findings)::check));
             checkDerivedFields(state, commands, queries);
         } catch (RuntimeException | LinkageError unreadable) {
             unread.add(Collaborators.describe(unreadable));
@@ -95,7 +97,7 @@ public final class ApplicationAnalysis {
     }
 
     private void checkDerivedFields(StateFields state, Reach commands, Reach queries) {
-        DerivedRule rule = new DerivedRule(commands, findings);
+        DerivedRule rule = new DerivedRule(commands, state, findings);
         Stream.of(commands, queries).forEach(reach -> reach.sites().forEach(site -> rule.check(reach, site)));
         state.users().forEach((value, bean) -> {
             for (Field field : value.getDeclaredFields()) {

@@ -344,7 +344,7 @@ public final class CallGraph {
                 .toList();
     }
 
-    private void link(Node from, Node to) {
+    void link(Node from, Node to) {
         if (!strict) {
             edges.computeIfAbsent(from, none -> new LinkedHashSet<>()).add(to);
         }

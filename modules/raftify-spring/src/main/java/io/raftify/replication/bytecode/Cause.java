@@ -78,7 +78,7 @@ enum Cause {
             "org/springframework/data/(?!domain/|util/)",
             "org/springframework/web/(client|reactive/function/client|service)/"),
     EVENT(
-            "publishes a Spring event (%s): its listeners run inside the command, again on replay, and an exception in one of them makes members diverge. Use CommandContext.publish(event).",
+            "publishes a Spring event (%s): its listeners run inside the command, again on replay, and an exception in one of them makes members diverge. Use CommandContext.publish(event). To change other state, call the listener's method directly.",
             "org/springframework/context/ApplicationEventPublisher "),
     ENVIRONMENT(
             "reads the surroundings of the process (%s): they may differ between members. Pass the value as an "
@@ -123,8 +123,16 @@ enum Cause {
             "reads a @Derived field without computing it (%s): it is empty in a restored object. Read it through a method that fills it when it is empty."),
 
     DERIVED_STALE(
-            "changes an input of a @Derived field, which no command resets (%s): each member keeps the value of its own first use. Set the field to null or zero here."),
+            "changes an input of a @Derived field, in a command that does not reset it (%s): each member keeps the value of its own first use. Set the field to null or zero here."),
 
+    REFLECTION(
+            "runs code by reflection (%s): the check cannot follow it. Call that code directly; or review it, and mark the method @Deterministic(\"why\")."),
+    COPIED_SETTING(
+            "depends on a property (%s): it may differ between members, or at a replay. Pass the value as an argument, or keep it in the replicated state; if it never differs, mark the method that copies it @Deterministic(\"why\")."),
+    LOOSE_CONSTANT(
+            "uses a constant that loses its identity (%s): an argument or a restart turns it into a copy that does not equal it. Make it a static final field of its own class, or give that class an equals method."),
+    ACCESS_ORDER(
+            "uses a map in the order of access (%s): queries reorder it on one member, and a restore loses that setting. Use the order of insertion, and let a command remove a key and put it again."),
     GENERATED(
             "calls an interface whose implementation is generated (%s): it usually does I/O, on every member and again after a restart. Call it before the command and pass the result as an argument, or in a @LeaderEffect."),
 

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.Handle;
 import org.objectweb.asm.Opcodes;
@@ -95,7 +96,8 @@ public final class ClassCode {
 
     private Object operandOf(AbstractInsnNode instruction, List<LabelNode> labels) {
         if (instruction instanceof FieldInsnNode field) {
-            if (field.getOpcode() == Opcodes.GETSTATIC) {
+            ClassNode owner = find(field.owner);
+            if (field.getOpcode() == Opcodes.GETSTATIC || (owner != null && (owner.access & Opcodes.ACC_ENUM) != 0)) {
                 follow(field.owner, "<clinit>", "");
             }
             return field.name;
@@ -136,20 +138,25 @@ public final class ClassCode {
             // The converter may override what its superclass calls.
             follow(Type.getInternalName(converter), name, descriptor);
         }
+        ClassNode callee = find(owner);
+        if (callee != null && (callee.access & Opcodes.ACC_ENUM) != 0) {
+            follow(owner, "<clinit>", "");
+        }
+        if (callee != null
+                && name.equals("<init>")
+                && (!callee.interfaces.isEmpty() || !callee.superName.startsWith("java/lang/"))) {
+            // Its methods may be called through a supertype.
+            callee.methods.forEach(method -> follow(owner, method.name, method.desc));
+        }
         return (number >= 0 ? "#" + number : (exact ? owner : "") + "." + name + descriptor) + ";";
     }
 
     /** Adds the application's methods with this name and descriptor prefix, and returns the number of the last; negative if there is none. */
     private int follow(String owner, String name, String descriptor) {
-        String own = Type.getInternalName(converter);
-        boolean ofTarget = owner.equals(target) || owner.startsWith(target + "$");
-        if (!owner.equals(own)
-                && (ofTarget
-                        || owner.startsWith("[")
-                        || !haveSameVendor(owner.replace('/', '.'), converter.getName()))) {
+        ClassNode node = find(owner);
+        if (node == null) {
             return -1;
         }
-        ClassNode node = classes.computeIfAbsent(owner, unused -> read(converter, owner));
         int number = -1;
         for (MethodNode method : node.methods) {
             if (method.name.equals(name) && method.desc.startsWith(descriptor)) {
@@ -159,7 +166,19 @@ public final class ClassCode {
                 number = methods.indexOf(method);
             }
         }
-        return number >= 0 ? number : follow(node.superName, name, descriptor);
+        number = number >= 0 ? number : follow(node.superName, name, descriptor);
+        if (number < 0) {
+            node.interfaces.forEach(each -> follow(each, name, descriptor));
+        }
+        return number;
+    }
+
+    /** Null for a class whose code does not count. */
+    private @Nullable ClassNode find(String name) {
+        boolean ofTarget = name.equals(target) || name.startsWith(target + "$");
+        boolean counts = name.equals(Type.getInternalName(converter))
+                || (!ofTarget && !name.startsWith("[") && haveSameVendor(name.replace('/', '.'), converter.getName()));
+        return counts ? classes.computeIfAbsent(name, unused -> read(converter, name)) : null;
     }
 
     /** Whether code in the field's source file assigns it outside the constructors of its class; true if that is unknown. */

@@ -53,6 +53,17 @@ final class Collaborators implements HeldObjects.Guide {
         }
         state.valueClasses().filter(Collaborators::hasKnownObjects).forEach(graph::hold);
         entries.forEach(graph::call);
+        complete(objects);
+        Reach reach = new Reach(files, objects, entries);
+        if (!new Validators(code, state).addTo(reach)) {
+            return reach;
+        }
+        complete(objects);
+        return new Reach(files, objects, entries);
+    }
+
+    private void complete(HeldObjects objects) {
+        CallGraph graph = objects.graph();
         Set<Object> lookedUp = new HashSet<>();
         int before;
         do {
@@ -72,7 +83,6 @@ final class Collaborators implements HeldObjects.Guide {
             }
             graph.callsWithoutReceiver().stream().filter(lookedUp::add).forEach(call -> lookUp(call, objects));
         } while (lookedUp.size() > before);
-        return new Reach(files, objects, entries);
     }
 
     private static boolean isDeferred(Object injected) {

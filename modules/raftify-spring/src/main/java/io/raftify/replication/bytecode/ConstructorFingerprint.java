@@ -70,9 +70,10 @@ public final class ConstructorFingerprint {
      * whose fields they read, and overriding methods. It is separate because releases store {@link #of}.
      *
      * @param parts the classes of those objects, at any depth
+     * @param isEnumLike whether stored objects of a class follow the edits of its constants
      * @return zero if there is no such code
      */
-    public static long ofArguments(Class<?> type, Collection<Class<?>> parts) {
+    public static long ofArguments(Class<?> type, Collection<Class<?>> parts, Predicate<Class<?>> isEnumLike) {
         ConstructorFingerprint code = new ConstructorFingerprint(type);
         code.compute(CONSTRUCTOR);
         code.checksum.reset();
@@ -85,15 +86,16 @@ public final class ConstructorFingerprint {
                     .filter(method -> !Objects.requireNonNull(code.owners.get(method))
                             .name
                             .startsWith("kotlin/"))
-                    .forEach(method -> method.instructions.forEach(instruction -> code.followInto(parts, instruction)));
+                    .forEach(method -> method.instructions.forEach(
+                            instruction -> code.followInto(parts, isEnumLike, instruction)));
             code.hashPending();
         }
         return code.checksum.getValue();
     }
 
-    private void followInto(Collection<Class<?>> parts, AbstractInsnNode instruction) {
+    private void followInto(Collection<Class<?>> parts, Predicate<Class<?>> isEnumLike, AbstractInsnNode instruction) {
         if (instruction instanceof FieldInsnNode field && field.getOpcode() == Opcodes.GETFIELD) {
-            subtypesOf(field.owner, parts).filter(Class::isEnum).forEach(this::reachConstants);
+            subtypesOf(field.owner, parts).filter(isEnumLike).forEach(this::reachConstants);
         } else if (instruction instanceof MethodInsnNode call && call.getOpcode() != Opcodes.INVOKESPECIAL) {
             callOn(parts, call.owner, call.name, call.desc);
         } else if (instruction instanceof MethodInsnNode created && created.owner.startsWith("java/util/Tree")) {
@@ -121,6 +123,9 @@ public final class ConstructorFingerprint {
     }
 
     private void reachConstants(Class<?> enumType) {
+        if (!enumType.isEnum() && enumType.getDeclaringClass() != null) {
+            reachConstants(enumType.getDeclaringClass());
+        }
         reach(Type.getInternalName(enumType), method -> method.name.equals("<clinit>"));
     }
 

@@ -28,17 +28,19 @@ final class DerivedRule {
     private static final int MAX_METHODS = 200;
 
     private final Reach commands;
+    private final StateFields state;
     private final Findings findings;
 
     /** What commands do to each field outside of constructors. */
     private final Map<Field, List<Site>> changes = new HashMap<>();
 
-    DerivedRule(Reach commands, Findings findings) {
+    DerivedRule(Reach commands, StateFields state, Findings findings) {
+        this.state = state;
         this.commands = commands;
         this.findings = findings;
         commands.sites().filter(site -> !site.code().name().equals("<init>")).forEach(site -> {
             Stream<Site> changed = site instanceof Call call && call.is(LocalRule.CHANGE)
-                    ? commands.sources(call.receiver())
+                    ? commands.sources(call.receiver()).flatMap(this::throughGetter)
                     : Stream.of(site).filter(DerivedRule::isAssignment);
             changed.flatMap(each -> Stream.ofNullable(commands.field(each)))
                     .forEach(field -> changes.computeIfAbsent(field, none -> new ArrayList<>())
@@ -80,17 +82,39 @@ final class DerivedRule {
                 .distinct()
                 .toList();
         // A second derived field may be the flag that says whether the first is current.
-        boolean reset = used.stream()
+        Set<CallGraph.Node> resetting = commands.leadingTo(used.stream()
                 .filter(each -> each.isAnnotationPresent(Derived.class))
                 .flatMap(this::changesOf)
-                .anyMatch(site -> !own.contains(site.instruction()));
-        if (!reset) {
-            used.stream()
-                    .filter(each -> !each.isAnnotationPresent(Derived.class))
-                    .flatMap(this::changesOf)
-                    .findFirst()
-                    .ifPresent(change -> findings.add(commands, Cause.DERIVED_STALE, change, WriteRule.nameOf(field)));
-        }
+                .filter(site -> !own.contains(site.instruction()))
+                .toList());
+        used.stream()
+                .filter(each -> !each.isAnnotationPresent(Derived.class))
+                .flatMap(this::changesOf)
+                .filter(change -> resetting.isEmpty() || (changesState(change) && isRunWithout(resetting, change)))
+                .forEach(change -> findings.add(commands, Cause.DERIVED_STALE, change, WriteRule.nameOf(field)));
+    }
+
+    private Stream<Site> throughGetter(Site source) {
+        return source instanceof Call call
+                ? commands.targets(call).stream()
+                        .flatMap(getter -> getter.sites().stream())
+                        .filter(site -> site.opcode() == Opcodes.ARETURN)
+                        .flatMap(result -> commands.sources(result.operand(0)))
+                : Stream.of(source);
+    }
+
+    /** An object that the command has just created or received has no derived value yet. */
+    private boolean changesState(Site change) {
+        return !new Ownership(
+                        commands, change instanceof Call call ? call.receiver() : change.operand(1), state::contains)
+                .roots()
+                .isEmpty();
+    }
+
+    private boolean isRunWithout(Set<CallGraph.Node> resetting, Site change) {
+        Set<CallGraph.Node> changing = commands.leadingTo(List.of(change));
+        return commands.entries().stream()
+                .anyMatch(entry -> entry.virtual() && changing.contains(entry) && !resetting.contains(entry));
     }
 
     private static boolean isIncrement(Reach reach, Site assignment) {

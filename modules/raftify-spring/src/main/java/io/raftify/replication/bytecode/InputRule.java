@@ -22,11 +22,9 @@ import org.objectweb.asm.tree.AbstractInsnNode;
 import org.objectweb.asm.tree.FieldInsnNode;
 import org.objectweb.asm.tree.LdcInsnNode;
 import org.objectweb.asm.tree.MethodInsnNode;
-import org.objectweb.asm.tree.VarInsnNode;
 import org.objectweb.asm.tree.analysis.SourceValue;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.BeanUtils;
-import org.springframework.core.annotation.MergedAnnotations;
 
 /** A command may depend only on the state, its arguments and its context. */
 @NullMarked
@@ -36,33 +34,39 @@ final class InputRule {
     private static final Map<Cause, Pattern> FURTHER_CALLS = new EnumMap<>(
             Map.of(
                     Cause.CLOCK,
-                            Pattern.compile(
-                                    "org/joda/time/(\\S+ (now|currentTimeMillis|is\\w+Now)|(\\w*Date\\w*|LocalTime|Instant|YearMonth) <init>\\((Lorg/joda/time/DateTimeZone;)?\\))"),
+                    Pattern.compile(
+                            "org/joda/time/(\\S+ (now|currentTimeMillis|is\\w+Now)|(\\w*Date\\w*|LocalTime|Instant|YearMonth) <init>\\((Lorg/joda/time/DateTimeZone;)?\\))"),
                     Cause.RANDOM,
-                            Pattern.compile(
-                                    "org/apache/commons/\\S+/Random(String)?Utils (random|next)(?!\\S*/Random;)|org/springframework/security/crypto/\\S+ (encode\\(Ljava/lang/CharSequence|generateKey|gensalt)"),
-                    Cause.UUID, Pattern.compile("com/fasterxml/uuid/\\S+ generate\\(\\)"),
+                    Pattern.compile(
+                            "org/apache/commons/\\S+/Random(String)?Utils (random|next)(?!\\S*/Random;)|org/springframework/security/crypto/\\S+ (encode\\(Ljava/lang/CharSequence|generateKey|gensalt)"),
+                    Cause.UUID,
+                    Pattern.compile("com/fasterxml/uuid/\\S+ generate\\(\\)"),
                     Cause.IO,
-                            Pattern.compile(
-                                    "(?!\\S+Exception )(org/(jooq|jdbi|mybatis|apache/ibatis|springframework/(transaction|messaging/(core|simp)))|com/querydsl/(jpa|sql))/"),
+                    Pattern.compile(
+                            "(?!\\S+Exception )(org/(jooq|jdbi|mybatis|apache/ibatis|springframework/(transaction|messaging/(core|simp)))|com/querydsl/(jpa|sql))/"),
+                    Cause.EVENT,
+                    Pattern.compile("org/springframework/context/event/ApplicationEventMulticaster multicast"),
+                    Cause.REFLECTION,
+                    Pattern.compile(
+                            "java/lang/(reflect/Method|invoke/MethodHandle) invoke|java/lang/reflect/Constructor newInstance|java/util/ServiceLoader load|kotlin/reflect/KCallable call"
+                                    + "|org/springframework/(util/ReflectionUtils invokeMethod|expression/Expression getValue)"),
                     Cause.ENVIRONMENT,
-                            Pattern.compile(
-                                    "org/springframework/\\S+ContextHolder (get|current)|org/slf4j/MDC get"
-                                            + "|(org/springframework|com/google/common|com/github/benmanes/caffeine)/cache/\\w*Cache (get|asMap)")));
+                    Pattern.compile(
+                            "org/springframework/\\S+ContextHolder (get|current)|org/slf4j/MDC get"
+                                    + "|(org/springframework|com/google/common|com/github/benmanes/caffeine)/cache/\\w*Cache (get|asMap)")));
 
     private static final Pattern READS_TIME =
             Pattern.compile("java/time/\\S+ now\\(Ljava/time/Clock;|\\S+ (instant|millis)\\(");
     private static final Pattern FORMATS = Pattern.compile("java/lang/String format");
     private static final Pattern WITHOUT_LOCALE = Pattern.compile("%(\\d+\\$)?-?\\d*[sbcx%]");
     private static final Pattern TAKES_A_MESSAGE = Pattern.compile("\\S+(Exception|Error) <init>|\\S+/(Log|Logger) ");
-    private static final String VALUE = "org.springframework.beans.factory.annotation.Value";
-    private static final String PROPERTIES = "org.springframework.boot.context.properties.ConfigurationProperties";
 
     private final Reach reach;
     private final Application application;
     private final ApplicationCode code;
     private final StateFields state;
     private final Findings findings;
+    private final Settings settings;
     private final Map<Signature, Optional<Cause>> causes = new HashMap<>();
     private final List<Site> external = new ArrayList<>();
 
@@ -72,6 +76,7 @@ final class InputRule {
         this.code = code;
         this.state = state;
         this.findings = findings;
+        this.settings = new Settings(reach, application, code);
     }
 
     /** The checked calls that do I/O or run unknown code, also those in {@code @Deterministic} methods. */
@@ -84,11 +89,17 @@ final class InputRule {
         if (site instanceof Call call) {
             checkCall(call);
             checkValidation(call);
+            if (isInAccessOrder(call)) {
+                findings.add(reach, Cause.ACCESS_ORDER, call, call.describe());
+            }
+            settings.copierOf(call)
+                    .ifPresent(copier -> findings.add(reach, Cause.COPIED_SETTING, call, "a variable of a lambda"));
             HashOrder.seenBy(call, reach::sources).forEach(seen -> checkOrder(call, seen));
         } else if (field != null
                 && !state.contains(field)
                 && (site.opcode() == Opcodes.GETFIELD || site.opcode() == Opcodes.GETSTATIC)) {
             checkRead(site, field);
+            checkInitialMap(site, field);
         } else if (site.instruction() instanceof FieldInsnNode shared && shared.owner.equals("kotlin/random/Random")) {
             findings.add(reach, Cause.KOTLIN_RANDOM, site, "Random.Default");
         }
@@ -110,6 +121,26 @@ final class InputRule {
         if (cause == Cause.IO || cause == Cause.EVENT || cause == Cause.GENERATED) {
             external.add(call);
         }
+    }
+
+    /** The constructor of an entity may have run before any command. */
+    private void checkInitialMap(Site read, Field field) {
+        if (Map.class.isAssignableFrom(field.getType())
+                && reach.assignments(field).stream()
+                        .filter(reach::isOutside)
+                        .anyMatch(assignment -> assignment
+                                .code()
+                                .calls()
+                                .anyMatch(call -> isInAccessOrder(call)
+                                        && call.receiver().insns.equals(assignment.operand(0).insns)))) {
+            findings.add(reach, Cause.ACCESS_ORDER, read, WriteRule.nameOf(field));
+        }
+    }
+
+    private boolean isInAccessOrder(Call call) {
+        return call.owner().equals("java/util/LinkedHashMap")
+                && call.descriptor().equals("(IFZ)V")
+                && reach.sources(call.passed().get(2)).anyMatch(flag -> flag.opcode() != Opcodes.ICONST_0);
     }
 
     /** A validator that the code calls itself has this member's clock. */
@@ -259,8 +290,18 @@ final class InputRule {
         if (!isLongLived(field) || field.isSynthetic()) {
             return;
         }
-        if (isProperty(field)) {
+        // A meter may have a property in its name, and gives a command nothing.
+        Optional<Code> copier = settings.copierOf(field)
+                .filter(unused -> !state.isStreamed(field)
+                        && (code.contains(field.getType()) || field.getType().getClassLoader() == null));
+        if (settings.isProperty(field)) {
             findings.add(reach, Cause.ENVIRONMENT, read, "the property in the field '" + field.getName() + "'");
+        } else if (copier.isPresent()) {
+            findings.add(
+                    reach,
+                    Cause.COPIED_SETTING,
+                    read,
+                    WriteRule.nameOf(field) + ", copied in " + copier.get().describe());
         } else if (BeanUtils.isSimpleValueType(field.getType()) && !state.isStreamed(field)) {
             reach.assignments(field).stream()
                     .filter(reach::isOutside)
@@ -274,16 +315,5 @@ final class InputRule {
                             .forEach(cause -> findings.add(
                                     reach, cause, read, call.describe() + ", kept in " + WriteRule.nameOf(field))));
         }
-    }
-
-    private boolean isProperty(Field field) {
-        return MergedAnnotations.from(field).isPresent(VALUE)
-                || (!Modifier.isStatic(field.getModifiers())
-                        && MergedAnnotations.from(field.getDeclaringClass()).isPresent(PROPERTIES))
-                || reach.assignments(field).stream()
-                        .flatMap(assignment -> reach.sources(assignment.operand(0)))
-                        .anyMatch(source -> source.instruction() instanceof VarInsnNode argument
-                                && source.code()
-                                        .isArgumentAnnotated(argument.var, "L" + VALUE.replace('.', '/') + ";"));
     }
 }

@@ -6,6 +6,7 @@ import io.raftify.replication.bytecode.CallGraph.Instance;
 import io.raftify.replication.bytecode.CallGraph.Node;
 import io.raftify.replication.bytecode.CallGraph.Signature;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -35,6 +36,7 @@ final class Reach {
     private final ClassFiles files;
     private final HeldObjects objects;
     private final CallGraph graph;
+    private final Collection<Signature> entries;
     private final Map<MethodNode, Code> codes = new HashMap<>();
     private final Map<AbstractInsnNode, Site> analyzed = new HashMap<>();
     private final Map<AbstractInsnNode, Node> nodes = new LinkedHashMap<>();
@@ -48,6 +50,7 @@ final class Reach {
     /** Takes a completed graph. */
     Reach(ClassFiles files, HeldObjects objects, Collection<Signature> entries) {
         this.files = files;
+        this.entries = entries;
         this.objects = objects;
         this.graph = objects.graph();
         this.unreviewed = reachedFrom(entries, node -> !isReviewed(node));
@@ -122,6 +125,27 @@ final class Reach {
             code.analyze(analyzed);
             return code;
         });
+    }
+
+    /** A method that need not be reachable. */
+    Stream<Code> code(Method method) {
+        Class<?> owner = method.getDeclaringClass();
+        return Stream.ofNullable(files.find(Type.getInternalName(owner), owner))
+                .flatMap(file -> file.methods.stream())
+                .filter(each ->
+                        each.name.equals(method.getName()) && each.desc.equals(Type.getMethodDescriptor(method)))
+                .map(each -> code(new Body(owner, each)));
+    }
+
+    Collection<Signature> entries() {
+        return entries;
+    }
+
+    /** Adds a call that a library makes for the instruction. It takes a new {@code Reach} to see it. */
+    void addCall(Site site, Signature call) {
+        graph.hold(call.owner());
+        graph.link(Objects.requireNonNull(nodes.get(site.instruction())), call);
+        graph.call(call);
     }
 
     HeldObjects objects() {

@@ -17,6 +17,11 @@ final class WriteRule {
     private static final Pattern CHANGES_ARGUMENT =
             Pattern.compile("java/util/(Collections|Arrays) (addAll|fill|rotate|reverse|shuffle|sort|swap)\\(");
 
+    /** The mutators of well-known libraries, whose code is not read. */
+    private static final Pattern CHANGES_LIBRARY_OBJECT = Pattern.compile(
+            "(com/google/common/(collect/(?!Immutable|Fluent)|util/concurrent/Atomic)|org/apache/commons/(lang3/mutable|collections4)/|it/unimi/|org/eclipse/collections/"
+                    + "|org/json/|\\S+/jackson/databind/node/|org/springframework/util/\\w*Map)\\S* (add|clear|compute|decrement|forcePut|getAnd|increment|insert|merge|put|remove|replace|retain|set|subtract|update)");
+
     private final Reach reach;
     private final StateFields state;
     private final Findings findings;
@@ -94,7 +99,7 @@ final class WriteRule {
             return into(site.operand(2), "by assigning an element");
         }
         return site instanceof Call call
-                        && ((!call.isStatic() && call.is(LocalRule.CHANGE))
+                        && ((!call.isStatic() && (call.is(LocalRule.CHANGE) || call.is(CHANGES_LIBRARY_OBJECT)))
                                 || call.is(LocalRule.KOTLIN_CHANGE)
                                 || call.is(CHANGES_ARGUMENT))
                 ? into(call.arguments().get(0), "by " + call.name() + "()")

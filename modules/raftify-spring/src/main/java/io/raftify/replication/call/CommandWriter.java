@@ -10,6 +10,7 @@ import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.UnsupportedArgumentException;
 import io.raftify.replication.admission.ApplicationBuild;
 import io.raftify.replication.admission.CommandAdmission;
+import io.raftify.replication.advice.AsyncTask;
 import io.raftify.replication.atomic.AtomicScopes;
 import io.raftify.replication.atomic.StoredWriteRules;
 import io.raftify.replication.codec.CborCommandCodec;
@@ -137,6 +138,16 @@ public final class CommandWriter {
         byte[] name = at < 0 ? null : keyed.name(method, Signatures.keyType(method), written[at]);
         if (name == null) {
             name = keyed.name(method, String.class, CallScope.key());
+        }
+        AsyncTask task = AsyncTask.current();
+        if (name == null && task != null) {
+            name = keyed.name(
+                    method,
+                    String.class,
+                    task.nextKey(
+                            method.command(),
+                            sparse.arguments(method.argumentTypes(), written, payload),
+                            node.keyBudget().policy()));
         }
         if (name == null) {
             return List.of();

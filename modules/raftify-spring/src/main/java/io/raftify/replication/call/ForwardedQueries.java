@@ -9,8 +9,9 @@ import io.raftify.replication.codec.CborCommandCodec;
 import io.raftify.replication.codec.Codecs;
 import io.raftify.replication.codec.Upcasters;
 import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.Differences;
+import io.raftify.replication.encoding.Losses;
 import io.raftify.replication.encoding.UnknownFields;
-import io.raftify.replication.encoding.ValueChecks;
 import io.raftify.replication.encoding.WrittenForms;
 import io.raftify.replication.model.BeanCatalog;
 import io.raftify.replication.model.Freshness;
@@ -119,7 +120,10 @@ public final class ForwardedQueries {
             byte[] payload = cbor.encodeCall(query.signature, given);
             @Nullable Object[] arriving = cbor.decodeCall(query.signature, payload);
             for (int i = 0; i < given.length; i++) {
-                ValueChecks.requireSame(given[i], arriving[i]);
+                Losses losses = Differences.of(given[i], arriving[i]);
+                if (!losses.isEmpty() || losses.omitted() != null || losses.split() != null) {
+                    return null;
+                }
             }
             return CommandEnvelope.newBuilder()
                     .setCommand(nameOf(query))

@@ -7,15 +7,19 @@ import io.raftify.replication.encoding.ArgumentBounds;
 import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.encoding.Defaults;
 import io.raftify.replication.encoding.Differences;
+import io.raftify.replication.encoding.InexactValues;
 import io.raftify.replication.encoding.Losses;
 import io.raftify.replication.encoding.Redacted;
 import io.raftify.replication.encoding.SameValue;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.UnknownFields;
 import io.raftify.replication.encoding.ValueChecks;
+import io.raftify.replication.encoding.ValueChecksum;
 import io.raftify.replication.encoding.Waiver;
 import io.raftify.replication.graph.ValueGraphs;
+import io.raftify.replication.types.TypeFold;
 import io.raftify.replication.types.ValueType;
+import io.raftify.replication.wire.CommandOutcome;
 import java.io.ByteArrayOutputStream;
 import java.lang.reflect.Type;
 import java.util.Arrays;
@@ -26,8 +30,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.function.SingletonSupplier;
 import tools.jackson.core.JacksonException;
@@ -46,9 +48,13 @@ public final class CborCommandCodec implements CommandCodec {
 
     public static final String ID = "cbor";
 
-    private static final Logger log = LoggerFactory.getLogger(CborCommandCodec.class);
+    private static final TypeFold<Boolean> HAS_LINKED_CLASSES = TypeFold.of(
+            ValueType::partTypes,
+            group -> group.beyond().anyMatch(linked -> linked)
+                    || (group.isCycle()
+                            && group.types().stream().anyMatch(type -> type.kind() == ValueType.Kind.CLASS)));
 
-    private final Set<String> inexactResults = ConcurrentHashMap.newKeySet();
+    private final InexactValues inexact = new InexactValues();
     private final CborFormat format;
     private final CborFormat bounded;
     private final CborFormat strict;
@@ -102,6 +108,7 @@ public final class CborCommandCodec implements CommandCodec {
 
     private void prepare(Type declared, ValueGraphs graphs) {
         ValueType type = ValueType.of(declared);
+        var unusedLinks = HAS_LINKED_CLASSES.apply(type);
         var unusedKeys = CborFormat.hasCompositeKeys(type);
         if (!type.isLarge() && !ValueType.isScalar(type.raw())) {
             // Jackson resolves all of its classes now, and those of a large model one at a time.
@@ -169,7 +176,8 @@ public final class CborCommandCodec implements CommandCodec {
                     arguments[argument] = argumentGraphs.read(
                             ValueType.of(types.get(argument)),
                             graphs.get(argument).binaryValue());
-                } else {
+                } else if (!parser.hasToken(JsonToken.VALUE_NULL)
+                        || values(types.get(argument)).hasReader()) {
                     arguments[argument] = values(types.get(argument)).reader().readValue(parser);
                 }
             }
@@ -193,21 +201,41 @@ public final class CborCommandCodec implements CommandCodec {
      *
      * @param problem why the tree would be decoded as another value, as a clause; empty if it would not
      * @param graph the exact value; empty if the tree is exact, or if no graph is
+     * @param checksum what members compare if the result has no tree; otherwise 0
      */
-    public record ResultCheck(String problem, ByteString graph) {
-        public static final ResultCheck EXACT = new ResultCheck("", ByteString.EMPTY);
+    public record ResultCheck(String problem, ByteString graph, int checksum) {
 
-        /** Without the graph if that exceeds the limit. Its size may differ between members, so it must not fail the command. */
-        public ResultCheck within(int bytes) {
-            return graph.size() <= bytes
-                    ? this
-                    : new ResultCheck(
-                            problem.isEmpty() || Differences.isOfOrder(problem)
-                                    ? problem
-                                    : "the objects that the result refers to have " + graph.size()
-                                            + " bytes, which is too large; return an id, and let a query return the rest",
-                            ByteString.EMPTY);
+        public static final ResultCheck EXACT = new ResultCheck("", ByteString.EMPTY, 0);
+
+        public CommandOutcome.Builder addTo(CommandOutcome.Builder outcome) {
+            return outcome.setResultProblem(problem).setResultGraph(graph).setResultChecksum(checksum);
         }
+    }
+
+    /** Drops a graph that exceeds the limit. Its size may differ between members, so it must not fail the command. */
+    public ResultCheck within(int bytes, ReplicatedMethod method, ResultCheck check) {
+        if (check.graph.size() <= bytes) {
+            return check;
+        }
+        String advice = "return an id, and let a query return the rest";
+        if (check.problem.isEmpty()) {
+            reportResult(method, "it is too large to keep its constants and comparators; " + advice);
+        }
+        return new ResultCheck(
+                check.problem.isEmpty() || Differences.isOfOrder(check.problem)
+                        ? check.problem
+                        : "the objects that the result refers to have " + check.graph.size()
+                                + " bytes, which is too large; " + advice,
+                ByteString.EMPTY,
+                check.checksum);
+    }
+
+    private void reportResult(ReplicatedMethod method, String clause) {
+        inexact.add("The result of " + method + " was returned, although " + clause + ".");
+    }
+
+    InexactValues inexact() {
+        return inexact;
     }
 
     /** Compares a result with what its payload is decoded as. */
@@ -218,9 +246,12 @@ public final class CborCommandCodec implements CommandCodec {
         Values type = values(method.resultType());
         Losses losses = lossesOf(type, result, payload);
         if (losses != null && losses.isEmpty()) {
+            if (losses.omitted() != null) {
+                reportResult(method, losses.omitted());
+            }
             return ResultCheck.EXACT;
         }
-        String problem = losses != null && losses.content() != null ? losses.content() : "";
+        String problem = losses != null && losses.missingContent() != null ? losses.missingContent() : "";
         if (losses != null
                 && losses.difference() != null
                 && Differences.isOfOrder(losses.difference())
@@ -233,21 +264,16 @@ public final class CborCommandCodec implements CommandCodec {
             problem = String.valueOf(changed.getMessage());
         }
         try {
-            return new ResultCheck(problem, graphOf(type, result));
+            return new ResultCheck(
+                    problem, graphOf(type, result), type.hasTree(result) ? 0 : ValueChecksum.ofGraph(result));
         } catch (UnfitValueException noGraph) {
-            if (problem.isEmpty()
-                    && losses != null
-                    && losses.behavior() != null
-                    && inexactResults.add(method.command())) {
-                log.warn(
-                        "The result of {} was returned, although {}: {}.",
-                        method,
-                        losses.behavior(),
-                        noGraph.getMessage());
+            if (problem.isEmpty() && losses != null && losses.behavior() != null) {
+                reportResult(method, losses.behavior() + ": " + noGraph.getMessage());
             }
             return new ResultCheck(
                     Arrays.equals(payload, noTree()) ? String.valueOf(noGraph.getMessage()) : problem,
-                    ByteString.EMPTY);
+                    ByteString.EMPTY,
+                    0);
         }
     }
 
@@ -257,7 +283,10 @@ public final class CborCommandCodec implements CommandCodec {
             ByteString graph = graphOf(values(method.resultType()), result);
             return graph.isEmpty()
                     ? null
-                    : new ResultCheck("it is an object graph, which needs a newer version of raftify", graph);
+                    : new ResultCheck(
+                            "it is an object graph, which needs a newer version of raftify",
+                            graph,
+                            ValueChecksum.ofGraph(result));
         } catch (UnfitValueException noGraph) {
             return null;
         }
@@ -276,7 +305,9 @@ public final class CborCommandCodec implements CommandCodec {
     /** Null if the tree cannot be read. */
     private static @Nullable Losses lossesOf(Values type, @Nullable Object value, byte[] tree) {
         try {
-            return Differences.of(value, type.reader().readValue(tree));
+            return Differences.of(
+                    value,
+                    value == null && !type.hasReader() ? null : type.reader().readValue(tree));
         } catch (RuntimeException | AssertionError unreadable) {
             return null;
         }
@@ -290,8 +321,8 @@ public final class CborCommandCodec implements CommandCodec {
                     ? lossesOf(type, value, type.argumentWriter().writeValueAsBytes(value))
                     : null;
         } catch (StreamConstraintsException tooDeep) {
-            // No graph lifts this limit; encodeCall reports it.
-            return Differences.of(value, value);
+            // The generated methods of records recurse, so they keep this limit; encodeCall reports it.
+            return HAS_LINKED_CLASSES.apply(type.model()) ? null : Differences.of(value, value);
         } catch (JacksonException unwritable) {
             return null;
         }
@@ -310,16 +341,18 @@ public final class CborCommandCodec implements CommandCodec {
     }
 
     /**
-     * Decodes the graph of a result.
+     * Decodes the graph of a result. Its tree decides whether fields that this version lacks may be left out.
      *
      * @throws IllegalArgumentException if this version's type would change it
      */
-    public @Nullable Object decodeResultGraph(ReplicatedMethod method, byte[] graph) {
+    public @Nullable Object decodeResultGraph(ReplicatedMethod method, byte[] graph, byte[] tree) {
         try (UnknownFields unknown = UnknownFields.collect()) {
             Object value = resultGraphs.read(ValueType.of(method.resultType()), graph);
             Set<String> lost = unknown.lost(field -> true);
-            if (!lost.isEmpty()) {
+            if (!lost.isEmpty() && Arrays.equals(tree, noTree())) {
                 throw new UnfitValueException("this version lacks " + lost);
+            } else if (!lost.isEmpty()) {
+                var unused = decodeResultOfAnotherForm(method, tree);
             }
             return value;
         } catch (UnfitValueException unfit) {
@@ -372,7 +405,10 @@ public final class CborCommandCodec implements CommandCodec {
         }
         checkTags("The result", method, payload);
         try {
-            return values(method.resultType()).reader().readValue(payload);
+            Values type = values(method.resultType());
+            return !type.hasReader() && format.readTree(payload).isNull()
+                    ? null
+                    : type.reader().readValue(payload);
         } catch (RuntimeException failure) {
             throw new IllegalArgumentException(
                     "The result of " + method + " cannot be decoded: " + reason(failure), failure);
@@ -442,7 +478,11 @@ public final class CborCommandCodec implements CommandCodec {
 
         /** Jackson would write a composite key as its {@code toString()}. */
         boolean hasTree(@Nullable Object value) {
-            return value == null || !CborFormat.hasCompositeKeys(model);
+            return value == null || hasReader();
+        }
+
+        boolean hasReader() {
+            return !CborFormat.hasCompositeKeys(model);
         }
     }
 }

@@ -102,9 +102,9 @@ public final class Codecs {
         }
     }
 
-    /** Names the arguments that were accepted without their identity or order; null if there are none. */
+    /** Names the arguments and results that were accepted without their identity or order; null if there are none. */
     public @Nullable String warning() {
-        return exact != null ? exact.warning() : null;
+        return primary instanceof CborCommandCodec cbor ? cbor.inexact().warning() : null;
     }
 
     /** Whether a value may arrive in another order. If so, warns once. */

@@ -12,24 +12,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.SortedSet;
-import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Serializes each argument as a tree if that keeps it as it is, and otherwise as an object graph. Thread-safe. */
 final class ExactArguments {
 
-    private static final Logger log = LoggerFactory.getLogger(ExactArguments.class);
-    private static final int MAX_SHOWN = 5;
-
     private final CborCommandCodec codec;
     private final boolean lenient;
-
-    /** Bounded by the application's code, because a warning names only commands, classes and fields. */
-    private final SortedSet<String> warnings = new ConcurrentSkipListSet<>();
 
     ExactArguments(CborCommandCodec codec, Compatibility compatibility) {
         this.codec = codec;
@@ -42,7 +31,7 @@ final class ExactArguments {
         IllegalArgumentException asTree = null;
         try {
             byte[] payload = codec.encodeCall(method, arguments);
-            if (areExact(arguments, codec.decodeCall(method, payload))) {
+            if (areExact(method, arguments, codec.decodeCall(method, payload))) {
                 return payload;
             }
         } catch (IllegalArgumentException noTree) {
@@ -58,12 +47,15 @@ final class ExactArguments {
             if (losses != null
                     && (losses.isEmpty()
                             || (losses.difference() != null && isTolerated(method, i, arguments[i], tolerance)))) {
+                reportOmissions(method, i, losses);
                 continue;
             }
             String argument = "Argument " + (i + 1) + " of " + method;
             String change = losses == null
                     ? null
-                    : losses.difference() != null || lenient ? losses.difference() : losses.content();
+                    : losses.difference() != null || lenient
+                            ? losses.difference()
+                            : graphsAllowed ? losses.content() : losses.missingContent();
             try {
                 graphs.set(i, graphOf(ValueType.of(type), arguments[i], graphsAllowed));
                 trees[i] = losses == null || losses.difference() != null ? CallPayload.NO_TREE : trees[i];
@@ -81,8 +73,9 @@ final class ExactArguments {
                             argument + " would not arrive as it is: " + change + obstacle,
                             new UnfitValueException(change));
                 }
-                warn(argument + " was accepted, although "
-                        + (losses.content() != null ? losses.content() : losses.behavior()) + obstacle + ".");
+                codec.inexact()
+                        .add(argument + " was accepted, although "
+                                + (losses.content() != null ? losses.content() : losses.behavior()) + obstacle + ".");
             }
         }
         byte[] payload = CallPayload.join(codec.format(), codec.encodeCall(method, trees), graphs);
@@ -90,11 +83,13 @@ final class ExactArguments {
         return payload;
     }
 
-    private static boolean areExact(@Nullable Object[] given, @Nullable Object[] decoded) {
+    private boolean areExact(ReplicatedMethod method, @Nullable Object[] given, @Nullable Object[] decoded) {
         for (int i = 0; i < decoded.length; i++) {
-            if (!Differences.of(given[i], decoded[i]).isEmpty()) {
+            Losses losses = Differences.of(given[i], decoded[i]);
+            if (!losses.isEmpty()) {
                 return false;
             }
+            reportOmissions(method, i, losses);
         }
         return true;
     }
@@ -123,13 +118,13 @@ final class ExactArguments {
         return graph;
     }
 
-    private void warn(String message) {
-        if (warnings.add(message)) {
-            log.warn("{}", message);
+    private void reportOmissions(ReplicatedMethod method, int argument, Losses losses) {
+        for (String clause : Arrays.asList(losses.omitted(), losses.split())) {
+            if (clause != null) {
+                codec.inexact()
+                        .add("Argument " + (argument + 1) + " of " + method + " was accepted, although " + clause
+                                + ".");
+            }
         }
-    }
-
-    @Nullable String warning() {
-        return warnings.isEmpty() ? null : warnings.stream().limit(MAX_SHOWN).collect(Collectors.joining(" "));
     }
 }

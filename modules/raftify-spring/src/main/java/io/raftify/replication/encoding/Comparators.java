@@ -57,7 +57,13 @@ public final class Comparators {
             return of(container);
         }
         Spliterator<?> keys = keysOf(container).spliterator();
-        return keys.hasCharacteristics(Spliterator.SORTED) ? keys.getComparator() : null;
+        if (!keys.hasCharacteristics(Spliterator.SORTED)) {
+            return null;
+        }
+        // The natural order matters only if elements can be added.
+        boolean natural =
+                keys.getComparator() == null && container.getClass().getName().contains("$Synchronized");
+        return natural ? Comparator.<String>naturalOrder() : keys.getComparator();
     }
 
     /** Whether a set or map finds a text in another case. One lookup shows it, also behind a wrapper. */

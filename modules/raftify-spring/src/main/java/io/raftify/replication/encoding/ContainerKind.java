@@ -1,5 +1,6 @@
 package io.raftify.replication.encoding;
 
+import io.raftify.replication.types.ClassModel;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -16,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.LinkedList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
@@ -44,6 +46,7 @@ import java.util.concurrent.PriorityBlockingQueue;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.LinkedCaseInsensitiveMap;
 
 /**
  * The containers that are created again as what they were: a command must find a {@code TreeMap} sorted and a
@@ -195,11 +198,20 @@ public enum ContainerKind {
                         + " with a comparator of its own cannot be created again; declare the comparator as a static final field of the class that holds the container, let its"
                         + " elements be Comparable, or keep the one container that the field begins with and change that"
                 : "a " + container.getClass().getName()
-                        + " cannot be created again; use a collection or map of java.util itself";
+                        + " cannot be created again; use a collection or map of java.util itself, without a subclass or a modifiable wrapper";
     }
 
     public static @Nullable ContainerKind numbered(int number) {
         return BY_NUMBER.get(number);
+    }
+
+    /** Whether it extends a complete collection of the JDK by fields, which no kind has. */
+    public static boolean hasOwnFields(Object container) {
+        Class<?> type = container.getClass();
+        return !ClassModel.isJdk(type)
+                && BY_CLASS.keySet().stream().anyMatch(known -> known.isInstance(container))
+                && ClassModel.of(type).treeFields().stream()
+                        .anyMatch(field -> !field.isSynthetic() && !ClassModel.isJdk(field.getDeclaringClass()));
     }
 
     /** Whether it can be emptied and filled. */
@@ -283,6 +295,8 @@ public enum ContainerKind {
         return switch (this) {
             case TREE_SET, UNCHANGEABLE_SET, UNCHANGEABLE_SORTED_SET -> new TreeSet<>(comparator);
             case TREE_MAP, UNCHANGEABLE_MAP, UNCHANGEABLE_SORTED_MAP -> new TreeMap<>(comparator);
+            // Only stored with the comparator that ignores case.
+            case LINKED_HASH_MAP -> new LinkedCaseInsensitiveMap<>(Locale.ROOT);
             case CONCURRENT_SORTED_SET -> new ConcurrentSkipListSet<>(comparator);
             case CONCURRENT_SORTED_MAP -> new ConcurrentSkipListMap<>(comparator);
             case PRIORITY_QUEUE -> new PriorityQueue<>(comparator);

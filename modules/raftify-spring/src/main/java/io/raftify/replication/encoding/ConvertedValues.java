@@ -3,18 +3,25 @@ package io.raftify.replication.encoding;
 import io.raftify.replication.types.ClassModel;
 import io.raftify.replication.types.Converter;
 import io.raftify.replication.types.ValueType;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Queue;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+import org.springframework.util.StringUtils;
 import tools.jackson.core.JsonParser;
 import tools.jackson.databind.DatabindException;
 import tools.jackson.databind.JacksonModule;
@@ -29,6 +36,23 @@ import tools.jackson.databind.type.TypeFactory;
  */
 public final class ConvertedValues {
 
+    private static final Set<Class<?>> PLAIN_COLLECTIONS = Set.of(Collection.class, List.class, Set.class);
+
+    /** The single values of a class that are surely no caches, because they are final or have a setter. */
+    private static final ClassValue<List<Field>> PROPERTIES = new ClassValue<>() {
+        @Override
+        protected List<Field> computeValue(Class<?> type) {
+            return ClassModel.of(type).treeFields().stream()
+                    .filter(field -> ValueType.isScalar(field.getType())
+                            && !ClassModel.isJdk(field.getDeclaringClass())
+                            && field.trySetAccessible())
+                    .filter(field -> Modifier.isFinal(field.getModifiers())
+                            || ClassUtils.hasMethod(
+                                    type, "set" + StringUtils.capitalize(field.getName()), field.getType()))
+                    .toList();
+        }
+    };
+
     private ConvertedValues() {}
 
     public static boolean isConverted(Object value) {
@@ -38,21 +62,56 @@ public final class ConvertedValues {
     /** The stored form of a value of the declared class, without a round trip. */
     public static Object toStored(Class<?> declared, Object value) {
         Converter converter = converterOf(declared);
-        Object stored = run(converter, () -> converter.code().toStored(value));
-        // A library's collection may be the value itself, or a view that refers to it.
-        boolean copied = !ClassModel.isJdk(stored.getClass())
-                && !(stored instanceof Queue<?>)
-                && (isConverted(stored) || !Comparators.isSorted(stored));
-        if (stored instanceof Collection<?> elements && copied) {
-            return stored instanceof Set<?> ? new LinkedHashSet<>(elements) : new ArrayList<>(elements);
+        return run(converter, () -> withoutViews(converter.code().toStored(value), converter.storedForm(), false));
+    }
+
+    /** A stored form with its sets and maps behind views, whose order a digest ignores: a library's hash order may differ between members. */
+    public static Object unordered(Class<?> declared, Object stored) {
+        Converter converter = converterOf(declared);
+        return run(converter, () -> withoutViews(stored, converter.storedForm(), true));
+    }
+
+    /** A collection in a stored form may be the value itself, or a view that refers to it. */
+    private static @Nullable Object withoutViews(@Nullable Object part, ValueType type, boolean unordered)
+            throws ReflectiveOperationException {
+        if (part == null || type.isImmutable() || type.kind() == ValueType.Kind.CONVERTED) {
+            return part;
         }
-        return stored instanceof Map<?, ?> map && copied ? new LinkedHashMap<>(map) : stored;
+        if (type.kind() == ValueType.Kind.RECORD) {
+            List<Field> components = ClassModel.of(type.raw()).components();
+            @Nullable Object[] values = new Object[components.size()];
+            for (ValueType.Part each : type.parts()) {
+                Field field = Objects.requireNonNull(each.field());
+                values[components.indexOf(field)] = withoutViews(field.get(part), each.type(), unordered);
+            }
+            return ClassModel.of(type.raw()).construct(values);
+        }
+        if (type.kind() == ValueType.Kind.OPTIONAL) {
+            return Optional.ofNullable(withoutViews(((Optional<?>) part).orElse(null), type.content(), unordered));
+        }
+        boolean sorted = !isConverted(part) && (Comparators.isSorted(part) || Comparators.behind(part) != null);
+        if (part instanceof Map<?, ?> map && type.raw() == Map.class && !sorted) {
+            Map<@Nullable Object, @Nullable Object> copy = new LinkedHashMap<>();
+            for (Map.Entry<?, ?> entry : map.entrySet()) {
+                copy.put(entry.getKey(), withoutViews(entry.getValue(), type.content(), unordered));
+            }
+            return unordered ? Collections.unmodifiableMap(copy) : copy;
+        }
+        if (part instanceof Collection<?> elements && PLAIN_COLLECTIONS.contains(type.raw()) && !sorted) {
+            Collection<@Nullable Object> copy = part instanceof Set<?> ? new LinkedHashSet<>() : new ArrayList<>();
+            for (Object element : elements) {
+                copy.add(withoutViews(element, type.content(), unordered));
+            }
+            return unordered && copy instanceof Set<?> set ? Collections.unmodifiableSet(set) : copy;
+        }
+        return part;
     }
 
     /** The stored form, if it restores an equal value. */
     public static Object toStoredExactly(Class<?> declared, Object value) {
         Object stored = toStored(declared, value);
-        if (!areSame(value, fromStored(declared, stored))) {
+        Object copy = fromStored(declared, stored);
+        if (!areSame(value, copy) || !Differences.onlyInOrder(stored, toStored(declared, copy))) {
             throw new UnfitValueException("the converter " + converterOf(declared) + " would restore another "
                     + declared.getSimpleName() + " than it was given; let its stored form hold all of the value");
         }
@@ -74,7 +133,14 @@ public final class ConvertedValues {
     private static boolean areSame(Object value, Object copy) {
         Class<?> type = value.getClass();
         if (ClassModel.of(type).hasEquals()) {
-            return value.equals(copy);
+            // The fields of a container, such as an offset or a capacity, are no part of its value.
+            return value.equals(copy)
+                    && (type != copy.getClass()
+                            || value instanceof Iterable<?>
+                            || value instanceof Map<?, ?>
+                            || PROPERTIES.get(type).stream()
+                                    .allMatch(field ->
+                                            Objects.equals(propertyOf(field, value), propertyOf(field, copy))));
         }
         if (type != copy.getClass()) {
             return false;
@@ -83,6 +149,12 @@ public final class ConvertedValues {
                 ? ClassUtils.getMethod(type, "toString").getDeclaringClass() == Object.class
                         || value.toString().equals(copy.toString())
                 : Differences.haveSameFields(value, copy);
+    }
+
+    /** JavaMoney does not reveal the scale of its number. */
+    private static @Nullable Object propertyOf(Field field, Object owner) {
+        Object property = ReflectionUtils.getField(field, owner);
+        return property instanceof BigDecimal number ? number.stripTrailingZeros() : property;
     }
 
     /** Rejects an object that was not stored by the converter that the class has now, given the name of its first part. */

@@ -69,6 +69,9 @@ public final class Differences {
 
     private @Nullable Losses losses;
 
+    /** Positive while elements are matched in any order, which compares each of them several times. */
+    private int matching;
+
     private Differences(boolean anyOrder) {
         this.anyOrder = anyOrder;
     }
@@ -142,6 +145,9 @@ public final class Differences {
         }
         if (original instanceof LongAdder one && copy instanceof LongAdder other) {
             return compare(one.sum(), other.sum(), in);
+        }
+        if (losses != null && matching == 0 && !(original instanceof Record)) {
+            losses.noteReference(original, in);
         }
         if (losses != null && (original instanceof Collection<?> || original instanceof Map<?, ?>)) {
             losses.compareContainers(original, copy, in);
@@ -255,9 +261,11 @@ public final class Differences {
         for (Object element : original) {
             List<@Nullable Object> candidates = unmatched.getOrDefault(bucket(element), List.of());
             int match = candidates.size() - 1;
+            matching++;
             while (match >= 0 && compare(element, candidates.get(match), null) != null) {
                 match--;
             }
+            matching--;
             if (match < 0) {
                 return false;
             }
@@ -295,7 +303,7 @@ public final class Differences {
         return hash;
     }
 
-    private static @Nullable Collection<?> contents(Object value) {
+    static @Nullable Collection<?> contents(Object value) {
         if (value instanceof Map<?, ?> map) {
             return map.values();
         }
@@ -357,7 +365,7 @@ public final class Differences {
         return polled;
     }
 
-    private static boolean isScalar(Object value) {
+    static boolean isScalar(Object value) {
         Class<?> type = value.getClass();
         return value instanceof String
                 || value instanceof ZoneId

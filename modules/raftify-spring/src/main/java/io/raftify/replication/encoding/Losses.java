@@ -7,9 +7,12 @@ import java.io.Externalizable;
 import java.io.ObjectOutputStream;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ReflectionUtils;
 
@@ -24,10 +27,36 @@ public final class Losses {
     @Nullable String difference;
 
     private @Nullable String content;
+    private @Nullable String lookups;
     private @Nullable String behavior;
     private boolean constant;
 
+    private @Nullable String omitted;
+    private @Nullable String split;
+    private @Nullable Set<Object> seen;
+
     Losses() {}
+
+    /** A transient field that had a value. Existing commands may rely on its omission, so the tree still counts as exact. */
+    public @Nullable String omitted() {
+        return omitted;
+    }
+
+    /** A mutable object that is referenced twice. As with {@link #omitted}, the tree still counts as exact. */
+    public @Nullable String split() {
+        return split;
+    }
+
+    /** Called once for each reference to an object or a container. */
+    void noteReference(Object original, @Nullable Field in) {
+        if (seen == null) {
+            seen = Collections.newSetFromMap(new IdentityHashMap<>());
+        }
+        if (!seen.add(original) && split == null && !Constants.isFrozen(original)) {
+            split = Differences.describe("a mutable " + original.getClass().getSimpleName(), in)
+                    + " is referenced twice, and arrives as two objects; refer to it by its id, or pass two copies";
+        }
+    }
 
     /** As {@link Differences#between}. */
     public @Nullable String difference() {
@@ -36,6 +65,11 @@ public final class Losses {
 
     /** Content that the copy lacks or does not find, although its serialized fields are the same. */
     public @Nullable String content() {
+        return content != null ? content : lookups;
+    }
+
+    /** The {@link #content} that is gone. An application that uses exact keys works without the rest. */
+    public @Nullable String missingContent() {
         return content;
     }
 
@@ -53,21 +87,26 @@ public final class Losses {
     }
 
     void compareContainers(Object original, Object copy, @Nullable Field in) {
+        if (original.getClass() != copy.getClass() && ContainerKind.hasOwnFields(original)) {
+            behavior = Differences.describe("a " + original.getClass().getName(), in) + " would lose its own fields";
+            return;
+        }
         if (original instanceof List<?>) {
             return;
         }
         Comparator<?> comparator = Comparators.behind(original);
         if (Comparators.ignoresCase(original) && !Comparators.ignoresCase(copy)) {
-            behavior = Differences.describe("a set or map", in) + " would no longer ignore the case of its keys";
+            behavior = Differences.describe("a set or map", in)
+                    + " would no longer ignore the case of its keys; convert them to one case";
             // A command may just read the argument itself, but an object's field is there to be searched.
-            content = in != null ? behavior : content;
+            lookups = in != null ? behavior : lookups;
         } else if (comparator != null
                 && !comparator.equals(Comparator.naturalOrder())
                 && Comparators.behind(copy) == null) {
             behavior = Differences.describe("a sorted collection", in) + " would lose its comparator";
         } else if (in != null
                 && !in.getDeclaringClass().isRecord()
-                && Comparators.isSorted(original)
+                && (comparator != null || Comparators.isSorted(original))
                 && !Comparators.isSorted(copy)) {
             behavior = Differences.describe("a sorted collection", in) + " would no longer sort what is added to it";
         }
@@ -82,7 +121,24 @@ public final class Losses {
         ClassModel model = ClassModel.of(original.getClass());
         if (model.treeFields().size() < model.stateFields().size() && losesTransientContent(model, original, copy)) {
             content = inTransientFields(model.type());
+        } else if (model.treeFields().size() < model.stateFields().size() && !writesItself(model.type())) {
+            model.stateFields().stream()
+                    .filter(field -> losesValue(field, original, copy))
+                    .findFirst()
+                    .ifPresent(field -> omitted = Differences.describe("the transient value", field)
+                            + " is omitted; remove 'transient', or mark a cache @Derived");
         }
+    }
+
+    /** An object that the constructor creates again, such as a lock, is not lost. */
+    private static boolean losesValue(Field field, Object original, Object copy) {
+        if (!Modifier.isTransient(field.getModifiers()) || !field.trySetAccessible()) {
+            return false;
+        }
+        Object before = ReflectionUtils.getField(field, original);
+        Object after = ReflectionUtils.getField(field, copy);
+        return before != null
+                && (after == null || (ClassModel.of(before.getClass()).hasEquals() && !areEqual(before, after)));
     }
 
     /** Whether a class serializes itself, and has nothing that a tree would hold. */

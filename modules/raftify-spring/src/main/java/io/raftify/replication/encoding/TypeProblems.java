@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.ClassUtils;
 
 /** Names everything that is wrong within one type, with the shortest path to it. */
 final class TypeProblems {
@@ -122,7 +123,9 @@ final class TypeProblems {
         String parameters = variables.isEmpty() ? "" : "<" + String.join(", ", variables) + ">";
         String stored = variables.isEmpty()
                 ? "String"
-                : variables.size() == 1 ? "java.util.List" + parameters : "YourRecord" + parameters;
+                : variables.size() == 1 && Iterable.class.isAssignableFrom(type) && ClassUtils.hasMethod(type, "size")
+                        ? "java.util.List" + parameters
+                        : "YourRecord" + parameters;
         String name = type.getSimpleName() + parameters;
         return "write a converter for " + type.getName() + ": class " + type.getSimpleName() + "Converter" + parameters
                 + " implements ValueConverter<" + name + ", " + stored + "> { public " + stored + " toStored(" + name

@@ -52,6 +52,11 @@ public final class ValueChecks {
      * @throws UnfitValueException if that fails, or they differ
      */
     public static void requireRoundTrip(@Nullable Object original, ObjectReader reader, byte[] encoded) {
+        requireRoundTrip(original, reader, encoded, false);
+    }
+
+    /** With {@code whole}, it also rejects a value that loses {@linkplain Losses#content content}. */
+    public static void requireRoundTrip(@Nullable Object original, ObjectReader reader, byte[] encoded, boolean whole) {
         if (isAlwaysExact(original)) {
             return;
         }
@@ -70,14 +75,7 @@ public final class ValueChecks {
             return;
         }
         requireSame(original, copy);
-    }
-
-    /** As {@link #requireRoundTrip}, and also rejects a value that loses {@linkplain Losses#content content}. */
-    public static void requireWholeRoundTrip(@Nullable Object original, ObjectReader reader, byte[] encoded) {
-        requireRoundTrip(original, reader, encoded);
-        String lost = isAlwaysExact(original)
-                ? null
-                : Differences.of(original, reader.readValue(encoded)).content();
+        String lost = whole ? Differences.of(original, copy).content() : null;
         if (lost != null) {
             reject(lost);
         }

@@ -2,12 +2,17 @@ package io.raftify.replication.encoding;
 
 import io.raftify.replication.types.ClassModel;
 import io.raftify.replication.types.SealedTypes;
+import io.raftify.replication.types.SerializedNames;
 import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Date;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -66,6 +71,42 @@ public final class ValueChecksum {
     /** The checksum of a sequence after one more value, as preview 4 computes it. */
     public static long append(long checksum, @Nullable Object value) {
         return mix(checksum, new ValueChecksum(false).of(value));
+    }
+
+    /**
+     * A checksum of the distinct single values in each field of an object graph. It ignores their order and number, because hash tables and
+     * the sharing of immutable objects differ between members.
+     */
+    public static int ofGraph(@Nullable Object root) {
+        record Held(String field, @Nullable Object value) {}
+        Map<String, Set<Object>> seen = new HashMap<>();
+        Set<Long> found = new HashSet<>();
+        Deque<Held> pending = new ArrayDeque<>(List.of(new Held("", root)));
+        for (Held next = pending.poll(); next != null; next = pending.poll()) {
+            String name = next.field;
+            Object value = next.value;
+            if (value == null
+                    || Differences.isEmptyOptional(value)
+                    || !seen.computeIfAbsent(name, none -> Collections.newSetFromMap(new IdentityHashMap<>()))
+                            .add(value)) {
+                continue;
+            }
+            Collection<?> contents = Differences.contents(value);
+            if (Differences.isScalar(value)) {
+                found.add(appendExactly(
+                        ofText(name), value instanceof Enum<?> constant ? SerializedNames.of(constant) : value));
+            } else if (ConvertedValues.isConverted(value)) {
+                pending.add(new Held(name, ConvertedValues.toStored(value.getClass(), value)));
+            } else if (contents != null) {
+                contents.forEach(element -> pending.add(new Held(name, element)));
+                pending.add(new Held(name, value instanceof Map<?, ?> map ? map.keySet() : null));
+            } else if (!ClassModel.isJdk(value.getClass())) {
+                FIELDS.get(value.getClass())
+                        .forEach(field -> pending.add(
+                                new Held(SerializedNames.of(field), ReflectionUtils.getField(field, value))));
+            }
+        }
+        return Long.hashCode(found.stream().mapToLong(each -> each).sum());
     }
 
     private long of(@Nullable Object value) {

@@ -46,7 +46,7 @@ final class EventCodec {
             if (cbor.length > MAX_BYTES) {
                 throw new Unusable("it has more than " + MAX_BYTES + " bytes");
             }
-            ValueChecks.requireWholeRoundTrip(event, binding.reader(), cbor);
+            ValueChecks.requireRoundTrip(event, binding.reader(), cbor, true);
             return Event.newBuilder()
                     .setType(type.getName())
                     .setForm(binding.form())

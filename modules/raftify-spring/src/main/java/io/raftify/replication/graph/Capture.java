@@ -216,10 +216,9 @@ public final class Capture {
     private void fields(Shape shape, Object object) {
         used.set(shape.number());
         if (shape.isConverted()) {
-            place(
-                    shape.part(0).shape(),
-                    ConvertedValues.toStoredExactly(
-                            shape.raw(), object instanceof Unshared unshared ? unshared.value : object));
+            Object stored = ConvertedValues.toStoredExactly(
+                    shape.raw(), object instanceof Unshared unshared ? unshared.value : object);
+            place(shape.part(0).shape(), forDigest ? ConvertedValues.unordered(shape.raw(), stored) : stored);
             return;
         }
         if (object.getClass() != shape.raw()) {

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.LinkedCaseInsensitiveMap;
 
 /** Decides as what kind a captured collection or map is restored. */
 public enum Containers {
@@ -65,6 +66,12 @@ public enum Containers {
      * @throws UnfitValueException if it cannot be created again
      */
     int kindOf(Shape shape, Object container) {
+        if (this != WITHOUT_COMPARATORS
+                && container.getClass() == LinkedCaseInsensitiveMap.class
+                && shape.raw() == Map.class) {
+            return ContainerKind.LINKED_HASH_MAP.number()
+                    | (shape.orders().numberOf(String.CASE_INSENSITIVE_ORDER) << Orders.KIND_BITS);
+        }
         Comparator<?> comparator = Comparators.behind(container);
         ContainerKind kind =
                 this == OF_A_CALL ? inCall(shape, container, comparator) : ContainerKind.apartFromComparator(container);
@@ -79,10 +86,19 @@ public enum Containers {
                     "a " + container.getClass().getName()
                             + " with a comparator of its own cannot be created again at the cluster's format level; run 'raftify upgrade', and then any command");
         }
+        boolean isView = kind == ContainerKind.UNCHANGEABLE_MAP || kind == ContainerKind.UNCHANGEABLE_SET;
+        if (isView
+                && (order == 0 || this == WITHOUT_COMPARATORS)
+                && (comparator != null || Comparators.ignoresCase(container))) {
+            shape.orders().reportLost();
+        }
         return kind.number() | (this == WITHOUT_COMPARATORS ? 0 : order << Orders.KIND_BITS);
     }
 
     private static @Nullable ContainerKind inCall(Shape shape, Object container, @Nullable Comparator<?> comparator) {
+        if (ContainerKind.hasOwnFields(container)) {
+            return null;
+        }
         boolean map = shape.kind() == Shape.Kind.MAP;
         ContainerKind exact = ContainerKind.apartFromComparator(container);
         if (Comparators.isSorted(container) || comparator != null) {

@@ -1,5 +1,6 @@
 package io.raftify.replication.graph;
 
+import io.raftify.internal.FormatFeature;
 import io.raftify.replication.encoding.Comparators;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.types.ClassModel;
@@ -15,15 +16,21 @@ import java.lang.reflect.Modifier;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ReflectionUtils;
 
 /**
  * Numbers the comparators that every member can find for one declared container: the JDK's constants, the one that the field gets from
- * its class's no-argument constructor, and the static final ones of that class and of the keys' class. The numbers are stored.
+ * its class's no-argument constructor, and the static final ones of that class and of the keys' class. Those of other classes
+ * are numbered with the name of their class. The numbers are stored.
  */
 final class Orders {
 
@@ -37,13 +44,16 @@ final class Orders {
             String.CASE_INSENSITIVE_ORDER.reversed());
     private static final int INITIAL = 16;
     private static final int NAMED = 1 << 23;
+    private static final int FOREIGN = 1 << 22;
 
     private final Class<?> keys;
     private final @Nullable Class<?> owner;
     private final @Nullable Field field;
+    private final Shapes shapes;
     private volatile @Nullable Map<Integer, Comparator<?>> own;
 
-    Orders(Class<?> keys, @Nullable Class<?> owner, @Nullable Field field) {
+    Orders(Class<?> keys, @Nullable Class<?> owner, @Nullable Field field, Shapes shapes) {
+        this.shapes = shapes;
         this.keys = keys;
         this.owner = owner;
         this.field = field;
@@ -54,17 +64,67 @@ final class Orders {
         if (OF_THE_JDK.contains(comparator)) {
             return OF_THE_JDK.indexOf(comparator) + 1;
         }
-        for (Map.Entry<Integer, Comparator<?>> known : own().entrySet()) {
+        int number = numberIn(own(), comparator);
+        return number != 0 ? number : numberIn(shapes.comparators(), comparator);
+    }
+
+    private static int numberIn(Map<Integer, Comparator<?>> candidates, Comparator<?> comparator) {
+        for (Map.Entry<Integer, Comparator<?>> known : candidates.entrySet()) {
             if (known.getValue().equals(comparator)) {
                 return known.getKey();
             }
         }
-        Comparator<?> initial = own().get(INITIAL);
-        byte[] structure = initial == null ? null : structureOf(initial);
-        return structure != null && Arrays.equals(structure, structureOf(comparator)) ? INITIAL : 0;
+        byte[] structure = structureOf(comparator);
+        return candidates.entrySet().stream()
+                .filter(known -> structure != null
+                        && known.getKey() < NAMED
+                        && Arrays.equals(structure, structureOf(known.getValue())))
+                .map(Map.Entry::getKey)
+                .findFirst()
+                .orElse(0);
+    }
+
+    /** The static and the initial comparators of the classes, except those whose numbers collide. */
+    static Map<Integer, Comparator<?>> declaredIn(List<Class<?>> model) {
+        Map<Integer, Comparator<?>> found = new TreeMap<>();
+        Set<Integer> ambiguous = new HashSet<>();
+        for (Class<?> type : model) {
+            Map<Integer, Comparator<?>> declared = new HashMap<>();
+            addConstants(type, "", declared);
+            for (Field each : ClassModel.of(type).stateFields()) {
+                Class<?> raw = each.getType();
+                if (Map.class.isAssignableFrom(raw) || (Collection.class.isAssignableFrom(raw) && raw != List.class)) {
+                    declared.computeIfAbsent(SerializedNames.of(each).hashCode(), unused -> initialOf(type, each));
+                }
+            }
+            declared.forEach((name, comparator) -> {
+                int number = FOREIGN | ((type.getSimpleName() + " " + name).hashCode() & (FOREIGN - 1));
+                if (found.put(number, comparator) != null) {
+                    ambiguous.add(number);
+                }
+            });
+        }
+        found.keySet().removeAll(ambiguous);
+        return found;
+    }
+
+    /** Reports a view that a snapshot restores with its order, but with lookups by {@code equals}. */
+    void reportLost() {
+        shapes.inexact()
+                .add("An unmodifiable set or map in " + (owner != null ? owner : keys).getSimpleName()
+                        + (field != null ? "." + field.getName() : "")
+                        + " loses its comparator in a snapshot, and then finds only equal keys. Use a TreeSet or TreeMap whose comparator is a static final field of that class, at format level "
+                        + FormatFeature.EXACT_OBJECTS.level() + ".");
     }
 
     Comparator<?> withNumber(int number) {
+        if (number >= FOREIGN && number < NAMED) {
+            return Optional.ofNullable(shapes.comparators().get(number))
+                    .orElseThrow(
+                            () -> new UnfitValueException(
+                                    "a collection of " + keys.getSimpleName()
+                                            + " was sorted by the comparator of another class, such as that of an argument; restore that class and its name"));
+        }
         Comparator<?> comparator = number <= OF_THE_JDK.size() ? OF_THE_JDK.get(number - 1) : own().get(number);
         if (comparator == null) {
             throw new UnfitValueException(
@@ -92,8 +152,7 @@ final class Orders {
             addConstants(owner, "", found);
         }
         addConstants(keys, "key ", found);
-        Object container = initialValue();
-        Comparator<?> initial = container == null ? null : Comparators.behind(container);
+        Comparator<?> initial = initialOf(owner, field);
         if (initial != null) {
             found.put(INITIAL, initial);
         }
@@ -115,7 +174,7 @@ final class Orders {
                         && each.trySetAccessible());
     }
 
-    private @Nullable Object initialValue() {
+    private static @Nullable Comparator<?> initialOf(@Nullable Class<?> owner, @Nullable Field field) {
         if (owner == null
                 || field == null
                 || owner.isRecord()
@@ -123,7 +182,8 @@ final class Orders {
             return null;
         }
         try {
-            return field.get(ClassModel.of(owner).construct());
+            Object container = field.get(ClassModel.of(owner).construct());
+            return container == null ? null : Comparators.behind(container);
         } catch (ReflectiveOperationException unusableConstructor) {
             return null;
         }

@@ -113,7 +113,7 @@ public final class Shape {
     /** How many values and references are in it at most, if containers hold few elements; large as well if it may be within itself. */
     private int most = LARGE;
 
-    Shape(int number, ValueType type, @Nullable Class<?> owner, @Nullable Field field) {
+    Shape(int number, ValueType type, @Nullable Class<?> owner, @Nullable Field field, Shapes shapes) {
         this.number = number;
         this.kind = Kind.of(type);
         this.type = type;
@@ -122,7 +122,7 @@ public final class Shape {
                 && Converter.of(owner) != null
                 && (raw == Map.class || raw == Set.class || raw == List.class || raw == Collection.class);
         this.orders = kind == Kind.MAP || kind == Kind.COLLECTION
-                ? new Orders(type.parts().get(0).type().raw(), owner, field)
+                ? new Orders(type.parts().get(0).type().raw(), owner, field, shapes)
                 : null;
         this.sealed = type.kind() == ValueType.Kind.SEALED;
     }

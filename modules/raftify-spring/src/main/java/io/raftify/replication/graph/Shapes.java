@@ -2,6 +2,7 @@ package io.raftify.replication.graph;
 
 import io.raftify.internal.FormatFeature;
 import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.InexactValues;
 import io.raftify.replication.encoding.Locales;
 import io.raftify.replication.encoding.RecordChecks;
 import io.raftify.replication.encoding.Redacted;
@@ -21,8 +22,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
+import org.springframework.util.function.SingletonSupplier;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.DatabindException;
 import tools.jackson.databind.ObjectReader;
@@ -37,6 +40,9 @@ public final class Shapes {
     /** Of classes and values. A container has one for each place that declares it, since each may be declared otherwise later. */
     private final Map<String, Shape> byType = new HashMap<>();
 
+    private final InexactValues inexact = new InexactValues();
+
+    private volatile Supplier<Map<Integer, Comparator<?>>> comparators = Map::of;
     private int count;
     private boolean mayRefuse;
     private volatile Containers containers = Containers.EXACT;
@@ -82,7 +88,7 @@ public final class Shapes {
     private Shape begin(ValueType type, @Nullable Class<?> owner, @Nullable Field field, Deque<Unfinished> path) {
         Shape shape = byType.get(type.toString());
         if (shape == null) {
-            shape = new Shape(count++, type, owner, field);
+            shape = new Shape(count++, type, owner, field, this);
             if (shape.isValue() || shape.isSealed() || shape.kind() == Shape.Kind.OBJECT) {
                 byType.put(type.toString(), shape);
             }
@@ -156,6 +162,20 @@ public final class Shapes {
 
     public void useFormatLevel(int level) {
         containers = FormatFeature.EXACT_OBJECTS.isOn(level) ? Containers.EXACT : Containers.WITHOUT_COMPARATORS;
+    }
+
+    /** Lets any container have a comparator that one of the classes declares, because commands move containers between objects. */
+    public void useComparatorsOf(List<Class<?>> model) {
+        comparators = SingletonSupplier.of(() -> Orders.declaredIn(model));
+    }
+
+    Map<Integer, Comparator<?>> comparators() {
+        return comparators.get();
+    }
+
+    /** What snapshots are known to lose. */
+    public InexactValues inexact() {
+        return inexact;
     }
 
     /** The format of the values in snapshots. */

@@ -95,13 +95,15 @@ final class JdkCollections {
             return known.getConstructor().newInstance();
         } else if (container instanceof Map<?, ?> map) {
             Spliterator<?> keys = map.keySet().spliterator();
-            if (isSorted(keys)) {
+            if (isSorted(keys) || Comparators.behind(map) != null) {
                 return new TreeMap<>(keys.getComparator());
             }
             return Comparators.ignoresCase(map) ? new LinkedCaseInsensitiveMap<>(Locale.ROOT) : new LinkedHashMap<>();
         } else if (container instanceof Set<?> set) {
             Spliterator<?> elements = set.spliterator();
-            return isSorted(elements) ? new TreeSet<>(elements.getComparator()) : new LinkedHashSet<>();
+            return isSorted(elements) || Comparators.behind(set) != null
+                    ? new TreeSet<>(elements.getComparator())
+                    : new LinkedHashSet<>();
         }
         return container instanceof Queue<?> ? new LinkedList<>() : new ArrayList<>();
     }

@@ -155,11 +155,7 @@ public final class ExceptionFields {
                 Object given = standIn == null || held == null ? held : standIn.replace(held);
                 byte[] value = (exact ? ConstantTags.tagging(FORMAT.writer(type)) : FORMAT.writer(type))
                         .writeValueAsBytes(given);
-                if (exact) {
-                    ValueChecks.requireWholeRoundTrip(given, FORMAT.reader(type), value);
-                } else {
-                    ValueChecks.requireRoundTrip(given, FORMAT.reader(type), value);
-                }
+                ValueChecks.requireRoundTrip(given, FORMAT.reader(type), value, exact);
                 size += value.length;
                 written.put(field.getName(), ByteString.copyFrom(value));
             } catch (IllegalAccessException | RuntimeException | StackOverflowError unwritable) {

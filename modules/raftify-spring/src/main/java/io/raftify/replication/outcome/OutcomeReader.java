@@ -59,13 +59,14 @@ public final class OutcomeReader {
                 && method.resultType() != void.class
                 && codecs.find(outcome.getCodec()) instanceof CborCommandCodec cbor) {
             try {
-                return cbor.decodeResultGraph(method, outcome.getResultGraph().toByteArray());
+                return cbor.decodeResultGraph(
+                        method,
+                        outcome.getResultGraph().toByteArray(),
+                        outcome.getValue().toByteArray());
             } catch (IllegalArgumentException ofAnotherVersion) {
-                // A tree without a problem has the content, and has its own rules for another version's type.
-                if (!problem.isEmpty() && !Differences.isOfOrder(problem)) {
-                    throw new OutcomeUnknownException("The " + method + " was applied, but its outcome cannot be read: "
-                            + writtenBy(method, outcome) + ofAnotherVersion.getMessage());
-                }
+
+                throw new OutcomeUnknownException("The " + method + " was applied, but its outcome cannot be read: "
+                        + writtenBy(method, outcome) + ofAnotherVersion.getMessage());
             }
         }
         if (!problem.isEmpty()

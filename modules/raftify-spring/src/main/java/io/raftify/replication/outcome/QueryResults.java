@@ -32,8 +32,6 @@ public final class QueryResults {
         if (!check.problem().isEmpty() && check.graph().isEmpty()) {
             throw new IllegalArgumentException(check.problem());
         }
-        return outcome.setResultProblem(check.problem())
-                .setResultGraph(check.graph())
-                .setValue(UnsafeByteOperations.unsafeWrap(bytes));
+        return check.addTo(outcome).setValue(UnsafeByteOperations.unsafeWrap(bytes));
     }
 }

@@ -43,6 +43,6 @@ record OutcomeHash(long index, int entry, int form, int value) {
             mixed = (mixed ^ (mixed >>> 15)) * 0x85EBCA6B;
             hash = (scalar ? hash * 31 : hash) + (mixed ^ (mixed >>> 13));
         }
-        return hash;
+        return hash + outcome.getResultChecksum();
     }
 }

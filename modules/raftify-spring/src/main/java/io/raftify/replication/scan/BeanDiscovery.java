@@ -7,6 +7,7 @@ import io.raftify.replication.ReplicatedBeanException;
 import io.raftify.replication.ReplicationSettings;
 import io.raftify.replication.StreamedState;
 import io.raftify.replication.advice.NestedAdvice;
+import io.raftify.replication.bytecode.Application;
 import io.raftify.replication.bytecode.ApplicationAnalysis;
 import io.raftify.replication.bytecode.ClassFiles;
 import io.raftify.replication.bytecode.Finding;
@@ -24,6 +25,7 @@ import io.raftify.replication.types.FinalFields;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -96,7 +98,7 @@ public final class BeanDiscovery {
         found.beans().forEach(this::refuseBesideAnotherStateMachine);
         checkFinalFields();
         beginState(byName);
-        ModelCheck.warn(state, found.commands(), codecs, beanFactory);
+        ModelCheck.inspect(state, found.commands(), codecs, beanFactory);
         return found;
     }
 
@@ -105,6 +107,7 @@ public final class BeanDiscovery {
         ApplicationAnalysis analysis = new ApplicationAnalysis(files, StreamedState.class);
         BytecodeCheck bytecode = new BytecodeCheck(analysis, this::checkSkipped);
         Refusals refusals = new Refusals();
+        Map<CheckedBean, Application.Bean> scanned = new LinkedHashMap<>();
         for (String name : beanFactory.getBeanNamesForType(Object.class, true, false)) {
             Class<?> type = classOf(name);
             if (type == null || isMock(name, type)) {
@@ -119,6 +122,7 @@ public final class BeanDiscovery {
                     BeanCheck check =
                             new BeanCheck(checked, scan, codecs, state, beanFactory::resolveEmbeddedValue, rollback);
                     check.checkDefinition(name, beanFactory);
+                    scanned.put(checked, ContextObjects.describe(type, beanFactory.getBean(name), scan, files));
                     ReplicatedBean bean = check.check(beanFactory.getBean(name));
                     // The log acts on it, so it is destroyed after the member alone.
                     beanFactory.registerDependentBean(name, OtherContexts.REPLICATED_BEANS);
@@ -130,11 +134,16 @@ public final class BeanDiscovery {
                 }
             });
         }
+        refusals.attempt(() -> {
+            ContextObjects objects = new ContextObjects(beanFactory, List.copyOf(scanned.values()));
+            bytecode.checkTogether(objects, scanned.keySet(), found.beans(), refusals);
+            report(objects, scanned.keySet(), found.beans(), analysis);
+        });
         refusals.throwIfAny();
         tasks.finish(found.beans(), codecs.primary(), beanFactory::resolveEmbeddedValue)
                 .ifPresent(found::add);
         bytecode.checkTasks(tasks.names());
-        checkCode(found.beans(), analysis, bytecode);
+
         return found;
     }
 
@@ -146,9 +155,11 @@ public final class BeanDiscovery {
         }
     }
 
-    private void checkCode(Collection<ReplicatedBean> beans, ApplicationAnalysis analysis, BytecodeCheck bytecode) {
-        ContextObjects objects = new ContextObjects(beanFactory, beans, files);
-        bytecode.checkTogether(objects, beans);
+    private void report(
+            ContextObjects objects,
+            Collection<CheckedBean> all,
+            Collection<ReplicatedBean> beans,
+            ApplicationAnalysis analysis) {
         doubtfulCommands = analysis.doubtfulCommands();
         List<Finding> findings = new ArrayList<>(analysis.findings());
         findings.addAll(HeapReads.check(beans, files, this::checkSkipped));
@@ -156,7 +167,7 @@ public final class BeanDiscovery {
         ReplicationSettings settings =
                 beanFactory.getBeanProvider(ReplicationSettings.class).getIfAvailable();
         FindingsReport report =
-                new FindingsReport(settings != null ? settings.determinismCheck() : DeterminismCheck.WARN, beans);
+                new FindingsReport(settings != null ? settings.determinismCheck() : DeterminismCheck.WARN, all);
         AdviceCheck proxies = new AdviceCheck(advice, objects, analysis.nestedCalls());
         // A post-processor misses the proxies in a circular reference, and the context those that factories return.
         Stream.concat(

@@ -60,8 +60,9 @@ final class BytecodeCheck {
         usedTasks.putAll(inspection.tasks());
     }
 
-    /** Follows the code of all beans together, after each has passed by itself. */
-    void checkTogether(Application application, Collection<ReplicatedBean> beans) {
+    /** Follows the code of all beans together, also of those that were refused by themselves. */
+    void checkTogether(
+            Application application, Collection<CheckedBean> all, Collection<ReplicatedBean> beans, Refusals refusals) {
         if (NativeDetector.inNativeImage()) {
             return;
         }
@@ -71,14 +72,13 @@ final class BytecodeCheck {
                     + analysis.unread().stream().limit(5).collect(Collectors.joining("; "))
                     + ". Review that code, or make its class files readable as resources.");
         }
-        for (ReplicatedBean bean : beans) {
+        for (CheckedBean bean : all) {
             List<String> unfit = analysis.unfitDerivedFields(bean.type());
             if (!unfit.isEmpty()) {
-                throw new CheckedBean(bean.name(), bean.type())
-                        .refused(
-                                null,
-                                "A field cannot be @Derived: " + String.join("; ", unfit) + ".",
-                                "Mark a field of an entity that starts as null or zero, and compute it on first use.");
+                refusals.add(bean.refused(
+                        null,
+                        "A field cannot be @Derived: " + String.join("; ", unfit) + ".",
+                        "Mark a field of an entity that starts as null or zero, and compute it on first use."));
             }
         }
         for (Finding write : analysis.unreplicatedWrites()) {
@@ -87,10 +87,10 @@ final class BytecodeCheck {
                         && !bean.commands().isEmpty()
                         && bean.state().schemas().isEmpty()
                         && bean.state().streamed() == null) {
-                    throw BeanCheck.withoutState(
+                    refusals.add(BeanCheck.withoutState(
                             new CheckedBean(bean.name(), bean.type()),
                             bean.commands().keySet().iterator().next(),
-                            " " + write.text());
+                            " " + write.text()));
                 }
             }
         }

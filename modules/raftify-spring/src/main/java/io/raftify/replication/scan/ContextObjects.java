@@ -10,8 +10,8 @@ import io.raftify.replication.model.CommandAwareClock;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.support.Declarations;
 import io.raftify.replication.support.Proxies;
-import io.raftify.replication.timers.TimerTable;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.context.annotation.Bean;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
@@ -41,16 +42,10 @@ final class ContextObjects implements Application {
     private final Map<Class<?>, List<Object>> byType = new HashMap<>();
     private final IdentityHashMap<Object, String> names = new IdentityHashMap<>();
 
-    ContextObjects(ConfigurableListableBeanFactory beanFactory, Collection<ReplicatedBean> beans, ClassFiles files) {
+    ContextObjects(ConfigurableListableBeanFactory beanFactory, List<Bean> beans) {
         this.beanFactory = beanFactory;
         this.replicated = beans.stream()
-                .filter(ContextObjects::isOfApplication)
-                .map(bean -> new Bean(
-                        bean.type(),
-                        bean.target(),
-                        bean.commands().keySet(),
-                        bean.queries().keySet(),
-                        stateOf(bean, files)))
+                .filter(bean -> !ReplicatedBean.isLibrary(bean.type()))
                 .toList();
         for (String name : beanFactory.getBeanNamesForType(Object.class, true, false)) {
             Object bean = beanFactory.getSingleton(name);
@@ -66,8 +61,13 @@ final class ContextObjects implements Application {
         }
     }
 
-    private static boolean isOfApplication(ReplicatedBean bean) {
-        return bean.type() != TimerTable.class && !ReplicatedBean.isLibrary(bean.type());
+    static Bean describe(Class<?> type, Object proxy, BeanScan scan, ClassFiles files) {
+        return new Bean(
+                type,
+                Proxies.target(proxy),
+                scan.commands().keySet(),
+                scan.queries().keySet(),
+                stateOf(type, files));
     }
 
     @SuppressWarnings("ReferenceEquality")
@@ -81,12 +81,12 @@ final class ContextObjects implements Application {
     }
 
     /** Includes views of the state, but not the other beans that a streamed state uses. */
-    private static Set<Field> stateOf(ReplicatedBean bean, ClassFiles files) {
+    private static Set<Field> stateOf(Class<?> bean, ClassFiles files) {
         SingletonSupplier<Set<String>> mutable =
-                SingletonSupplier.of(() -> StateAccessors.stateFields(files, bean.type(), StreamedState.class));
+                SingletonSupplier.of(() -> StateAccessors.stateFields(files, bean, StreamedState.class));
         Set<Field> state = new LinkedHashSet<>();
         ReflectionUtils.doWithFields(
-                bean.type(),
+                bean,
                 state::add,
                 field -> field.isAnnotationPresent(ReplicatedState.class)
                         || ((Collection.class.isAssignableFrom(field.getType())
@@ -111,6 +111,15 @@ final class ContextObjects implements Application {
         return name != null && beanFactory.containsBeanDefinition(name)
                 ? beanFactory.getBeanDefinition(name).getFactoryMethodName()
                 : null;
+    }
+
+    @Override
+    public List<Method> factoryMethods() {
+        return Stream.of(beanFactory.getBeanDefinitionNames())
+                .map(beanFactory::getMergedBeanDefinition)
+                .flatMap(definition -> Stream.ofNullable(
+                        definition instanceof RootBeanDefinition root ? root.getResolvedFactoryMethod() : null))
+                .toList();
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.raftify.replication.scan;
 import io.raftify.replication.DeterminismCheck;
 import io.raftify.replication.bytecode.Finding;
 import io.raftify.replication.model.CheckedBean;
-import io.raftify.replication.model.ReplicatedBean;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -29,9 +28,9 @@ final class FindingsReport {
     private final Map<Class<?>, CheckedBean> beans = new LinkedHashMap<>();
     private final Set<Finding> reported = new LinkedHashSet<>();
 
-    FindingsReport(DeterminismCheck level, Collection<ReplicatedBean> found) {
+    FindingsReport(DeterminismCheck level, Collection<CheckedBean> found) {
         this.level = level;
-        found.forEach(bean -> beans.put(bean.type(), new CheckedBean(bean.name(), bean.type())));
+        found.forEach(bean -> beans.put(bean.type(), bean));
     }
 
     /** Throws a {@link ReplicatedBeanException} that lists all fatal findings, if there are any. */
@@ -46,8 +45,9 @@ final class FindingsReport {
                             "Its code could make members differ, and 'raftify.determinism.check' is '"
                                     + level.name().toLowerCase(Locale.ROOT) + "':" + separator
                                     + fatal.stream()
-                                            .limit(MAX_LINES)
                                             .map(Finding::text)
+                                            .sorted()
+                                            .limit(MAX_LINES)
                                             .collect(Collectors.joining(separator))
                                     + (fatal.size() > MAX_LINES ? separator + "and more of the kind" : ""),
                             "Change what is named, or mark a method that a person has found to be the same on every member @Deterministic(\"why\").");

@@ -5,6 +5,7 @@ import io.raftify.node.RaftNode;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.codec.CborCommandCodec;
 import io.raftify.replication.codec.Codecs;
+import io.raftify.replication.encoding.InexactValues;
 import io.raftify.replication.encoding.Losses;
 import io.raftify.replication.state.ApplicationState;
 import io.raftify.replication.types.ClassModel;
@@ -15,7 +16,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,7 +39,7 @@ final class ModelCheck {
                         .toList());
     }
 
-    static void warn(
+    static void inspect(
             ApplicationState state, Collection<ReplicatedMethod> commands, Codecs codecs, BeanFactory beanFactory) {
         List<ValueType> roots = new ArrayList<>(state.types());
         for (ReplicatedMethod command :
@@ -52,10 +52,16 @@ final class ModelCheck {
                 .<Class<?>>map(ValueType::raw)
                 .distinct()
                 .toList();
-        List<String> warnings = classes.stream()
+        state.shapes()
+                .useComparatorsOf(ValueType.reach(roots, ValueType::treeTypes)
+                        .filter(type -> type.kind() == ValueType.Kind.CLASS || type.kind() == ValueType.Kind.RECORD)
+                        .<Class<?>>map(ValueType::raw)
+                        .distinct()
+                        .toList());
+        InexactValues inexact = state.shapes().inexact();
+        classes.stream()
                 .flatMap(type -> Stream.ofNullable(warningFor(type, state)))
-                .toList();
-        warnings.forEach(warning -> log.warn("{}", warning));
+                .forEach(inexact::add);
         List<String> aggregates = classes.stream()
                 .filter(type -> ClassModel.of(type).instanceFields().stream().anyMatch(ClassModel::holdsDomainEvents))
                 .map(Class::getSimpleName)
@@ -66,10 +72,9 @@ final class ModelCheck {
                     "The domain events of {} are not replicated, and no repository publishes them. Let the command that registers them pass them to CommandContext.publish, and clear them.",
                     aggregates);
         }
-        String shown =
-                warnings.isEmpty() ? null : warnings.stream().limit(MAX_SHOWN).collect(Collectors.joining(" "));
+
         beanFactory.getBeanProvider(RaftNode.class).ifAvailable(node -> {
-            node.addWarning("inexactValues", () -> shown);
+            node.addWarning("inexactValues", inexact::warning);
             node.addWarning("inexactValues", codecs::warning);
             node.addWarning("largeInitialValues", state::beginningWarning);
         });

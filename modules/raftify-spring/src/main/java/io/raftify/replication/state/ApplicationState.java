@@ -277,7 +277,7 @@ public final class ApplicationState {
     }
 
     /** The shapes of what is in the fields. */
-    Shapes shapes() {
+    public Shapes shapes() {
         return shapes;
     }
 }

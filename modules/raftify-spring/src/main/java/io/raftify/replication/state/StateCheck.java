@@ -104,7 +104,9 @@ final class StateCheck {
         try {
             state.bind(map, maps);
         } catch (UnfitMapException unfit) {
-            throw refused(what + " cannot be a StoredMap: " + unfit.getMessage() + ".", unfit.fix());
+            unfit.withSuppressed()
+                    .forEach(each -> problems.add(
+                            refused(what + " cannot be a StoredMap: " + each.getMessage() + ".", each.fix())));
         }
     }
 

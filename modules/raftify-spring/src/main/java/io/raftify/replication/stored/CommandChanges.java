@@ -151,7 +151,7 @@ final class CommandChanges {
     }
 
     /** Whether the format level lets a row name the constants in it. */
-    boolean keepsConstants() {
+    boolean keepsExactObjects() {
         return FormatFeature.EXACT_OBJECTS.isOn(formatLevel);
     }
 

@@ -2,9 +2,11 @@ package io.raftify.replication.stored;
 
 import io.raftify.replication.stored.index.IndexComponents;
 import io.raftify.replication.stored.keys.Keys;
+import io.raftify.replication.stored.keys.UnfitTypeException;
 import io.raftify.replication.types.SealedTypes;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +30,7 @@ final class HeapEntries implements Entries {
 
     private final NavigableMap<byte[], Row> rows = new TreeMap<>(Arrays::compareUnsigned);
     private final Map<Class<?>, HeapIndex> indexes = new LinkedHashMap<>();
+    private final Map<Class<?>, IllegalArgumentException> unfitIndexes = new HashMap<>();
     private @Nullable Class<?> keyClass;
     private long version;
 
@@ -91,7 +94,17 @@ final class HeapEntries implements Entries {
     @Override
     public void declareIndex(Class<?> type) {
         if (!indexes.containsKey(type)) {
-            IndexComponents.check(type);
+            try {
+                IndexComponents.check(type);
+            } catch (UnfitTypeException problem) {
+                IllegalArgumentException unfit =
+                        new IllegalArgumentException(problem.getMessage() + ". " + problem.fix());
+                // The start names it together with all other problems, which a failing constructor would prevent.
+                if (!isCreatingABean()) {
+                    throw unfit;
+                }
+                unfitIndexes.put(type, unfit);
+            }
             indexes.put(type, new HeapIndex(type, rows.values(), this::version));
         }
     }
@@ -103,6 +116,15 @@ final class HeapEntries implements Entries {
 
     @Override
     public SortedRows index(Class<?> type) {
+        if (unfitIndexes.containsKey(type)) {
+            throw unfitIndexes.get(type);
+        }
         return Objects.requireNonNull(indexes.get(type));
+    }
+
+    private static boolean isCreatingABean() {
+        return StackWalker.getInstance()
+                .walk(frames -> frames.anyMatch(frame -> frame.getClassName()
+                        .equals("org.springframework.beans.factory.support.SimpleInstantiationStrategy")));
     }
 }

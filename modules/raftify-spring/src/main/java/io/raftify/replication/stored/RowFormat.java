@@ -23,6 +23,7 @@ import io.raftify.replication.types.kotlin.ValueClassInits;
 import java.lang.reflect.Field;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -43,6 +44,8 @@ final class RowFormat {
     private static final TypeFold<Long> CONSTRUCTORS = TypeFold.cached(type -> ConstructorFingerprint.of(type.raw()));
     private static final TypeFold<Boolean> HAS_CONSTANTS =
             TypeFold.any(ValueType::partTypes, type -> Constants.areDeclaredFor(type.raw()));
+    private static final TypeFold<Boolean> HAS_LOOKUPS =
+            TypeFold.any(ValueType::partTypes, type -> type.raw() == Map.class || type.raw() == Set.class);
 
     private final ResolvableType keyType;
     private final ResolvableType valueType;
@@ -54,6 +57,7 @@ final class RowFormat {
     private final long fingerprint;
     private final boolean needsCopies;
     private final boolean hasConstants;
+    private final boolean hasLookups;
     private volatile boolean warned;
 
     RowFormat(ResolvableType keyType, ResolvableType valueType, CborFormat cbor) {
@@ -65,6 +69,7 @@ final class RowFormat {
         needsCopies = ValueTypes.requireImmutable(valueType);
         writer = CanonicalForm.writer(cbor, valueType);
         reader = cbor.reader(valueType);
+        hasLookups = HAS_LOOKUPS.apply(ValueType.of(valueType));
         hasConstants = HAS_CONSTANTS.apply(ValueType.of(valueType));
         values = new RepeatedReader(cbor, valueType);
         // Another Jackson or constructor may give other bytes for the same entry, which would look like divergence.
@@ -112,7 +117,11 @@ final class RowFormat {
         return parts.stream()
                 .filter(ValueClasses::isComposite)
                 .map(owner -> ConstructorFingerprint.ofArguments(
-                        owner, parts.stream().filter(part -> part != owner).toList()))
+                        owner,
+                        parts.stream().filter(part -> part != owner).toList(),
+                        part -> part.isEnum()
+                                || (Constants.areDeclaredFor(part)
+                                        && Constants.of(part).areEnumLike())))
                 .filter(code -> code != 0)
                 .map(code -> "+" + code)
                 .collect(Collectors.joining());
@@ -239,13 +248,13 @@ final class RowFormat {
                     "a key has " + key.length + " bytes, and a StoredMap allows " + StateTable.MAX_KEY_BYTES);
         }
         byte[] value = encode(entry.getValue());
-        check(entry.getKey(), entry.getValue(), value);
+        check(entry.getKey(), entry.getValue(), value, false);
         return Map.entry(key, value);
     }
 
     /** @throws UnfitValueException if the entry would come back as another one */
-    void check(Object key, Object value, byte[] encoded) {
+    void check(Object key, Object value, byte[] encoded, boolean exactObjects) {
         keys.check(key);
-        ValueChecks.requireRoundTrip(value, reader, encoded);
+        ValueChecks.requireRoundTrip(value, reader, encoded, exactObjects && hasLookups);
     }
 }

@@ -127,8 +127,8 @@ final class TableEntries implements Entries {
         changes.countValue(field, value);
         byte[] bytes;
         try {
-            bytes = format.encode(value, changes.keepsConstants());
-            format.check(key, value, bytes);
+            bytes = format.encode(value, changes.keepsExactObjects());
+            format.check(key, value, bytes, changes.keepsExactObjects());
         } catch (UnfitValueException unfit) {
             throw new IllegalArgumentException(
                     "The entry was not stored in '" + field + "': " + unfit.getMessage() + ".", unfit);

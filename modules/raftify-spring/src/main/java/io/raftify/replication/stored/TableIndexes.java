@@ -1,5 +1,6 @@
 package io.raftify.replication.stored;
 
+import io.raftify.replication.stored.index.IndexComponents;
 import io.raftify.replication.stored.index.IndexFormat;
 import io.raftify.replication.stored.index.IndexTable;
 import io.raftify.replication.stored.index.IndexTable.Hit;
@@ -33,12 +34,13 @@ final class TableIndexes {
     /** @throws UnfitMapException if an index does not match the map's types */
     TableIndexes(String field, Set<Class<?>> types, RowFormat format) {
         this.field = field;
-        types.forEach(type -> byType.put(type, formatOf(type, format)));
+        UnfitMapException.checkEach(types, type -> byType.put(type, formatOf(type, format)));
         byType.values().forEach(index -> byKind.putIfAbsent(index.kind(), index));
     }
 
     private static IndexFormat formatOf(Class<?> index, RowFormat rows) {
         try {
+            IndexComponents.check(index);
             return new IndexFormat(index, rows.keyType(), rows.keys().names(), rows.valueType(), rows.cbor());
         } catch (UnfitTypeException unfit) {
             throw UnfitMapException.of(unfit);

@@ -88,14 +88,17 @@ final class ValueTypes {
                             + " in its values contains itself",
                     "Store each one under its own key, and refer to it by that key.");
         }
-        if (type.kind() == ValueType.Kind.CONVERTED) {
-            needsCopies = true;
-            check(type.content(), "the stored form of " + raw.getSimpleName(), raw);
-        } else {
-            type.parts().forEach(component -> checkComponent(component, raw));
+        try {
+            if (type.kind() == ValueType.Kind.CONVERTED) {
+                needsCopies = true;
+                check(type.content(), "the stored form of " + raw.getSimpleName(), raw);
+            } else {
+                UnfitMapException.checkEach(type.parts(), component -> checkComponent(component, raw));
+            }
+        } finally {
+            checked.add(type);
+            enclosing.remove(type);
         }
-        checked.add(type);
-        enclosing.remove(type);
         Optional<String> problem =
                 raw.isRecord() ? Optional.empty() : trees.obtain().problemWith(type.resolvable());
         if (problem.isPresent()) {

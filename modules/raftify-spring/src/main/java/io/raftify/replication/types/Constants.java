@@ -112,8 +112,8 @@ public final class Constants {
         }
     }
 
-    /** False also for a cycle, which exhausts the bound. */
-    private static boolean isFrozen(Object constant) {
+    /** Whether nothing in an object can change. False also for a cycle, which exhausts the bound. */
+    public static boolean isFrozen(Object constant) {
         List<@Nullable Object> found = new ArrayList<>(List.of(constant));
         for (int i = 0; i < found.size(); i++) {
             Object value = found.get(i);

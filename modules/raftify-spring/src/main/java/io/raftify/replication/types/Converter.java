@@ -17,6 +17,7 @@ import org.springframework.core.ResolvableType;
 import org.springframework.core.io.support.SpringFactoriesLoader;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ConcurrentReferenceHashMap;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * A registered {@link ValueConverter}. Converters belong to the class path instead of an application context, because a stored map
@@ -45,6 +46,7 @@ public final class Converter {
     private final ResolvableType target;
     private final String fingerprint;
     private final String storedName;
+    private final SingletonSupplier<ValueType> storedForm;
 
     @SuppressWarnings("unchecked")
     private Converter(ValueConverter<?, ?> code) {
@@ -52,6 +54,9 @@ public final class Converter {
         target = ResolvableType.forClass(code.getClass())
                 .as(ValueConverter.class)
                 .getGeneric(0);
+        storedForm = SingletonSupplier.of(() -> ValueType.of(ResolvableType.forClass(code.getClass())
+                .as(ValueConverter.class)
+                .getGeneric(1)));
         Class<?> raw = target.toClass();
 
         if (!isPossibleFor(raw)) {
@@ -179,6 +184,11 @@ public final class Converter {
     public String adviceAfterEdit(String stored) {
         return "restore its code, or, if stored values still mean the same, mark it @Formerly(\"" + stored.substring(1)
                 + ", now " + fingerprint + "\")";
+    }
+
+    /** The stored form as the converter declares it. */
+    public ValueType storedForm() {
+        return storedForm.obtain();
     }
 
     /** The stored form, with the type arguments that follow from those of the declared type. */

@@ -71,6 +71,7 @@ class EditedConstructorTests {
             part.code()          | enum Part { A; private final String code = "de".#(); String code() { return code; } }
             part.code()          | enum Part { A { String code() { return "de".#(); } }; abstract String code(); }
             ((Has) part).code()  | enum Part implements Has { A; public String code() { return "de".#(); } } interface Has { String code(); }
+            part.code            | static final class Part { static final Part A = new Part("de".#()); final String code; private Part(String code) { this.code = code; } }
             "" + part            | enum Part { A; public String toString() { return "de".#(); } }
             "%s".formatted(part) | record Part(int n) { static final Part A = new Part(1); public String toString() { return "de".#(); } }
             part.code()          | sealed interface Part { Part A = new One(1); String code(); } record One(int n) implements Part { public String code() { return "de".#(); } }
@@ -135,7 +136,15 @@ class EditedConstructorTests {
                 classes.resolve("Iban.java"),
                 "import java.util.function.UnaryOperator; public record Iban(String v) { " + body + " }");
         assertThat(ToolProvider.getSystemJavaCompiler()
-                        .run(null, null, null, "-proc:none", "-cp", classes.toString(), source.toString()))
+                        .run(
+                                null,
+                                null,
+                                null,
+                                "-proc:none",
+                                "-parameters",
+                                "-cp",
+                                classes.toString(),
+                                source.toString()))
                 .isZero();
         return new URLClassLoader(new URL[] {classes.toUri().toURL()});
     }

@@ -46,7 +46,7 @@ public final class IndexComponents {
     /**
      * Checks the class alone, without a map's types.
      *
-     * @throws IllegalArgumentException if the class cannot be an index of any map
+     * @throws UnfitTypeException if the class cannot be an index of any map
      */
     public static void check(Class<?> index) {
         if (!index.isRecord() && ValueClasses.isApplicationClass(index)) {
@@ -134,8 +134,8 @@ public final class IndexComponents {
         }
     }
 
-    private static IllegalArgumentException rejected(Class<?> index, String problem, String fix) {
-        return new IllegalArgumentException(index.getName() + " cannot be an index: " + problem + ". " + fix);
+    private static UnfitTypeException rejected(Class<?> index, String problem, String fix) {
+        return new UnfitTypeException(index.getName() + " cannot be an index: " + problem, fix);
     }
 
     /**

@@ -1,0 +1,67 @@
+package io.raftify.replication.bytecode;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.objectweb.asm.Opcodes;
+import org.objectweb.asm.tree.TypeInsnNode;
+import org.objectweb.asm.tree.analysis.SourceValue;
+import org.springframework.util.ClassUtils;
+
+/** Deserialization finds a constant only in a final field of its class, a supertype or the enclosing class. */
+@NullMarked
+final class ConstantRule {
+
+    private final Reach reach;
+    private final StateFields state;
+    private final Findings findings;
+
+    ConstantRule(Reach reach, StateFields state, Findings findings) {
+        this.reach = reach;
+        this.state = state;
+        this.findings = findings;
+    }
+
+    void check(Site use) {
+        usedAsAWhole(use).stream()
+                .flatMap(reach::sources)
+                .filter(read -> read.opcode() == Opcodes.GETSTATIC)
+                .forEach(read -> {
+                    Field field = reach.field(read);
+                    if (field != null && state.users().containsKey(field.getType()) && losesIdentity(field)) {
+                        findings.add(reach, Cause.LOOSE_CONSTANT, read, WriteRule.nameOf(field));
+                    }
+                });
+    }
+
+    /** The values that the instruction compares or passes on. Reading the content of a constant is harmless. */
+    private static List<SourceValue> usedAsAWhole(Site site) {
+        if (site instanceof Call call) {
+            return call.name().equals("equals") ? call.arguments() : call.passed();
+        }
+        return switch (site.opcode()) {
+            case Opcodes.IF_ACMPEQ, Opcodes.IF_ACMPNE -> List.of(site.operand(0), site.operand(1));
+            case Opcodes.PUTFIELD, Opcodes.ARETURN, Opcodes.AASTORE -> List.of(site.operand(0));
+            default -> List.of();
+        };
+    }
+
+    /** A field that only repeats another constant is as good as that one. */
+    private boolean losesIdentity(Field field) {
+        Class<?> holder = field.getDeclaringClass();
+        return !holder.isEnum()
+                && reach.assignments(field).stream()
+                        .flatMap(assignment -> reach.sources(assignment.operand(0)))
+                        .filter(value -> value.opcode() != Opcodes.GETSTATIC)
+                        .<Class<?>>map(value -> value.instruction() instanceof TypeInsnNode created
+                                ? CallGraph.load(holder, created.desc)
+                                : field.getType())
+                        .filter(type -> !type.isInterface()
+                                && ClassUtils.getMethod(type, "equals", Object.class)
+                                                .getDeclaringClass()
+                                        == Object.class)
+                        .anyMatch(type -> !Modifier.isFinal(field.getModifiers())
+                                || !(holder.isAssignableFrom(type) || holder == type.getDeclaringClass()));
+    }
+}

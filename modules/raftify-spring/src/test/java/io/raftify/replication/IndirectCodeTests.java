@@ -1,0 +1,161 @@
+package io.raftify.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftify.node.RaftNode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+
+/** What a command depends on without naming it, with the domain in a jar of another vendor. */
+@NullMarked
+@Tag("extended")
+class IndirectCodeTests {
+
+    /** A line that must be reported ends in a comment with a part of the finding. */
+    private static final String DOMAIN = """
+            package net.other;
+            import io.raftify.annotation.*; import jakarta.validation.*; import jakarta.validation.constraints.*;
+            import java.lang.annotation.*; import java.math.*; import java.util.*; import java.util.function.*;
+            import org.springframework.beans.factory.annotation.*; import org.springframework.boot.context.properties.*;
+            import org.springframework.context.*; import org.springframework.context.annotation.*;
+            import org.springframework.context.event.*; import org.springframework.core.env.*;
+            public class Domain {
+                public static final class Status { static final Status NEW = new Status(); static Status LOOSE = new Status(); private int rank; }
+                static class Statuses { static final Status OPEN = new Status(), DONE = new Status(), FIRST = Status.NEW; }
+                public static class Order {
+                    Status status = Statuses.FIRST;
+                    List<Long> lines = new ArrayList<>();
+                    long fee;
+                    @Derived Long total;
+                    public long total() { if (total == null) total = fee + lines.size(); return total; }
+                    public void add() { lines.add(1L); total = null; }
+                    public void charge() { fee++; } // Order.total
+                    List<Long> lines() { return lines; }
+                    public void empty() { lines().clear(); } // Order.total
+                    public void setFee(long cents) { fee = cents; }
+                    public boolean isOpen() { return status == Statuses.OPEN; } // Statuses.OPEN
+                    public void loosen() { status = Status.LOOSE; } // Status.LOOSE
+                    Map<String, String> recent = new LinkedHashMap<>(8, 1, true); // order of access
+                    Map<String, String> all = new LinkedHashMap<>(8, 1, false);
+                    public int rank() { return Statuses.DONE.rank; }
+                }
+
+                @Retention(RetentionPolicy.RUNTIME) @Constraint(validatedBy = IsDue.class) public @interface Due {}
+                public static class IsDue implements ConstraintValidator<Due, Long> {
+                    public boolean isValid(Long time, ConstraintValidatorContext context) { return time < System.nanoTime(); } // reads the clock
+                }
+                @Retention(RetentionPolicy.RUNTIME) @Constraint(validatedBy = IsLucky.class) public @interface Lucky {}
+                public static class IsLucky implements ConstraintValidator<Lucky, Object> {
+                    public boolean isValid(Object any, ConstraintValidatorContext context) { return Math.random() < 1; } // random
+                }
+                @Retention(RetentionPolicy.RUNTIME) @Constraint(validatedBy = IsOuter.class) public @interface Outer {}
+                public static class IsOuter implements ConstraintValidator<Outer, Object> {
+                    public boolean isValid(Object any, ConstraintValidatorContext context) { return Math.random() < 1; }
+                }
+                public record Ticket(@Lucky int number) {}
+                public record Draw(List<@Valid Ticket> tickets) {}
+                public record Form(long time) {
+                    @AssertTrue boolean isRecent() { return time < System.currentTimeMillis(); } // reads the clock
+                }
+                @org.springframework.validation.annotation.Validated
+                public static class Desk { public void book(@Due Long time, @Valid Draw draw) {} }
+
+                @ConfigurationProperties public static class Settings { int limit; int getLimit() { return limit; } }
+                public static class Bound { int limit; }
+                record Cap(BigDecimal amount) {}
+                public static class Rules {
+                    final int fixed, doubled, copied;
+                    final String region;
+                    final Cap cap;
+                    int set;
+                    Rules(int fixed, int doubled, String region, Cap cap, Settings settings) {
+                        this.fixed = fixed; this.doubled = doubled; this.region = region; this.cap = cap; copied = settings.getLimit();
+                    }
+                    void set(int value) { set = value; }
+                }
+                public record Agreed(int limit) {}
+                public static class Wiring {
+                    @Bean Settings shopSettings() { return new Settings(); }
+                    @Bean @ConfigurationProperties Bound bound() { return new Bound(); }
+                    @Bean Rules rules(@Value("7") int limit, Environment environment, Settings settings) {
+                        Rules rules = new Rules(3, 2 * limit, environment.getProperty("region"), new Cap(new BigDecimal(settings.getLimit())), settings);
+                        rules.set(limit);
+                        return rules;
+                    }
+                    @Bean @Deterministic("the same in every deployment") Agreed agreed(@Value("7") int limit) { return new Agreed(limit); }
+                    @Bean IntSupplier fee(@Value("7") int fee) { return () -> fee; } // a property
+                }
+
+                public static class Service {
+                    @Autowired Rules rules; @Autowired Agreed agreed; @Autowired Bound bound; @Autowired IntSupplier fee; @Autowired Desk desk;
+                    final com.google.common.util.concurrent.AtomicLongMap<String> ids = com.google.common.util.concurrent.AtomicLongMap.create();
+                    Validator validator; ApplicationEventPublisher events; ApplicationEventMulticaster multicaster;
+                    public void run(Form form) throws Exception {
+                        Object used = UUID.randomUUID(); // makes a random id
+                        used = form.getClass().getMethod("time").invoke(form); // reflection
+                        events.publishEvent(form); // call the listener
+                        multicaster.multicastEvent(null); // Spring event
+                        ids.incrementAndGet("order"); // by incrementAndGet()
+                        desk.book(1L, null);
+                        validator.validate(form);
+                        used = rules.fixed + agreed.limit() + fee.getAsInt();
+                        used = rules.doubled; // Rules.doubled
+                        used = rules.region; // Rules.region
+                        used = rules.cap; // Rules.cap
+                        used = rules.copied; // Rules.copied
+                        used = rules.set; // Rules.set
+                        used = bound.limit; // the property in the field 'limit'
+                    }
+                }
+            }
+            """;
+
+    private static final String BEANS = """
+            @org.springframework.context.annotation.Import({#Wiring.class, #Service.class, #Desk.class})
+            public static class Wiring {}
+            @org.springframework.validation.annotation.Validated
+            public static class Shop {
+                @ReplicatedState #Order order;
+                @org.springframework.beans.factory.annotation.Autowired #Service service;
+                @ReplicatedCommand("run") public void run(@#Outer #Form form) throws Exception { service.run(form); }
+                @ReplicatedCommand("create") public void create() { var made = new #Order(); made.setFee(1); order = made; }
+                @ReplicatedCommand("add") public void add() { order.add(); order.loosen(); }
+                @ReplicatedCommand("change") public void change() { order.charge(); order.empty(); }
+                @ReplicatedQuery public long total() { return order.isOpen() ? order.total() : order.rank(); }
+            }
+            """.replace("#", "net.other.Domain.");
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void oneStartNamesExactlyTheFaultyLines(@TempDir Path directory, CapturedOutput output) throws IOException {
+        new CompiledApp(directory, List.of(CompiledApp.jar(directory, "Domain", DOMAIN)), BEANS)
+                .context("Wiring", "Shop")
+                .run(context ->
+                        assertThat(context.getBean(RaftNode.class).warnings()).containsOnlyKeys("determinism"));
+
+        List<String> source = DOMAIN.lines().toList();
+        assertThat(IntStream.range(0, source.size())
+                        .filter(line -> {
+                            String[] parts = source.get(line).split(" // ", -1);
+                            Stream<String> found = output.getOut()
+                                    .lines()
+                                    .filter(each -> each.contains("Domain.java:" + (line + 1) + ","));
+                            return parts.length == 1
+                                    ? found.findAny().isPresent()
+                                    : found.noneMatch(each -> each.contains(parts[1]));
+                        })
+                        .mapToObj(line -> source.get(line).strip()))
+                .as("missed lines and false alarms")
+                .isEmpty();
+    }
+}

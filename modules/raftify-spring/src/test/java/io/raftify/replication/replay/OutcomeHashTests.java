@@ -1,0 +1,57 @@
+package io.raftify.replication.replay;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftify.node.CommittedCommand;
+import io.raftify.replication.ReplicatedMethod;
+import io.raftify.replication.codec.CborCommandCodec;
+import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.outcome.QueryResults;
+import io.raftify.replication.wire.CommandOutcome;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
+
+@NullMarked
+class OutcomeHashTests {
+
+    static class Node {
+        final Set<Node> neighbors = new HashSet<>();
+        int weight;
+    }
+
+    /** Each call has other identity hash codes. */
+    private static long hashOfAStar(int weight) throws NoSuchMethodException {
+        Node center = new Node();
+        for (int i = 0; i < 20; i++) {
+            Node leaf = new Node();
+            leaf.weight = weight + i;
+            leaf.neighbors.add(center);
+            center.neighbors.add(leaf);
+        }
+        ReplicatedMethod method = new ReplicatedMethod(
+                "star",
+                1,
+                null,
+                false,
+                "bean",
+                Node.class,
+                Node.class.getMethod("toString"),
+                List.of(),
+                Node.class,
+                -1,
+                -1);
+        CommandOutcome outcome = QueryResults.write(
+                        new CborCommandCodec(new CborFormat()), method, center, CommandOutcome.newBuilder())
+                .build();
+        return OutcomeHash.of(new CommittedCommand(1, 1, 0, "id", "n1", new byte[0]), outcome)
+                .result();
+    }
+
+    @Test
+    void aResultWithoutATreeIsComparedByItsContent() throws NoSuchMethodException {
+        assertThat(hashOfAStar(1)).isEqualTo(hashOfAStar(1)).isNotEqualTo(hashOfAStar(2));
+    }
+}
