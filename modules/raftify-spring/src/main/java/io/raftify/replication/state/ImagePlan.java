@@ -183,8 +183,12 @@ final class ImagePlan {
                             entry.owner(),
                             entry.field(),
                             entry.schema());
-                    if (!entry.formerly().contains(Entry.INITIAL)) {
+                    boolean initial = entry.formerly().contains(Entry.INITIAL);
+                    // A field that the image lacks may be this one under a new name, with another initial value.
+                    if (!initial || !isComplete()) {
                         beanNames.addUnclaimed(entry.owner());
+                    }
+                    if (!initial) {
                         unclaimed.add(
                                 new UnclaimedData(UnclaimedData.Kind.BEAN_FIELD, entry.owner() + "." + entry.field()));
                     }
