@@ -188,7 +188,11 @@ class NonDeterministicCommandTests {
                     .isTrue();
             String second = members.leader();
             assertThat(second).isNotEqualTo(first);
-            till(members, second).stamp("again");
+            // It takes the command only if it has not compared the digests yet.
+            Till till = till(members, second);
+            CompletableFuture<Void> again = CompletableFuture.runAsync(() -> till.stamp("again"));
+            PATIENTLY.until(
+                    () -> again.isDone() || node(members, second).warnings().containsKey("statesDiffer"));
 
             members.start(absent);
 

@@ -37,7 +37,10 @@ class TablesInHeapTests {
 
     static final class OneMember {
         public static void main(String[] arguments) {
-            try (Members members = new Members(1, Path.of(arguments[0]), RepairedMemberTests.App.class).start()) {
+            // The bean reads its member's name on purpose, which is a warning of its own.
+            try (Members members = new Members(
+                            1, Path.of(arguments[0]), RepairedMemberTests.App.class, "raftify.determinism.check=off")
+                    .start()) {
                 members.bean("n1", RepairedMemberTests.Notes.class).add("note");
                 System.out.println(
                         "warnings " + members.bean("n1", RaftNode.class).warnings());
