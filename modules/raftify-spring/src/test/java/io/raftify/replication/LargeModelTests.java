@@ -1,6 +1,10 @@
 package io.raftify.replication;
 
+import org.springframework.boot.test.system.CapturedOutput;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftify.replication.encoding.StateSchema;
 import io.raftify.replication.encoding.WrittenForms;
@@ -137,4 +141,21 @@ class LargeModelTests {
                     assertThat(second.call("hash")).isEqualTo(hash);
                 }));
     }
+
+@Test
+@ExtendWith(OutputCaptureExtension.class)
+void atomicCommandOfALinkedModelIsRolledBackWithoutAnAnalysis(CapturedOutput output) throws IOException {
+    CompiledApp app = new CompiledApp(directory, each(150, "static class E# { E#NEXT next; List<E#FAR> far; }") + each(2, """
+                public static class B# {
+                    @ReplicatedState final List<E#> all = new ArrayList<>();
+                    @ReplicatedCommand(value = "fail#", atomic = true) public void fail() { all.add(new E#()); throw new IllegalStateException("undone"); }
+                    @ReplicatedQuery public int count() { return all.size(); }
+                }
+                """));
+    app.run(app.context("B0", "B1"), "B0", member -> {
+        assertThatThrownBy(() -> member.call("fail")).hasMessage("undone");
+        assertThat(member.call("count")).isEqualTo(0);
+        assertThat(output).contains("has more than 256 mutable types");
+    });
+}
 }

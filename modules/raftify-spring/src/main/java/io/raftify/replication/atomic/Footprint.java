@@ -218,7 +218,9 @@ public final class Footprint {
         return fixed.containsKey(container) && !replaceable.contains(fixed.get(container));
     }
 
-    boolean hasReplaceableObjects() {
+    int mutableTypes() { return replaceable.size(); }
+
+boolean hasReplaceableObjects() {
         return !replaceable.isEmpty();
     }
 

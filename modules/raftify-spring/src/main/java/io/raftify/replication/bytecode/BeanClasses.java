@@ -172,7 +172,7 @@ final class BeanClasses {
     }
 
     static boolean isState(FieldNode field) {
-        return isAnnotated(field.visibleAnnotations, STATE);
+        return field.visibleAnnotations != null && field.visibleAnnotations.stream().anyMatch(each -> each.desc.equals(STATE));
     }
 
     /** @param descriptor a regular expression */
