@@ -47,7 +47,12 @@ class IndirectCodeTests {
                     public void loosen() { status = Status.LOOSE; } // Status.LOOSE
                     Map<String, String> recent = new LinkedHashMap<>(8, 1, true); // order of access
                     Map<String, String> all = new LinkedHashMap<>(8, 1, false);
-                    public int rank() { return Statuses.DONE.rank; }
+                    record Size(int n) { static final Size NONE = new Size(0); }
+                    Size size = Size.NONE;
+                    boolean isEmpty() { return size == Size.NONE; } // Size.NONE
+                    int hash;
+                    public int hashCode() { return hash == 0 ? hash = 7 : hash; } // Order.hash
+                    public int rank() { return isEmpty() ? 0 : Statuses.DONE.rank; }
                 }
 
                 @Retention(RetentionPolicy.RUNTIME) @Constraint(validatedBy = IsDue.class) public @interface Due {}
@@ -99,6 +104,7 @@ class IndirectCodeTests {
                 public static class Service {
                     @Autowired Rules rules; @Autowired Agreed agreed; @Autowired Bound bound; @Autowired IntSupplier fee; @Autowired Desk desk;
                     final com.google.common.util.concurrent.AtomicLongMap<String> ids = com.google.common.util.concurrent.AtomicLongMap.create();
+                    static final ThreadLocal<String> USER = new ThreadLocal<>(), STEP = new ThreadLocal<>(), BUFFER = ThreadLocal.withInitial(String::new);
                     Validator validator; ApplicationEventPublisher events; ApplicationEventMulticaster multicaster;
                     public void run(Form form) throws Exception {
                         Object used = UUID.randomUUID(); // makes a random id
@@ -106,6 +112,9 @@ class IndirectCodeTests {
                         events.publishEvent(form); // call the listener
                         multicaster.multicastEvent(null); // Spring event
                         ids.incrementAndGet("order"); // by incrementAndGet()
+                        used = USER.get(); // Service.USER
+                        STEP.set(BUFFER.get());
+                        used = STEP.get();
                         desk.book(1L, null);
                         validator.validate(form);
                         used = rules.fixed + agreed.limit() + fee.getAsInt();

@@ -1,8 +1,5 @@
 package io.raftify.replication;
 
-import org.springframework.boot.test.system.CapturedOutput;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -21,9 +18,12 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.core.ResolvableType;
 
 /** Models in which a walk along every path would not end, and a recursion would overflow the stack. */
@@ -142,20 +142,21 @@ class LargeModelTests {
                 }));
     }
 
-@Test
-@ExtendWith(OutputCaptureExtension.class)
-void atomicCommandOfALinkedModelIsRolledBackWithoutAnAnalysis(CapturedOutput output) throws IOException {
-    CompiledApp app = new CompiledApp(directory, each(150, "static class E# { E#NEXT next; List<E#FAR> far; }") + each(2, """
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void atomicCommandOfALinkedModelIsRolledBackWithoutAnAnalysis(CapturedOutput output) throws IOException {
+        CompiledApp app = new CompiledApp(
+                directory, each(150, "static class E# { E#NEXT next; List<E#FAR> far; }") + each(2, """
                 public static class B# {
                     @ReplicatedState final List<E#> all = new ArrayList<>();
                     @ReplicatedCommand(value = "fail#", atomic = true) public void fail() { all.add(new E#()); throw new IllegalStateException("undone"); }
                     @ReplicatedQuery public int count() { return all.size(); }
                 }
                 """));
-    app.run(app.context("B0", "B1"), "B0", member -> {
-        assertThatThrownBy(() -> member.call("fail")).hasMessage("undone");
-        assertThat(member.call("count")).isEqualTo(0);
-        assertThat(output).contains("has more than 256 mutable types");
-    });
-}
+        app.run(app.context("B0", "B1"), "B0", member -> {
+            assertThatThrownBy(() -> member.call("fail")).hasMessage("undone");
+            assertThat(member.call("count")).isEqualTo(0);
+            assertThat(output).contains("has more than 256 mutable types");
+        });
+    }
 }

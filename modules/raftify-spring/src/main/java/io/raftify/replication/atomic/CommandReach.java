@@ -43,8 +43,8 @@ public final class CommandReach {
 
     private static final int MAX_OBJECTS = 500;
 
-/** Each command of a linked model would otherwise walk all of it, to find that it reaches nearly every bean. */
-private static final int MAX_MUTABLE_TYPES = 256;
+    /** Each command of a linked model would otherwise walk all of it, to find that it reaches nearly every bean. */
+    private static final int MAX_MUTABLE_TYPES = 256;
 
     /** A field that is not final, and the values for which the analysis holds. */
     record Assumption(Field field, @Nullable Object owner, Predicate<@Nullable Object> expected) {
@@ -152,8 +152,10 @@ private static final int MAX_MUTABLE_TYPES = 256;
         if (values.isOpen()) {
             throw new UnknownReachException(name + " can hold objects of any class");
         }
-        if (values.mutableTypes() > MAX_MUTABLE_TYPES) { throw new UnknownReachException(name + " has more than " + MAX_MUTABLE_TYPES + " mutable types"); }
-values.classes().forEach(code::instantiate);
+        if (values.mutableTypes() > MAX_MUTABLE_TYPES) {
+            throw new UnknownReachException(name + " has more than " + MAX_MUTABLE_TYPES + " mutable types");
+        }
+        values.classes().forEach(code::instantiate);
     }
 
     private void addObject(Object object) {

@@ -218,9 +218,11 @@ public final class Footprint {
         return fixed.containsKey(container) && !replaceable.contains(fixed.get(container));
     }
 
-    int mutableTypes() { return replaceable.size(); }
+    int mutableTypes() {
+        return replaceable.size();
+    }
 
-boolean hasReplaceableObjects() {
+    boolean hasReplaceableObjects() {
         return !replaceable.isEmpty();
     }
 

@@ -84,8 +84,15 @@ public final class ApplicationAnalysis {
                     .filter(Call.class::isInstance)
                     .forEach(call -> addNestedCalls(commands, (Call) call, application, external));
 
-            Reach queries = collaborators.reachOf(
-                    entries(application, Application.Bean::queries).keySet());
+            Reach queries = collaborators.reachOf(Stream.concat(
+                            entries(application, Application.Bean::queries).keySet().stream(),
+                            state.implicitMethods()
+                                    .map(method -> new Signature(
+                                            method.getDeclaringClass(),
+                                            method.getName(),
+                                            Type.getMethodDescriptor(method),
+                                            false)))
+                    .toList());
             WriteRule writes = new WriteRule(queries, state, findings);
             queries.sites().forEach(site -> writes.checkInQuery(site, commands));
             Stream.of(commands, queries)

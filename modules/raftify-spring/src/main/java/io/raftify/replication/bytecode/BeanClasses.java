@@ -172,7 +172,8 @@ final class BeanClasses {
     }
 
     static boolean isState(FieldNode field) {
-        return field.visibleAnnotations != null && field.visibleAnnotations.stream().anyMatch(each -> each.desc.equals(STATE));
+        return field.visibleAnnotations != null
+                && field.visibleAnnotations.stream().anyMatch(each -> each.desc.equals(STATE));
     }
 
     /** @param descriptor a regular expression */

@@ -133,6 +133,7 @@ enum Cause {
             "uses a constant that loses its identity (%s): an argument or a restart turns it into a copy that does not equal it. Make it a static final field of its own class, or give that class an equals method."),
     ACCESS_ORDER(
             "uses a map in the order of access (%s): queries reorder it on one member, and a restore loses that setting. Use the order of insertion, and let a command remove a key and put it again."),
+    RECORD_IDENTITY("compares a record by identity (%s): an argument or a restart turns it into a copy. Use equals."),
     GENERATED(
             "calls an interface whose implementation is generated (%s): it usually does I/O, on every member and again after a restart. Call it before the command and pass the result as an argument, or in a @LeaderEffect."),
 

@@ -29,7 +29,13 @@ final class ConstantRule {
                 .filter(read -> read.opcode() == Opcodes.GETSTATIC)
                 .forEach(read -> {
                     Field field = reach.field(read);
-                    if (field != null && state.users().containsKey(field.getType()) && losesIdentity(field)) {
+                    if (field == null || !state.users().containsKey(field.getType())) {
+                        return;
+                    }
+                    if (field.getType().isRecord()
+                            && (use.opcode() == Opcodes.IF_ACMPEQ || use.opcode() == Opcodes.IF_ACMPNE)) {
+                        findings.add(reach, Cause.RECORD_IDENTITY, read, WriteRule.nameOf(field));
+                    } else if (losesIdentity(field)) {
                         findings.add(reach, Cause.LOOSE_CONSTANT, read, WriteRule.nameOf(field));
                     }
                 });

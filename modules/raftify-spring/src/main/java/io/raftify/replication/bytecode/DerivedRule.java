@@ -69,6 +69,11 @@ final class DerivedRule {
         if (field == null || read.opcode() != Opcodes.GETFIELD || !field.isAnnotationPresent(Derived.class)) {
             return;
         }
+        CallGraph.Signature entry = reach.entryTo(read);
+        if (entry != null && !entry.virtual() && entry.name().equals("toString")) {
+            // A generated one prints every field, mostly for the log.
+            return;
+        }
         List<Site> computation = sitesRunBy(reach, read.code());
         if (computation.stream()
                 .noneMatch(

@@ -54,7 +54,7 @@ final class Findings {
         return new Finding.Place(
                 entry.virtual() ? entry.owner() : Objects.requireNonNull(users.get(entry.owner())),
                 site.place() + ", " + site.code().describe(),
-                entry.virtual()
+                !entry.name().equals("<init>")
                         ? owner + "." + entry.name() + Code.parameters(entry.descriptor())
                         : "the deserialization of " + owner);
     }

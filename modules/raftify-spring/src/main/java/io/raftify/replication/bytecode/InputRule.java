@@ -22,6 +22,7 @@ import org.objectweb.asm.tree.AbstractInsnNode;
 import org.objectweb.asm.tree.FieldInsnNode;
 import org.objectweb.asm.tree.LdcInsnNode;
 import org.objectweb.asm.tree.MethodInsnNode;
+import org.objectweb.asm.tree.TypeInsnNode;
 import org.objectweb.asm.tree.analysis.SourceValue;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.BeanUtils;
@@ -89,6 +90,7 @@ final class InputRule {
         if (site instanceof Call call) {
             checkCall(call);
             checkValidation(call);
+            checkThreadLocal(call);
             if (isInAccessOrder(call)) {
                 findings.add(reach, Cause.ACCESS_ORDER, call, call.describe());
             }
@@ -135,6 +137,28 @@ final class InputRule {
                                         && call.receiver().insns.equals(assignment.operand(0).insns)))) {
             findings.add(reach, Cause.ACCESS_ORDER, read, WriteRule.nameOf(field));
         }
+    }
+
+    /** The caller's value, such as its user or tenant, does not reach the thread that applies the command. */
+    private void checkThreadLocal(Call call) {
+        threadLocalsOf(call, "get")
+                .filter(field -> reach.assignments(field).stream()
+                        .flatMap(assignment -> reach.sources(assignment.operand(0)))
+                        .anyMatch(value -> value.instruction() instanceof TypeInsnNode created
+                                && created.desc.endsWith("ThreadLocal")))
+                .filter(field -> reach.sites()
+                        .flatMap(site -> threadLocalsOf(site, "set"))
+                        .noneMatch(field::equals))
+                .forEach(field ->
+                        findings.add(reach, Cause.ENVIRONMENT, call, "the thread local " + WriteRule.nameOf(field)));
+    }
+
+    private Stream<Field> threadLocalsOf(Site site, String method) {
+        return site instanceof Call call
+                        && call.owner().endsWith("ThreadLocal")
+                        && call.name().equals(method)
+                ? reach.sources(call.receiver()).flatMap(read -> Stream.ofNullable(reach.field(read)))
+                : Stream.empty();
     }
 
     private boolean isInAccessOrder(Call call) {

@@ -23,6 +23,8 @@ import org.springframework.core.ResolvableType;
 @NullMarked
 final class StateFields {
 
+    private static final Set<String> IMPLICIT = Set.of("hashCode", "equals", "compareTo", "toString");
+
     private final ApplicationCode code;
     private final Map<Class<?>, Class<?>> users = new HashMap<>();
     private final Set<Field> fields = new HashSet<>();
@@ -114,6 +116,18 @@ final class StateFields {
     /** Whether the state has objects of the class, and queries neither receive nor clone any. */
     boolean isOnlyInState(Class<?> type) {
         return inState.contains(type) && !inQueries.contains(type) && !Cloneable.class.isAssignableFrom(type);
+    }
+
+    /** The methods of the state's classes that collections and string concatenation call for a query. */
+    Stream<Method> implicitMethods() {
+        return inState.stream()
+                .filter(type -> !type.isRecord() && !type.isEnum())
+                .flatMap(type -> Stream.of(type.getDeclaredMethods()))
+                .filter(method -> IMPLICIT.contains(method.getName()));
+    }
+
+    boolean isImplicit(Class<?> owner, String method) {
+        return inState.contains(owner) && IMPLICIT.contains(method);
     }
 
     /** The classes in the state and in the arguments of commands. */

@@ -63,8 +63,9 @@ final class WriteRule {
         // state.
         if (assigned != null
                 && write.roots().isEmpty()
-                && state.isOnlyInState(assigned.getDeclaringClass())
-                && !reach.objects().graph().isInstantiated(assigned.getDeclaringClass())
+                && (state.isImplicit(assigned.getDeclaringClass(), site.code().name())
+                        || (state.isOnlyInState(assigned.getDeclaringClass())
+                                && !reach.objects().graph().isInstantiated(assigned.getDeclaringClass())))
                 && site.code().isThis(site.operand(1))
                 && !site.code().name().startsWith("set")) {
             findings.add(reach, Cause.QUERY_WRITE, site, nameOf(assigned));
