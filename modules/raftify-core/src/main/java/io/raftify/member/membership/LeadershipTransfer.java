@@ -23,6 +23,7 @@ public final class LeadershipTransfer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LeadershipTransfer.class);
 
     private static final long LOOK_EVERY_MILLIS = 5;
+    private static final long REPORT_MILLIS = 250;
 
     private final String self;
     private final Consensus consensus;
@@ -116,13 +117,20 @@ public final class LeadershipTransfer implements AutoCloseable {
     }
 
     private List<String> withOwnBuild(List<String> candidates) {
+        if (build.getAsLong() == 0) {
+            return candidates;
+        }
+        // The last report of a member that has just restarted is too old to count, or names its previous build.
+        peers.refreshAll()
+                .completeOnTimeout(null, REPORT_MILLIS, TimeUnit.MILLISECONDS)
+                .join();
         List<String> same = candidates.stream()
                 .filter(peer -> {
                     MemberReport report = peers.report(peer);
                     return report != null && peers.isHeard(peer) && report.getBuild() == build.getAsLong();
                 })
                 .toList();
-        return same.isEmpty() || build.getAsLong() == 0 ? candidates : same;
+        return same.isEmpty() ? candidates : same;
     }
 
     private boolean reportedNoBacklog(String peer) {
