@@ -247,7 +247,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         gate.condemn(reason);
         checkpoints.withdraw();
         if (history != null) {
-            history.restored();
+            history.restored(false);
         }
     }
 
@@ -492,7 +492,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         }
         answers.restored(origin.lastCommand());
         if (history != null) {
-            history.restored();
+            history.restored(snapshot.peerTables() != null);
         }
         if (!appliedCommands.isEmpty()) {
             applicationState.begun(state.added());

@@ -327,6 +327,9 @@ public final class Deployment implements Standby, Rollout, AutoCloseable {
 
     @Override
     public Standby.@Nullable Objection review(String proposer, ByteBuffer command) {
+        if (quiet && proposer.equals(host().self())) {
+            return null;
+        }
         String problem;
         try {
             CommandEnvelope envelope = CommandEnvelope.parseFrom(command);

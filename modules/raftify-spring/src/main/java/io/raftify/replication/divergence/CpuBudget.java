@@ -21,6 +21,11 @@ public final class CpuBudget {
         return System.nanoTime() - availableAt >= 0;
     }
 
+    /** Gives up the burst. */
+    synchronized void drain() {
+        availableAt = Math.max(availableAt, System.nanoTime());
+    }
+
     /** Runs the work and charges its processor time, so that a pause of the process costs nothing. */
     public void spend(Runnable work) {
         long start = cpuTime();

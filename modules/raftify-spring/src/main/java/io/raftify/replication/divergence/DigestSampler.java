@@ -112,6 +112,11 @@ public final class DigestSampler {
         announcedIndex = 0;
     }
 
+    /** The next commands may be the backlog of a switch, which a burst of digests would delay. */
+    public void copied() {
+        inline.drain();
+    }
+
     private StateDigests.Captured capture() {
         StateDigests.Captured state = digests.capture();
         size = state.size();

@@ -468,6 +468,9 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
                     : vote;
         }
         Map<String, Checkpoint> alike = new TreeMap<>(taken);
+        if (alike.values().stream().distinct().count() == 1) {
+            return ofAll;
+        }
         alike.keySet().removeIf(id -> runsOtherVersion(status.nodeId(), id));
         return DigestVote.of(alike, voters);
     }

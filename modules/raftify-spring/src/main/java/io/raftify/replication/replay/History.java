@@ -260,11 +260,14 @@ public final class History {
     }
 
     /** The state was replaced by a snapshot. The next entry starts a new check from there. */
-    public void restored() {
+    public void restored(boolean copied) {
         record().ifPresent(ReplayRecord::close);
         record = null;
         endReplay();
         sampler.restored();
+        if (copied) {
+            sampler.copied();
+        }
     }
 
     /** No command has followed the one at this index for a moment. */
