@@ -85,8 +85,10 @@ public final class EventDelivery implements SmartLifecycle, DisposableBean {
                             new IsolatedListeners(context, failures)::deliver);
             return;
         }
-        context.getBeanProvider(RaftNode.class)
-                .ifUnique(node -> afterApply.events().start(node, new IsolatedListeners(context, failures)::deliver));
+        context.getBeanProvider(RaftNode.class).ifUnique(node -> {
+            node.addWarning("inexactValues", afterApply.feed()::warning);
+            afterApply.events().start(node, new IsolatedListeners(context, failures)::deliver);
+        });
     }
 
     @Override

@@ -31,7 +31,7 @@ class IndirectCodeTests {
             import org.springframework.context.event.*; import org.springframework.core.env.*;
             public class Domain {
                 public static final class Status { static final Status NEW = new Status(); static Status LOOSE = new Status(); private int rank; }
-                static class Statuses { static final Status OPEN = new Status(), DONE = new Status(), FIRST = Status.NEW; }
+                static class Statuses { static final Status OPEN = new Status(), DONE = new Status(), FIRST = Status.NEW; static final Order.Kept FAR = new Order.Kept(); }
                 public static class Order {
                     Status status = Statuses.FIRST;
                     List<Long> lines = new ArrayList<>();
@@ -40,6 +40,26 @@ class IndirectCodeTests {
                     public long total() { if (total == null) total = fee + lines.size(); return total; }
                     public void add() { lines.add(1L); total = null; }
                     public void charge() { fee++; } // Order.total
+                    boolean open;
+                    public void reset() { total = null; }
+                    public void large(long cents) { lines.add(cents); if (cents > 100) total = null; } // Order.total
+                    public void early() { fee++; if (!open) return; reset(); } // Order.total
+                    public void before(boolean fresh) { if (fresh) reset(); fee++; } // Order.total
+                    public void remove(Long line) { if (lines.remove(line)) total = null; }
+                    public void update(long cents) { if (fee != cents) reset(); fee = cents; }
+                    public void adjust() { fee++; if (total != null) total = null; }
+                    public void flagged(int n) { boolean any = false; if (n > 0) { fee++; any = true; } if (any) reset(); }
+                    public void twice(boolean due) { if (due) fee++; if (due) reset(); }
+                    public void either(boolean due) { fee++; if (due) reset(); else total = null; }
+                    public void batched(boolean last) { fee++; if (last) reset(); }
+                    public void batch() { batched(false); reset(); }
+                    public static class Tier { static final Tier TOP = new Tier(); public boolean equals(Object other) { return true; } }
+                    public static class Kept { static final Kept ONE = new Kept(); public boolean equals(Object other) { return true; } }
+                    public enum Side { LEFT }
+                    Kept kept = Kept.ONE;
+                    boolean isFar() { return kept == Statuses.FAR; } // Statuses.FAR
+                    public boolean isTop(Tier tier) { return tier == Tier.TOP; } // Tier.TOP
+                    public boolean isAny(Tier tier, Side side) { return tier == Tier.TOP || Tier.TOP.equals(tier) || kept == Kept.ONE || side == Side.LEFT || isFar(); }
                     List<Long> lines() { return lines; }
                     public void empty() { lines().clear(); } // Order.total
                     public void setFee(long cents) { fee = cents; }
@@ -101,10 +121,18 @@ class IndirectCodeTests {
                     @Bean IntSupplier fee(@Value("7") int fee) { return () -> fee; } // a property
                 }
 
+                static class Utc {
+                    static final java.text.DateFormat DAY = new java.text.SimpleDateFormat("dd");
+                    static { DAY.setTimeZone(TimeZone.getTimeZone("UTC")); }
+                }
                 public static class Service {
                     @Autowired Rules rules; @Autowired Agreed agreed; @Autowired Bound bound; @Autowired IntSupplier fee; @Autowired Desk desk;
                     final com.google.common.util.concurrent.AtomicLongMap<String> ids = com.google.common.util.concurrent.AtomicLongMap.create();
                     static final ThreadLocal<String> USER = new ThreadLocal<>(), STEP = new ThreadLocal<>(), BUFFER = ThreadLocal.withInitial(String::new);
+                    static final List<Long> FREE = List.of(1L);
+                    static final Iterator<Long> IDS = FREE.iterator();
+                    final PrimitiveIterator.OfInt numbers = java.util.stream.IntStream.range(0, 9).iterator();
+                    static final ThreadLocal<java.text.DateFormat> DAY = ThreadLocal.withInitial(() -> new java.text.SimpleDateFormat("dd"));
                     Validator validator; ApplicationEventPublisher events; ApplicationEventMulticaster multicaster;
                     public void run(Form form) throws Exception {
                         Object used = UUID.randomUUID(); // makes a random id
@@ -115,6 +143,12 @@ class IndirectCodeTests {
                         used = USER.get(); // Service.USER
                         STEP.set(BUFFER.get());
                         used = STEP.get();
+                        used = IDS.next(); // Service.IDS
+                        used = numbers.nextInt(); // Service.numbers
+                        for (Long free : FREE) used = free;
+                        used = new java.text.SimpleDateFormat("dd").format(new Date(0)); // default time zone
+                        used = DAY.get().parse("01"); // default time zone
+                        used = Utc.DAY.format(new Date(0));
                         desk.book(1L, null);
                         validator.validate(form);
                         used = rules.fixed + agreed.limit() + fee.getAsInt();
@@ -140,6 +174,17 @@ class IndirectCodeTests {
                 @ReplicatedCommand("create") public void create() { var made = new #Order(); made.setFee(1); order = made; }
                 @ReplicatedCommand("add") public void add() { order.add(); order.loosen(); }
                 @ReplicatedCommand("change") public void change() { order.charge(); order.empty(); }
+                @ReplicatedCommand("large") public void large() { order.large(1); }
+                @ReplicatedCommand("early") public void early() { order.early(); }
+                @ReplicatedCommand("before") public void before() { order.before(false); }
+                @ReplicatedCommand("remove") public void remove() { order.remove(1L); }
+                @ReplicatedCommand("update") public void update() { order.update(1); }
+                @ReplicatedCommand("adjust") public void adjust() { order.adjust(); }
+                @ReplicatedCommand("flagged") public void flagged() { order.flagged(1); }
+                @ReplicatedCommand("twice") public void twice() { order.twice(true); }
+                @ReplicatedCommand("either") public void either() { order.either(true); }
+                @ReplicatedCommand("batch") public void batch() { order.batch(); }
+                @ReplicatedCommand("rate") public boolean rate(#Order.Tier tier, #Order.Side side) { return order.isTop(tier) || order.isAny(tier, side); }
                 @ReplicatedQuery public long total() { return order.isOpen() ? order.total() : order.rank(); }
             }
             """.replace("#", "net.other.Domain.");

@@ -396,4 +396,111 @@ class ObjectValuesTests {
                     .contains("Labeled in Box.map would lose its own fields");
         });
     }
+
+    @Test
+    void partOfAConstantKeepsItsIdentityAndTheDigest() throws IOException {
+        String source = """
+                static final class Unit { final String code = "EUR"; }
+                static final class Money { final Unit unit = new Unit(); }
+                static final class Plan {
+                    static final Plan BASIC = new Plan();
+                    final Money price = new Money(), fee = new Money();
+                    final Map<String, List<Money>> extras = Map.of("a", List.of(new Money()), "b", List.of(new Money(), new Money()));
+                }
+                static class Contract { Money before; Plan plan; Money after, own; }
+                public static class Contracts {
+                    @ReplicatedState Contract one = new Contract();
+                    @ReplicatedCommand("price") public void price() { one.before = Plan.BASIC.fee; one.after = Plan.BASIC.extras.get("b").get(1); one.own = new Money(); }
+                    @ReplicatedCommand("plan") public void plan() { one.plan = Plan.BASIC; }
+                    @ReplicatedQuery public boolean isShared() { return one.before == one.plan.fee && one.after == one.plan.extras.get("b").get(1); }
+                }
+                """;
+        new CompiledApp(directory, source)
+                .run(
+                        "Contracts",
+                        first -> new CompiledApp(directory, source).run("Contracts", next -> {
+                            first.call("price");
+                            byte[] onlyParts = first.node().writeSnapshot();
+                            first.call("plan");
+                            for (byte[] snapshot : List.of(first.node().writeSnapshot(), onlyParts)) {
+                                next.node().restore(snapshot);
+                                next.call("plan");
+                                assertThat(next.digests()).isEqualTo(first.digests());
+                                assertThat(next.call("isShared")).isEqualTo(true);
+                            }
+                        }));
+    }
+
+    @Test
+    void rollbackBelowLevel4CopiesAConstantAsReleasedAndTheCopyIsNamed() throws IOException {
+        CompiledApp app = new CompiledApp(directory, STATUS + """
+                public static class Desk {
+                    @ReplicatedState Status status;
+                    @ReplicatedCommand("open") public void open() { status = Status.OPEN; }
+                    @ReplicatedCommand(value = "fail", atomic = true) public void fail() { status = null; throw new IllegalStateException("no"); }
+                    @ReplicatedQuery public boolean isOpen() { return status == Status.OPEN; }
+                }
+                """);
+        for (int level : List.of(3, 4)) {
+            app.run(
+                    "Desk",
+                    first -> app.run("Desk", next -> {
+                        first.node().setFormatLevel(level);
+                        first.call("open");
+                        first.node().restore(first.node().writeSnapshot());
+                        assertThat(first.node().warnings()).doesNotContainKey("inexactValues");
+                        assertThatThrownBy(() -> first.call("fail")).hasMessage("no");
+                        next.node().setFormatLevel(level);
+                        next.node().restore(first.node().writeSnapshot());
+                        for (CompiledApp.Running member : List.of(first, next)) {
+                            assertThat(member.call("isOpen")).isEqualTo(level == 4);
+                            assertThat(member.node()
+                                            .warnings()
+                                            .getOrDefault("inexactValues", "")
+                                            .contains("a constant of shop.App$Status"))
+                                    .isEqualTo(level == 3);
+                        }
+                    }));
+        }
+    }
+
+    @Test
+    void enumContainersOfAnEntityKeepSorting() throws IOException {
+        CompiledApp app = new CompiledApp(directory, """
+                enum Day { MON, TUE }
+                static class Week { Set<Day> days = EnumSet.of(Day.TUE); }
+                static class Shifts { Map<Day, Integer> hours = new EnumMap<>(Map.of(Day.TUE, 2)); }
+                public static class Rota {
+                    @ReplicatedState int count;
+                    @ReplicatedCommand("add") public String add(Week week, Shifts shifts) { week.days.add(Day.MON); shifts.hours.put(Day.MON, 1); return week.days + " " + shifts.hours; }
+                }
+                """);
+        app.run("Rota", member -> {
+            Object week = BeanUtils.instantiateClass(app.type("Week"));
+            Object shifts = BeanUtils.instantiateClass(app.type("Shifts"));
+            assertThat(member.call("add", week, shifts)).isEqualTo("[MON, TUE] {MON=1, TUE=2}");
+            assertThat(member.node().warnings()).doesNotContainKey("inexactValues");
+            member.node().setFormatLevel(3);
+            member.call("add", week, shifts);
+            assertThat(member.node().warnings().get("inexactValues")).contains("Week.days would no longer sort");
+        });
+    }
+
+    @Test
+    void mutableObjectInTwoArgumentsIsNamed() throws IOException {
+        CompiledApp app = new CompiledApp(directory, """
+                static class Account { long cents; Account self = this; List<String> notes = List.of(); }
+                public static class Bank {
+                    @ReplicatedState int count;
+                    @ReplicatedCommand("pay") public void pay(Account from, List<Account> to) {}
+                }
+                """);
+        app.run("Bank", member -> {
+            Object account = BeanUtils.instantiateClass(app.type("Account"));
+            member.call("pay", account, List.of(BeanUtils.instantiateClass(app.type("Account"))));
+            assertThat(member.node().warnings()).doesNotContainKey("inexactValues");
+            member.call("pay", account, List.of(account));
+            assertThat(member.node().warnings().get("inexactValues")).contains("a mutable Account is referenced twice");
+        });
+    }
 }

@@ -251,4 +251,33 @@ class ValueConverterTests {
         assertThat(fingerprint(new CompiledApp(directory, source.replace("#", "100"), "Spans")))
                 .isNotEqualTo(fingerprint(new CompiledApp(directory, source.replace("#", "10"), "Spans")));
     }
+
+    @Test
+    void nestedPropertiesThatEqualsIgnoresAreChecked() throws IOException {
+        CompiledApp app = new CompiledApp(directory, """
+                record Address(String city, List<String> lines) {}
+                static class User {
+                    private final Address address; private final Map<String, String> cache = new HashMap<>();
+                    User(Address address) { this.address = address; }
+                    public Address getAddress() { return address; }
+                    public boolean equals(Object other) { return other instanceof User; }
+                    static User of(String city, String line) { User made = new User(new Address(city, List.of(line))); made.cache.put("a", "b"); return made; }
+                }
+                static class Users implements ValueConverter<User, String> {
+                    public String toStored(User user) { return ""; }
+                    public User fromStored(String text) { return new User(new Address("Oslo", List.of("1"))); }
+                }
+                public static class Team {
+                    @ReplicatedState User lead;
+                    @ReplicatedCommand("set") public void set(User user) { lead = user; }
+                }
+                """, "Users");
+        app.run("Team", member -> {
+            member.call("set", app.call("User", "of", "Oslo", "1"));
+            for (Object changed : List.of(app.call("User", "of", "Rome", "1"), app.call("User", "of", "Oslo", "2"))) {
+                assertThatThrownBy(() -> member.call("set", changed))
+                        .hasMessageContaining("would restore another User");
+            }
+        });
+    }
 }

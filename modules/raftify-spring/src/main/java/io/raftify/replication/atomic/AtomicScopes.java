@@ -129,7 +129,7 @@ public final class AtomicScopes {
     public StateImage.Replacement copy(ReplicatedMethod method, CommandEnvelope envelope) {
         if (!envelope.hasRollbackScope() || libraries.containsKey(method.beanName())) {
             ApplicationState reachable = libraries.getOrDefault(method.beanName(), state);
-            return new StateImage(reachable.inHeap(), List.of()).copy();
+            return StateImage.forRollback(reachable.inHeap()).copy();
         }
         RollbackScope recorded = envelope.getRollbackScope();
         Scope own = recorded.getBeansCount() == 0 ? everything : scopeOf(method, envelope);

@@ -123,7 +123,7 @@ enum Cause {
             "reads a @Derived field without computing it (%s): it is empty in a restored object. Read it through a method that fills it when it is empty."),
 
     DERIVED_STALE(
-            "changes an input of a @Derived field, in a command that does not reset it (%s): each member keeps the value of its own first use. Set the field to null or zero here."),
+            "changes an input of a @Derived field, on a path that does not reset it (%s): each member keeps the value of its own first use. Set the field to null or zero here."),
 
     REFLECTION(
             "runs code by reflection (%s): the check cannot follow it. Call that code directly; or review it, and mark the method @Deterministic(\"why\")."),
@@ -133,7 +133,9 @@ enum Cause {
             "uses a constant that loses its identity (%s): an argument or a restart turns it into a copy that does not equal it. Make it a static final field of its own class, or give that class an equals method."),
     ACCESS_ORDER(
             "uses a map in the order of access (%s): queries reorder it on one member, and a restore loses that setting. Use the order of insertion, and let a command remove a key and put it again."),
-    RECORD_IDENTITY("compares a record by identity (%s): an argument or a restart turns it into a copy. Use equals."),
+    VALUE_IDENTITY("compares a value by identity (%s): an argument or a restart turns it into a copy. Use equals."),
+    DEFAULT_ZONE(
+            "uses a date format in the default time zone (%s): it may differ between members. Call setTimeZone, or use a DateTimeFormatter with a zone."),
     GENERATED(
             "calls an interface whose implementation is generated (%s): it usually does I/O, on every member and again after a restart. Call it before the command and pass the result as an argument, or in a @LeaderEffect."),
 

@@ -1,5 +1,6 @@
 package io.raftify.replication.bytecode;
 
+import io.raftify.replication.kotlin.KotlinTypes;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.List;
@@ -32,13 +33,38 @@ final class ConstantRule {
                     if (field == null || !state.users().containsKey(field.getType())) {
                         return;
                     }
-                    if (field.getType().isRecord()
-                            && (use.opcode() == Opcodes.IF_ACMPEQ || use.opcode() == Opcodes.IF_ACMPNE)) {
-                        findings.add(reach, Cause.RECORD_IDENTITY, read, WriteRule.nameOf(field));
-                    } else if (losesIdentity(field)) {
+                    if ((use.opcode() == Opcodes.IF_ACMPEQ || use.opcode() == Opcodes.IF_ACMPNE)
+                            && becomesEqualCopy(field)
+                            && !alsoCallsEquals(use.code(), field)) {
+                        findings.add(reach, Cause.VALUE_IDENTITY, read, WriteRule.nameOf(field));
+                    } else if (losesIdentity(field, false)) {
                         findings.add(reach, Cause.LOOSE_CONSTANT, read, WriteRule.nameOf(field));
                     }
                 });
+    }
+
+    /** Only heap state keeps the identity of a constant whose class has {@code equals}. */
+    private boolean becomesEqualCopy(Field constant) {
+        Class<?> type = constant.getType();
+        return type.isRecord()
+                || (hasEquals(type)
+                        && !type.isEnum()
+                        && !KotlinTypes.isObject(type)
+                        && (state.isInTrees(type) || losesIdentity(constant, true)));
+    }
+
+    private static boolean hasEquals(Class<?> type) {
+        return !type.isInterface()
+                && ClassUtils.getMethod(type, "equals", Object.class).getDeclaringClass() != Object.class;
+    }
+
+    /** The comparison of identities is then only a shortcut. */
+    private boolean alsoCallsEquals(Code method, Field constant) {
+        return method.calls()
+                .filter(call -> call.name().equals("equals"))
+                .flatMap(call -> call.arguments().stream())
+                .flatMap(reach::sources)
+                .anyMatch(read -> constant.equals(reach.field(read)));
     }
 
     /** The values that the instruction compares or passes on. Reading the content of a constant is harmless. */
@@ -54,7 +80,7 @@ final class ConstantRule {
     }
 
     /** A field that only repeats another constant is as good as that one. */
-    private boolean losesIdentity(Field field) {
+    private boolean losesIdentity(Field field, boolean withEquals) {
         Class<?> holder = field.getDeclaringClass();
         return !holder.isEnum()
                 && reach.assignments(field).stream()
@@ -63,10 +89,7 @@ final class ConstantRule {
                         .<Class<?>>map(value -> value.instruction() instanceof TypeInsnNode created
                                 ? CallGraph.load(holder, created.desc)
                                 : field.getType())
-                        .filter(type -> !type.isInterface()
-                                && ClassUtils.getMethod(type, "equals", Object.class)
-                                                .getDeclaringClass()
-                                        == Object.class)
+                        .filter(type -> !type.isInterface() && hasEquals(type) == withEquals)
                         .anyMatch(type -> !Modifier.isFinal(field.getModifiers())
                                 || !(holder.isAssignableFrom(type) || holder == type.getDeclaringClass()));
     }

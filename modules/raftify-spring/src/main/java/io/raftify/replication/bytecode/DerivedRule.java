@@ -12,12 +12,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.tree.AbstractInsnNode;
+import org.objectweb.asm.tree.JumpInsnNode;
 
 /** A {@link Derived} field is empty in a restored object, and members do not compare it, so nothing else would notice its misuse. */
 @NullMarked
@@ -81,21 +83,32 @@ final class DerivedRule {
             findings.add(reach, Cause.DERIVED_EMPTY, read, WriteRule.nameOf(field));
             return;
         }
+        if (computation.stream()
+                        .filter(site -> isAssignment(site) && field.equals(reach.field(site)))
+                        .flatMap(site -> reach.sources(site.operand(0)))
+                        .allMatch(value -> value.opcode() == Opcodes.ACONST_NULL)
+                && read.instruction().getNext() instanceof JumpInsnNode) {
+            // It only asks whether there is something to reset.
+            return;
+        }
         Set<AbstractInsnNode> own = computation.stream().map(Site::instruction).collect(Collectors.toSet());
         List<Field> used = computation.stream()
                 .flatMap(site -> Stream.ofNullable(reach.field(site)))
                 .distinct()
                 .toList();
         // A second derived field may be the flag that says whether the first is current.
-        Set<CallGraph.Node> resetting = commands.leadingTo(used.stream()
+        List<Site> resets = used.stream()
                 .filter(each -> each.isAnnotationPresent(Derived.class))
                 .flatMap(this::changesOf)
                 .filter(site -> !own.contains(site.instruction()))
-                .toList());
+                .toList();
+        Set<CallGraph.Node> resetting = commands.leadingTo(resets);
         used.stream()
                 .filter(each -> !each.isAnnotationPresent(Derived.class))
                 .flatMap(this::changesOf)
-                .filter(change -> resetting.isEmpty() || (changesState(change) && isRunWithout(resetting, change)))
+                .filter(change -> resetting.isEmpty()
+                        || (changesState(change)
+                                && (isRunWithout(resetting, change) || skipsReset(change, resets, resetting, used))))
                 .forEach(change -> findings.add(commands, Cause.DERIVED_STALE, change, WriteRule.nameOf(field)));
     }
 
@@ -120,6 +133,24 @@ final class DerivedRule {
         Set<CallGraph.Node> changing = commands.leadingTo(List.of(change));
         return commands.entries().stream()
                 .anyMatch(entry -> entry.virtual() && changing.contains(entry) && !resetting.contains(entry));
+    }
+
+    /** Whether the method of the change resets only under a condition, and no direct caller makes up for that. */
+    private boolean skipsReset(Site change, List<Site> resets, Set<CallGraph.Node> resetting, List<Field> used) {
+        Function<Code, Set<AbstractInsnNode>> resetsIn = method -> method.sites().stream()
+                .filter(site -> resets.contains(site)
+                        || (site instanceof Call call
+                                && resetting.contains(commands.signature(call))
+                                && !commands.targets(call).contains(change.code())))
+                .map(Site::instruction)
+                .collect(Collectors.toSet());
+        Set<AbstractInsnNode> own = resetsIn.apply(change.code());
+        List<Call> callers = commands.callers(change.code());
+        return !own.isEmpty()
+                && new SkippedReset(commands, change, own, used).isPossible()
+                && (callers.isEmpty()
+                        || callers.stream()
+                                .anyMatch(call -> resetsIn.apply(call.code()).isEmpty()));
     }
 
     private static boolean isIncrement(Reach reach, Site assignment) {

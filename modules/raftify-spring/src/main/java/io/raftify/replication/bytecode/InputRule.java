@@ -59,6 +59,7 @@ final class InputRule {
     private static final Pattern READS_TIME =
             Pattern.compile("java/time/\\S+ now\\(Ljava/time/Clock;|\\S+ (instant|millis)\\(");
     private static final Pattern FORMATS = Pattern.compile("java/lang/String format");
+    private static final Pattern USES_DATE_FORMAT = Pattern.compile("java/text/(Simple)?DateFormat (format|parse)");
     private static final Pattern WITHOUT_LOCALE = Pattern.compile("%(\\d+\\$)?-?\\d*[sbcx%]");
     private static final Pattern TAKES_A_MESSAGE = Pattern.compile("\\S+(Exception|Error) <init>|\\S+/(Log|Logger) ");
 
@@ -91,6 +92,9 @@ final class InputRule {
             checkCall(call);
             checkValidation(call);
             checkThreadLocal(call);
+            if (call.is(USES_DATE_FORMAT) && !isOnlyAMessage(call) && hasDefaultZone(call)) {
+                findings.add(reach, Cause.DEFAULT_ZONE, call, call.describe());
+            }
             if (isInAccessOrder(call)) {
                 findings.add(reach, Cause.ACCESS_ORDER, call, call.describe());
             }
@@ -159,6 +163,23 @@ final class InputRule {
                         && call.name().equals(method)
                 ? reach.sources(call.receiver()).flatMap(read -> Stream.ofNullable(reach.field(read)))
                 : Stream.empty();
+    }
+
+    /** Whether the classes that a date format passes through create one, and never set a zone. */
+    private boolean hasDefaultZone(Call use) {
+        List<String> called = Trace.origins(
+                        reach, use.receiver(), site -> site instanceof Call call ? List.of(call.receiver()) : null)
+                .stream()
+                .map(site -> site.code().owner())
+                .distinct()
+                .flatMap(owner -> owner.methods.stream())
+                .flatMap(method -> Stream.of(method.instructions.toArray()))
+                .map(each -> each instanceof MethodInsnNode call && call.owner.endsWith("DateFormat") ? call.name : "")
+                .distinct()
+                .toList();
+        return called.stream().anyMatch(name -> name.matches("<init>|get\\w*Instance"))
+                && !called.contains("setTimeZone")
+                && !called.contains("setCalendar");
     }
 
     private boolean isInAccessOrder(Call call) {

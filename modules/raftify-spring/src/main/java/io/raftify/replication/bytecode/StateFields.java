@@ -33,6 +33,7 @@ final class StateFields {
     private final Set<Object> objects = Collections.newSetFromMap(new IdentityHashMap<>());
     private final Set<Class<?>> inState = new LinkedHashSet<>();
     private final Set<Class<?>> inCommands = new LinkedHashSet<>();
+    private final Set<Class<?>> inRows = new HashSet<>();
     private final Set<Class<?>> inQueries = new LinkedHashSet<>();
 
     /** @param ownForm the interface of beans that serialize themselves */
@@ -49,6 +50,9 @@ final class StateFields {
                         .filter(StateFields::hasIdentity)
                         .forEach(objects::add);
                 addClasses(ResolvableType.forField(field, bean.type()), bean.type(), inState);
+                if (field.getType().getName().equals("io.raftify.replication.StoredMap")) {
+                    addClasses(ResolvableType.forField(field, bean.type()), bean.type(), inRows);
+                }
             }
             bean.commands().forEach(method -> addParameters(method, bean.type(), inCommands));
             bean.queries().forEach(method -> addParameters(method, bean.type(), inQueries));
@@ -124,6 +128,11 @@ final class StateFields {
                 .filter(type -> !type.isRecord() && !type.isEnum())
                 .flatMap(type -> Stream.of(type.getDeclaredMethods()))
                 .filter(method -> IMPLICIT.contains(method.getName()));
+    }
+
+    /** Whether arguments of commands or stored maps have objects of the class. */
+    boolean isInTrees(Class<?> type) {
+        return inCommands.contains(type) || inRows.contains(type);
     }
 
     boolean isImplicit(Class<?> owner, String method) {

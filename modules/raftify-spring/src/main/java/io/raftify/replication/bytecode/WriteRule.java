@@ -2,9 +2,12 @@ package io.raftify.replication.bytecode;
 
 import io.raftify.annotation.Derived;
 import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.objectweb.asm.Opcodes;
@@ -21,6 +24,9 @@ final class WriteRule {
     private static final Pattern CHANGES_LIBRARY_OBJECT = Pattern.compile(
             "(com/google/common/(collect/(?!Immutable|Fluent)|util/concurrent/Atomic)|org/apache/commons/(lang3/mutable|collections4)/|it/unimi/|org/eclipse/collections/"
                     + "|org/json/|\\S+/jackson/databind/node/|org/springframework/util/\\w*Map)\\S* (add|clear|compute|decrement|forcePut|getAnd|increment|insert|merge|put|remove|replace|retain|set|subtract|update)");
+
+    private static final Pattern ADVANCES = Pattern.compile(
+            "(java/util|kotlin/collections)/(\\S*Iterator\\S*|Enumeration|Scanner) (next|previous)(?!Index)");
 
     private final Reach reach;
     private final StateFields state;
@@ -98,6 +104,17 @@ final class WriteRule {
         }
         if (site.opcode() >= Opcodes.IASTORE && site.opcode() <= Opcodes.SASTORE) {
             return into(site.operand(2), "by assigning an element");
+        }
+        if (site instanceof Call call && call.is(ADVANCES)) {
+            // Only an iterator that is itself kept in a field outlives the call.
+            return new Write(
+                    reach.sources(call.receiver())
+                            .flatMap(read -> Stream.ofNullable(reach.field(read)))
+                            .filter(kept -> Modifier.isStatic(kept.getModifiers())
+                                    || reach.objects().hasObjectsOf(kept.getDeclaringClass()))
+                            .collect(Collectors.toSet()),
+                    false,
+                    "by " + call.name() + "()");
         }
         return site instanceof Call call
                         && ((!call.isStatic() && (call.is(LocalRule.CHANGE) || call.is(CHANGES_LIBRARY_OBJECT)))

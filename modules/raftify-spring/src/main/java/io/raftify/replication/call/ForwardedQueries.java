@@ -125,6 +125,9 @@ public final class ForwardedQueries {
                     return null;
                 }
             }
+            if (Losses.splitBetween(given) != null) {
+                return null;
+            }
             return CommandEnvelope.newBuilder()
                     .setCommand(nameOf(query))
                     .setVersion(1)

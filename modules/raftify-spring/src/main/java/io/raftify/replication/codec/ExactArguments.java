@@ -28,6 +28,17 @@ final class ExactArguments {
     /** See {@link Codecs#encodeExactly}. */
     byte[] encode(
             ReplicatedMethod method, @Nullable Object[] arguments, Codecs.Tolerance tolerance, boolean graphsAllowed) {
+        byte[] payload = encodeEach(method, arguments, tolerance, graphsAllowed);
+        String split = Losses.splitBetween(
+                Arrays.copyOf(arguments, method.argumentTypes().size()));
+        if (split != null) {
+            codec.inexact().add("The arguments of " + method + " were accepted, although " + split + ".");
+        }
+        return payload;
+    }
+
+    private byte[] encodeEach(
+            ReplicatedMethod method, @Nullable Object[] arguments, Codecs.Tolerance tolerance, boolean graphsAllowed) {
         IllegalArgumentException asTree = null;
         try {
             byte[] payload = codec.encodeCall(method, arguments);

@@ -2,6 +2,7 @@ package io.raftify.replication.encoding;
 
 import io.raftify.replication.types.ClassModel;
 import io.raftify.replication.types.Constants;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -31,9 +32,8 @@ public final class ConstantTags {
         return writer.withAttribute(ConstantTags.class, true);
     }
 
-    /** Writes the tag of the object that follows, if it is a constant. */
-    public static void write(Object value, JsonGenerator out) {
-        int tag = Constants.tagOf(value);
+    /** Writes the tag of the object that follows, unless it is 0. */
+    public static void write(int tag, JsonGenerator out) {
         if (tag != 0) {
             ((CBORGenerator) ((JsonGeneratorDelegate) out).delegate()).writeTag(tag);
         }
@@ -42,6 +42,14 @@ public final class ConstantTags {
     /** The tag of the parser's last token; negative if it has none. */
     public static int at(JsonParser in) {
         return in instanceof CBORParser cbor ? cbor.getCurrentTag() : -1;
+    }
+
+    /** Whether an object has the fields of a constant that only its identity would make it equal to. */
+    public static boolean isUnequalCopy(Object read) {
+        Collection<Object> constants = Constants.of(read.getClass()).all();
+        return !constants.isEmpty()
+                && !ClassModel.of(read.getClass()).hasEquals()
+                && constants.stream().anyMatch(each -> Differences.between(each, read) == null);
     }
 
     /** The constant that a deserialized object stands for, or else the object. */

@@ -9,6 +9,8 @@ import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -17,7 +19,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
@@ -38,12 +42,14 @@ public final class ConvertedValues {
 
     private static final Set<Class<?>> PLAIN_COLLECTIONS = Set.of(Collection.class, List.class, Set.class);
 
-    /** The single values of a class that are surely no caches, because they are final or have a setter. */
+    private static final int MAX_DEPTH = 32;
+
+    /** The fields of a class that are surely no caches: they are final or have a setter, and are scalar or exposed. */
     private static final ClassValue<List<Field>> PROPERTIES = new ClassValue<>() {
         @Override
         protected List<Field> computeValue(Class<?> type) {
             return ClassModel.of(type).treeFields().stream()
-                    .filter(field -> ValueType.isScalar(field.getType())
+                    .filter(field -> (ValueType.isScalar(field.getType()) || isExposed(field))
                             && !ClassModel.isJdk(field.getDeclaringClass())
                             && field.trySetAccessible())
                     .filter(field -> Modifier.isFinal(field.getModifiers())
@@ -133,14 +139,7 @@ public final class ConvertedValues {
     private static boolean areSame(Object value, Object copy) {
         Class<?> type = value.getClass();
         if (ClassModel.of(type).hasEquals()) {
-            // The fields of a container, such as an offset or a capacity, are no part of its value.
-            return value.equals(copy)
-                    && (type != copy.getClass()
-                            || value instanceof Iterable<?>
-                            || value instanceof Map<?, ?>
-                            || PROPERTIES.get(type).stream()
-                                    .allMatch(field ->
-                                            Objects.equals(propertyOf(field, value), propertyOf(field, copy))));
+            return value.equals(copy) && haveSameProperties(value, copy, new IdentityHashMap<>(), 0);
         }
         if (type != copy.getClass()) {
             return false;
@@ -151,10 +150,47 @@ public final class ConvertedValues {
                 : Differences.haveSameFields(value, copy);
     }
 
-    /** JavaMoney does not reveal the scale of its number. */
-    private static @Nullable Object propertyOf(Field field, Object owner) {
-        Object property = ReflectionUtils.getField(field, owner);
-        return property instanceof BigDecimal number ? number.stripTrailingZeros() : property;
+    private static boolean isExposed(Field field) {
+        return Modifier.isPublic(field.getModifiers())
+                || Stream.of(field.getName(), "get" + StringUtils.capitalize(field.getName()))
+                        .anyMatch(getter -> ClassUtils.hasMethod(field.getDeclaringClass(), getter, new Class<?>[0]));
+    }
+
+    /** Compares what {@code equals} may ignore. Objects of different classes cannot be compared, and pass. */
+    private static boolean haveSameProperties(
+            @Nullable Object value, @Nullable Object copy, IdentityHashMap<Object, Object> seen, int depth) {
+        if (value instanceof BigDecimal one && copy instanceof BigDecimal other) {
+            // JavaMoney does not reveal the scale of its number.
+            return one.compareTo(other) == 0;
+        }
+        if (value == null || copy == null || Differences.isScalar(value)) {
+            return Objects.deepEquals(value, copy);
+        }
+        if (depth > MAX_DEPTH || seen.put(value, copy) != null) {
+            return true;
+        }
+        BiPredicate<@Nullable Object, @Nullable Object> same =
+                (one, other) -> haveSameProperties(one, other, seen, depth + 1);
+        if (value instanceof Map<?, ?> one && copy instanceof Map<?, ?> other) {
+            return one.size() == other.size()
+                    && one.entrySet().stream()
+                            .allMatch(entry -> !other.containsKey(entry.getKey())
+                                    || same.test(entry.getValue(), other.get(entry.getKey())));
+        }
+        Collection<?> elements = Differences.contents(value);
+        Collection<?> copies = Differences.contents(copy);
+        if (elements != null && copies != null) {
+            Iterator<?> next = copies.iterator();
+            return elements.size() == copies.size()
+                    && (!(elements instanceof List<?> && copies instanceof List<?>)
+                            || elements.stream().allMatch(each -> same.test(each, next.next())));
+        }
+        // The fields of a container, such as an offset or a capacity, are no part of its value.
+        return value.getClass() != copy.getClass()
+                || value instanceof Iterable<?>
+                || PROPERTIES.get(value.getClass()).stream()
+                        .allMatch(field -> same.test(
+                                ReflectionUtils.getField(field, value), ReflectionUtils.getField(field, copy)));
     }
 
     /** Rejects an object that was not stored by the converter that the class has now, given the name of its first part. */

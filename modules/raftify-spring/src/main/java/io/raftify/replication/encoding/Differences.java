@@ -53,7 +53,7 @@ public final class Differences {
             " would have another order, because a comparator is not serialized or a constructor reorders it; use a List or a LinkedHashMap";
 
     /** The serialized fields of an application's class. */
-    private static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
+    static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
         @Override
         protected List<Field> computeValue(Class<?> type) {
             return ClassModel.of(type).treeFields().stream()

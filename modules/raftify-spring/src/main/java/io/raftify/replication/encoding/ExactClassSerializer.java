@@ -69,7 +69,7 @@ final class ExactClassSerializer extends ValueSerializer<Object> {
             rejectCycle(value, generator, context);
         }
         if (context.getAttribute(ConstantTags.class) != null && Constants.needsIdentity(value)) {
-            ConstantTags.write(value, generator);
+            ConstantTags.write(Constants.tagOf(value), generator);
         }
         fields.serialize(value, generator, context);
     }

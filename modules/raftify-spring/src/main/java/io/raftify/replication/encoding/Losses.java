@@ -7,10 +7,15 @@ import java.io.Externalizable;
 import java.io.ObjectOutputStream;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -53,8 +58,53 @@ public final class Losses {
             seen = Collections.newSetFromMap(new IdentityHashMap<>());
         }
         if (!seen.add(original) && split == null && !Constants.isFrozen(original)) {
-            split = Differences.describe("a mutable " + original.getClass().getSimpleName(), in)
-                    + " is referenced twice, and arrives as two objects; refer to it by its id, or pass two copies";
+            split = referencedTwice(original, in);
+        }
+    }
+
+    private static String referencedTwice(Object shared, @Nullable Field in) {
+        return Differences.describe("a mutable " + shared.getClass().getSimpleName(), in)
+                + " is referenced twice, and arrives as two objects; refer to it by its id, or pass two copies";
+    }
+
+    /** As {@link #split}, for an object that two arguments reach. Each is serialized by itself, also as a graph. */
+    public static @Nullable String splitBetween(@Nullable Object[] arguments) {
+        int objects = 0;
+        for (Object argument : arguments) {
+            objects += argument == null || Differences.isScalar(argument) ? 0 : 1;
+        }
+        if (objects < 2) {
+            return null;
+        }
+        IdentityHashMap<Object, Integer> lastSeenIn = new IdentityHashMap<>();
+        for (int i = 0; i < arguments.length; i++) {
+            List<@Nullable Object> pending = new ArrayList<>();
+            pending.add(arguments[i]);
+            while (!pending.isEmpty()) {
+                Object value = pending.remove(pending.size() - 1);
+                if (value == null || Differences.isScalar(value) || ConvertedValues.isConverted(value)) {
+                    continue;
+                }
+                Integer earlier = lastSeenIn.put(value, i);
+                if (earlier == null || (earlier < i && value instanceof Record)) {
+                    addParts(value, pending);
+                } else if (earlier < i && !Constants.isFrozen(value)) {
+                    return referencedTwice(value, null);
+                }
+            }
+        }
+        return null;
+    }
+
+    private static void addParts(Object value, List<@Nullable Object> parts) {
+        Collection<?> contents = Differences.contents(value);
+        if (contents != null) {
+            parts.addAll(contents);
+            parts.addAll(value instanceof Map<?, ?> map ? map.keySet() : List.of());
+        } else {
+            Differences.FIELDS
+                    .get(value.getClass())
+                    .forEach(field -> parts.add(ReflectionUtils.getField(field, value)));
         }
     }
 
@@ -106,10 +156,14 @@ public final class Losses {
             behavior = Differences.describe("a sorted collection", in) + " would lose its comparator";
         } else if (in != null
                 && !in.getDeclaringClass().isRecord()
-                && (comparator != null || Comparators.isSorted(original))
-                && !Comparators.isSorted(copy)) {
+                && (comparator != null || sorts(original))
+                && !sorts(copy)) {
             behavior = Differences.describe("a sorted collection", in) + " would no longer sort what is added to it";
         }
+    }
+
+    private static boolean sorts(Object container) {
+        return Comparators.isSorted(container) || container instanceof EnumSet<?> || container instanceof EnumMap<?, ?>;
     }
 
     void compareObjects(Object original, Object copy) {

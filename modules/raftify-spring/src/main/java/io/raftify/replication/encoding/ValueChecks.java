@@ -1,6 +1,7 @@
 package io.raftify.replication.encoding;
 
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +58,15 @@ public final class ValueChecks {
 
     /** With {@code whole}, it also rejects a value that loses {@linkplain Losses#content content}. */
     public static void requireRoundTrip(@Nullable Object original, ObjectReader reader, byte[] encoded, boolean whole) {
+        requireRoundTrip(original, reader, encoded, whole ? Losses::content : null);
+    }
+
+    /** Also rejects a value for the clause that the function picks from its losses. */
+    public static void requireRoundTrip(
+            @Nullable Object original,
+            ObjectReader reader,
+            byte[] encoded,
+            @Nullable Function<Losses, @Nullable String> fatal) {
         if (isAlwaysExact(original)) {
             return;
         }
@@ -75,7 +85,7 @@ public final class ValueChecks {
             return;
         }
         requireSame(original, copy);
-        String lost = whole ? Differences.of(original, copy).content() : null;
+        String lost = fatal != null ? fatal.apply(Differences.of(original, copy)) : null;
         if (lost != null) {
             reject(lost);
         }

@@ -5,6 +5,7 @@ import io.raftify.client.wire.Changes.Event;
 import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.encoding.ConstantTags;
 import io.raftify.replication.encoding.Defaults;
+import io.raftify.replication.encoding.InexactValues;
 import io.raftify.replication.encoding.Redacted;
 import io.raftify.replication.encoding.SameValue;
 import io.raftify.replication.encoding.UnfitValueException;
@@ -37,6 +38,16 @@ final class EventCodec {
     private final Map<Class<?>, Binding> bindings = new HashMap<>();
     private final Set<String> reported = new HashSet<>();
 
+    private final InexactValues inexact;
+
+    EventCodec() {
+        this(new InexactValues());
+    }
+
+    EventCodec(InexactValues inexact) {
+        this.inexact = inexact;
+    }
+
     /** Returns an event without a type if it cannot be sent. */
     Event write(Object event) {
         Class<?> type = event instanceof Enum<?> constant ? constant.getDeclaringClass() : event.getClass();
@@ -46,7 +57,13 @@ final class EventCodec {
             if (cbor.length > MAX_BYTES) {
                 throw new Unusable("it has more than " + MAX_BYTES + " bytes");
             }
-            ValueChecks.requireRoundTrip(event, binding.reader(), cbor, true);
+            ValueChecks.requireRoundTrip(event, binding.reader(), cbor, losses -> {
+                if (losses.missingContent() == null && losses.content() != null) {
+                    inexact.add("An event of type " + type.getName() + " was sent to clients, although "
+                            + losses.content() + ".");
+                }
+                return losses.missingContent();
+            });
             return Event.newBuilder()
                     .setType(type.getName())
                     .setForm(binding.form())

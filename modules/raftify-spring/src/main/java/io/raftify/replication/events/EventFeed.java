@@ -4,6 +4,7 @@ import io.raftify.client.wire.Changes;
 import io.raftify.client.wire.Changes.Change;
 import io.raftify.client.wire.WatchPosition;
 import io.raftify.client.wire.WatchRequest;
+import io.raftify.replication.encoding.InexactValues;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -49,7 +50,8 @@ public final class EventFeed {
     private record Entry(Change change, Set<String> types) {}
 
     private final UnaryOperator<Object> copy;
-    private final Supplier<EventCodec> codec = SingletonSupplier.of(EventCodec::new);
+    private final InexactValues inexact = new InexactValues();
+    private final Supplier<EventCodec> codec = SingletonSupplier.of(() -> new EventCodec(inexact));
     private final AtomicLong dropped = new AtomicLong();
 
     /** Changes when the buffer no longer continues what its readers have read. */
@@ -75,6 +77,11 @@ public final class EventFeed {
     /** @param copy separates an event from the state, before the next command changes that */
     EventFeed(UnaryOperator<Object> copy) {
         this.copy = copy;
+    }
+
+    /** Names the events that were sent with a loss; null if there are none. */
+    public @Nullable String warning() {
+        return inexact.warning();
     }
 
     void applied(long index, List<Object> events) {

@@ -11,6 +11,7 @@ import io.raftify.replication.encoding.UnknownFields;
 import io.raftify.replication.graph.Shape.Kind;
 import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.types.ClassModel;
+import io.raftify.replication.types.Constants;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Array;
@@ -67,6 +68,16 @@ public final class GraphReader {
         /** Whether a primitive field that was not written may keep its initial value. */
         default boolean acceptsNewPrimitives() {
             return true;
+        }
+
+        /** Whether a tagged object is restored as its constant. */
+        default boolean keepsConstants() {
+            return true;
+        }
+
+        /** Whether a release that tags no constants may have written the graph. */
+        default boolean mayLackTags() {
+            return false;
         }
 
         /** Receives the number of bytes that a root took. */
@@ -350,11 +361,28 @@ public final class GraphReader {
                 content(object, table[first]);
                 Object read = objects.get(object);
                 if (read != null) {
-                    objects.set(object, ConstantTags.resolve(tag, read));
+                    objects.set(object, identify(tag, read));
                 }
             }
         }
         return false;
+    }
+
+    private Object identify(int tag, Object read) {
+        if (tag >= 0 && roots.keepsConstants()) {
+            return shapes.constants().resolve(tag, read);
+        }
+        // Without a tag, an object of a class that anyone can create may always have been a twin.
+        if ((tag >= 0 || roots.mayLackTags())
+                && ConstantTags.isUnequalCopy(read)
+                && (Constants.isTag(tag) || Constants.of(read.getClass()).areEnumLike())) {
+            shapes.inexact()
+                    .add(
+                            "The state may hold a copy of a constant of "
+                                    + read.getClass().getName()
+                                    + ", which does not equal it: a snapshot of preview 4 and a rollback below format level 4 create copies. Give the class an equals method; or run 'raftify upgrade', and let a command assign the constant again.");
+        }
+        return read;
     }
 
     private Head head(Written written) {

@@ -36,7 +36,7 @@ import tools.jackson.core.exc.JacksonIOException;
  *        | part place                            of a sealed type: the subtype among the shape's parts, counted from 0, and its place
  * </pre>
  *
- * <p>A class without objects is listed without parts. The record of a constant has a {@linkplain ConstantTags tag}, and the kind of
+ * <p>A class without objects is listed without parts. The record of a constant or of its part has a {@linkplain ConstantTags tag}, and the kind of
  * a container may include its {@linkplain Orders comparator}.
  *
  * <p>An object stands behind all that it refers to, so that it can be created whole. Where objects refer to each other in a circle, one
@@ -181,7 +181,7 @@ public final class GraphWriter {
         if (shape.isFlat()) {
             if (flat.putIfAbsent(value, at.lastReference(), written) < 0) {
                 written++;
-                ConstantTags.write(value, out);
+                ConstantTags.write(shapes.constants().tagOf(value), out);
                 out.writeNumber(numberOf(shape));
                 places(shape, shape.parts().size(), at);
             } else {
@@ -211,7 +211,7 @@ public final class GraphWriter {
     private void write(Node node) {
         if (node.number == UNDER_WAY) {
             node.number = written++;
-            ConstantTags.write(node.origin, out);
+            ConstantTags.write(shapes.constants().tagOf(node.origin), out);
         } else {
             out.writeNumber(FILL);
             out.writeNumber(node.number);

@@ -41,6 +41,7 @@ public final class Shapes {
     private final Map<String, Shape> byType = new HashMap<>();
 
     private final InexactValues inexact = new InexactValues();
+    private final ConstantParts constants = new ConstantParts();
 
     private volatile Supplier<Map<Integer, Comparator<?>>> comparators = Map::of;
     private int count;
@@ -91,6 +92,9 @@ public final class Shapes {
             shape = new Shape(count++, type, owner, field, this);
             if (shape.isValue() || shape.isSealed() || shape.kind() == Shape.Kind.OBJECT) {
                 byType.put(type.toString(), shape);
+            }
+            if (shape.kind() == Shape.Kind.OBJECT) {
+                constants.addAllOf(type.raw());
             }
             path.push(new Unfinished(shape, type.isObject() ? type.raw() : owner, new ArrayList<>()));
         }
@@ -171,6 +175,15 @@ public final class Shapes {
 
     Map<Integer, Comparator<?>> comparators() {
         return comparators.get();
+    }
+
+    ConstantParts constants() {
+        return constants;
+    }
+
+    /** Below format level 4 a rollback turns constants into copies, as it does on members of earlier releases. */
+    public boolean rollbackKeepsConstants() {
+        return containers == Containers.EXACT;
     }
 
     /** What snapshots are known to lose. */

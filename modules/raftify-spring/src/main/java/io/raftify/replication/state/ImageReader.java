@@ -50,15 +50,19 @@ final class ImageReader implements GraphReader.Roots {
     /** Whether this process wrote the image, so that no type can have changed. */
     private final boolean own;
 
+    private final boolean keepsConstants;
+
     /** @throws IOException if something in it cannot be read as what it is to be */
     ImageReader(
             ApplicationState state,
             StoredSnapshot snapshot,
             boolean own,
+            boolean keepsConstants,
             @Nullable StateTables tables,
             Planning planning)
             throws IOException {
         this.own = own;
+        this.keepsConstants = keepsConstants;
         this.tables = tables == null ? null : new TableReader(state.shapes().format(), tables, snapshot);
         this.snapshot = snapshot;
         this.sizes = state.sizes();
@@ -91,6 +95,16 @@ final class ImageReader implements GraphReader.Roots {
             unknown.lost(plan::wasNullable, plan::isReplaced)
                     .forEach(name -> unclaimed.add(new UnclaimedData(UnclaimedData.Kind.VALUE_FIELD, name)));
         }
+    }
+
+    @Override
+    public boolean keepsConstants() {
+        return keepsConstants;
+    }
+
+    @Override
+    public boolean mayLackTags() {
+        return !own && !FormatFeature.EXACT_OBJECTS.isOn(snapshot.formatLevel());
     }
 
     private Stream<KotlinSchema.Change> kotlinChanges(int section) {

@@ -21,7 +21,7 @@ public final class MigratedRollback implements StateImage.Replacement {
         for (BeanState bean : state.beans()) {
             for (StateField field : bean.fields()) {
                 if (field.declaresRollback()) {
-                    capture(new StateImage(state.only(bean, field), List.of()));
+                    capture(StateImage.forRollback(state.only(bean, field)));
                 }
             }
         }

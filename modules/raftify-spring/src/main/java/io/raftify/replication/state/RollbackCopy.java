@@ -42,7 +42,7 @@ public final class RollbackCopy {
                 serialized.add(new BeanState(bean.name(), bean.type(), deep, bean.streamed()));
             }
         }
-        this.rest = serialized.isEmpty() ? null : new StateImage(state.only(serialized), List.of());
+        this.rest = serialized.isEmpty() ? null : StateImage.forRollback(state.only(serialized));
     }
 
     private static boolean isFlat(StateField field, Object container) {

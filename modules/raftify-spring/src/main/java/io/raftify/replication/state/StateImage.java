@@ -36,10 +36,21 @@ public final class StateImage {
     private static final Content NOTHING = out -> {};
 
     private final ApplicationState state;
+    private final boolean rollback;
     private final List<LibraryState> own;
 
     /** @param own the parts that are the library's, with names of their own */
     public StateImage(ApplicationState state, List<LibraryState> own) {
+        this(state, own, false);
+    }
+
+    /** What it restores decides later commands, so it follows the format level. */
+    public static StateImage forRollback(ApplicationState state) {
+        return new StateImage(state, List.of(), true);
+    }
+
+    private StateImage(ApplicationState state, List<LibraryState> own, boolean rollback) {
+        this.rollback = rollback;
         this.state = state;
         this.own = List.copyOf(own);
     }
@@ -222,11 +233,13 @@ public final class StateImage {
                 state,
                 snapshot,
                 justWritten,
+                !rollback || state.shapes().rollbackKeepsConstants(),
                 tables,
                 entries -> new ImagePlan(entries, state.beans(), own, snapshot.peerTables() != null));
         ImageReader rest = image.plan().isComplete()
                 ? null
-                : new ImageReader(state, ApplicationState.imageOf(state.beginning()), true, tables, image.plan()::rest);
+                : new ImageReader(
+                        state, ApplicationState.imageOf(state.beginning()), true, true, tables, image.plan()::rest);
         return new Replacement() {
             @Override
             public void putInPlace() throws IOException {

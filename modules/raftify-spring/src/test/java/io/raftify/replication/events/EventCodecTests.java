@@ -3,14 +3,17 @@ package io.raftify.replication.events;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.client.wire.Changes.Event;
+import io.raftify.replication.encoding.InexactValues;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.springframework.util.LinkedCaseInsensitiveMap;
 
 @NullMarked
 class EventCodecTests {
@@ -97,5 +100,18 @@ class EventCodecTests {
         assertThat(read(sold.toBuilder().setType(Unwanted.class.getName()).build(), Change.class))
                 .isNull();
         assertThat(initialized).isFalse();
+    }
+
+    record Mail(Map<String, String> headers) {}
+
+    @Test
+    void mapThatIgnoresCaseArrivesAndIsNamed() {
+        Map<String, String> headers = new LinkedCaseInsensitiveMap<>();
+        headers.put("To", "ann");
+        InexactValues inexact = new InexactValues();
+
+        assertThat(read(new EventCodec(inexact).write(new Mail(headers)), Mail.class))
+                .isEqualTo(new Mail(Map.of("To", "ann")));
+        assertThat(inexact.warning()).contains("Mail.headers would no longer ignore the case");
     }
 }

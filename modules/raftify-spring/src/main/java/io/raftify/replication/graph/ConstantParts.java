@@ -1,0 +1,86 @@
+package io.raftify.replication.graph;
+
+import io.raftify.replication.encoding.ConstantTags;
+import io.raftify.replication.encoding.Differences;
+import io.raftify.replication.types.ClassModel;
+import io.raftify.replication.types.Constants;
+import io.raftify.replication.types.SerializedNames;
+import io.raftify.replication.types.ValueType;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * The objects inside {@link Constants}. A restored constant brings its own, so every other reference to one must be restored as that
+ * object too, or the digest would count it twice. Each has a CBOR tag for its path. Thread-safe.
+ */
+final class ConstantParts {
+
+    /** Below the tags of constants. Releases that do not know them ignore them. */
+    private static final int TAG_BIT = 1 << 29;
+
+    private final Set<Class<?>> classes = ConcurrentHashMap.newKeySet();
+    private final Map<Object, Integer> tags = Collections.synchronizedMap(new IdentityHashMap<>());
+
+    /** The elements of a set share a path, because their order differs between members. */
+    private final Map<Integer, List<Object>> byTag = new ConcurrentHashMap<>();
+
+    void addAllOf(Class<?> type) {
+        Constants.of(type)
+                .all()
+                .forEach(constant -> addFields(constant, type.getSimpleName() + Constants.tagOf(constant)));
+    }
+
+    private void addFields(Object owner, String path) {
+        ClassModel.of(owner.getClass())
+                .stateFields()
+                .forEach(field -> add(ReflectionUtils.getField(field, owner), path + "." + SerializedNames.of(field)));
+    }
+
+    /** Ends, because a constant has no cycle. */
+    private void add(@Nullable Object part, String path) {
+        if (part instanceof Optional<?> optional) {
+            add(optional.orElse(null), path);
+        } else if (part instanceof Map<?, ?> map) {
+            map.forEach((key, value) -> {
+                add(key, path);
+                add(value, path + "/" + (key != null && ValueType.isScalar(key.getClass()) ? key : ""));
+            });
+        } else if (part instanceof Collection<?> elements) {
+            int index = 0;
+            for (Object element : elements) {
+                add(element, path + "/" + (part instanceof List<?> ? index++ : 0));
+            }
+        } else if (part != null && !ClassModel.isJdk(part.getClass()) && !ValueType.isScalar(part.getClass())) {
+            int tag = TAG_BIT | (path.hashCode() & (TAG_BIT - 1));
+            byTag.computeIfAbsent(tag, none -> new CopyOnWriteArrayList<>()).add(part);
+            tags.putIfAbsent(part, tag);
+            classes.add(part.getClass());
+            addFields(part, path);
+        }
+    }
+
+    /** The tag of a constant or of a part of one; 0 for any other object. */
+    int tagOf(Object value) {
+        int own = Constants.tagOf(value);
+        return own == 0 && classes.contains(value.getClass()) ? tags.getOrDefault(value, 0) : own;
+    }
+
+    /** The constant or the unchanged part that a deserialized object stands for, or else the object. */
+    Object resolve(int tag, Object read) {
+        for (Object part : byTag.getOrDefault(tag, List.of())) {
+            if (part.getClass() == read.getClass() && Differences.between(part, read) == null) {
+                return part;
+            }
+        }
+        return ConstantTags.resolve(tag, read);
+    }
+}
