@@ -7,7 +7,6 @@ import io.raftify.benchmarks.harness.HostProcess;
 import io.raftify.benchmarks.harness.Results;
 import io.raftify.benchmarks.harness.Settings;
 import io.raftify.benchmarks.harness.Side;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -15,8 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The entry point of {@code benchmarks/run-deploy}. */
 public final class DeployBenchmark {
@@ -106,7 +103,7 @@ public final class DeployBenchmark {
         try {
             start("current", HostProcess.CLASS_PATH);
             if (baseline != null && !rows.equals(List.of("changed"))) {
-                start("baseline", classPathOf(baseline));
+                start("baseline", baseline.replaceRaftifyIn(HostProcess.CLASS_PATH));
             }
             if (rows.contains("throughput")) {
                 List<Side> sides = clusters.stream()
@@ -126,15 +123,6 @@ public final class DeployBenchmark {
             closeAllBut(0);
             table.write(settings.work().resolve("results.md"));
         }
-    }
-
-    private static String classPathOf(Baseline baseline) {
-        return Stream.concat(
-                        baseline.classPath(
-                                "jraft", "core", "lmdb", "client", "spring", "autoconfigure", "coordination"),
-                        Stream.of(HostProcess.CLASS_PATH.split(File.pathSeparator, -1))
-                                .filter(entry -> !new File(entry).getName().startsWith("raftify-")))
-                .collect(Collectors.joining(File.pathSeparator));
     }
 
     private void start(String name, String classPath) throws Exception {

@@ -1,8 +1,10 @@
 package io.raftify.benchmarks.harness;
 
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Another built checkout, whose raftify modules are measured beside those of this one. */
@@ -33,5 +35,14 @@ public record Baseline(Path checkout) {
         Path nested = checkout.resolve("modules/raftify-" + module);
         Path directory = Files.exists(nested.resolve("pom.xml")) ? nested : checkout.resolve("raftify-" + module);
         return directory.resolve("target/classes");
+    }
+
+    /** The class path of a member, with this checkout's modules in place of the current ones. */
+    public String replaceRaftifyIn(String current) {
+        return Stream.concat(
+                        classPath("jraft", "core", "lmdb", "client", "spring", "autoconfigure", "coordination"),
+                        Stream.of(current.split(File.pathSeparator, -1))
+                                .filter(entry -> !new File(entry).getName().startsWith("raftify-")))
+                .collect(Collectors.joining(File.pathSeparator));
     }
 }

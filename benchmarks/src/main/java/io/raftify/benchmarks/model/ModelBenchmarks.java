@@ -1,5 +1,6 @@
 package io.raftify.benchmarks.model;
 
+import io.raftify.benchmarks.harness.Baseline;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -7,7 +8,9 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -28,35 +31,57 @@ public final class ModelBenchmarks {
         @ReplicatedQuery public E# find#(long id) { return all#.get(id); }
         """;
 
+    private static final String SAVE_CYCLE = """
+            E1 child = new E1();
+            child.parent1 = new E0();
+            child.parent1.children1.add(child);
+            E1 saved = repository.save1(child);
+            if (saved.parent1.children1.get(0) != saved) throw new AssertionError("The result lost its cycle");
+            """;
+
     private ModelBenchmarks() {}
 
     public static void main(String[] sizes) throws IOException, InterruptedException {
         System.out.println(
                 "| Classes | Process | Start, ms | CPU of the start, ms | First command, ms | Live heap, MB |\n|--:|---|--:|--:|--:|--:|");
+        Baseline baseline = Baseline.fromEnvironment().orElse(null);
+        String current = System.getProperty("java.class.path");
+        Map<String, String> classPaths = new LinkedHashMap<>();
+        classPaths.put(
+                "Plain Spring Boot",
+                Stream.of(current.split(File.pathSeparator, -1))
+                        .filter(entry -> !entry.contains("raftify-autoconfigure"))
+                        .collect(Collectors.joining(File.pathSeparator)));
+        classPaths.put("Member", current);
+        if (baseline != null) {
+            classPaths.put("Member of the baseline", baseline.replaceRaftifyIn(current));
+        }
         for (String size : sizes.length > 0 ? sizes : new String[] {"300", "3000"}) {
             Path directory = Files.createTempDirectory("raftify-model");
             try {
-                generate(Integer.parseInt(size), directory);
-                List<long[]> plain = new ArrayList<>();
-                List<long[]> member = new ArrayList<>();
+                // Preview 4 cannot start with linked classes.
+                generate(Integer.parseInt(size), baseline == null, directory);
+                Map<String, List<long[]>> figures = new LinkedHashMap<>();
                 for (int round = 0; round < ROUNDS; round++) {
-                    plain.add(start(directory, false));
-                    member.add(start(directory, true));
+                    for (Map.Entry<String, String> process : classPaths.entrySet()) {
+                        figures.computeIfAbsent(process.getKey(), name -> new ArrayList<>())
+                                .add(start(directory, process.getValue()));
+                    }
                 }
-                System.out.println("| " + size + " | Plain Spring Boot | " + medians(plain) + " |");
-                System.out.println("| " + size + " | Member | " + medians(member) + " |");
+                figures.forEach((name, rounds) ->
+                        System.out.println("| " + size + " | " + name + " | " + medians(rounds) + " |"));
             } finally {
                 FileSystemUtils.deleteRecursively(directory);
             }
         }
     }
 
-    /** Each class has 1.5 two-way associations, and every class leads to every other. */
-    private static void generate(int classes, Path directory) throws IOException {
+    /** If linked, each class has 1.5 two-way associations, and every class leads to every other. */
+    private static void generate(int classes, boolean linked, Path directory) throws IOException {
         List<StringBuilder> fields =
                 Stream.generate(StringBuilder::new).limit(classes).toList();
         Random random = new Random(1);
-        for (int link = 1; link < classes * 3 / 2; link++) {
+        for (int link = 1; linked && link < classes * 3 / 2; link++) {
             int child = link < classes ? link : random.nextInt(classes);
             int parent = random.nextInt(Math.min(link, classes));
             fields.get(child).append("E%d parent%d;".formatted(parent, link));
@@ -79,15 +104,11 @@ public final class ModelBenchmarks {
             @org.springframework.context.annotation.Bean
             Runnable firstCommand(Repository0 repository) {
                 return () -> {
-                    E1 child = new E1();
-                    child.parent1 = new E0();
-                    child.parent1.children1.add(child);
-                    E1 saved = repository.save1(child);
-                    if (saved.parent1.children1.get(0) != saved) throw new AssertionError("The result lost its cycle");
+                    %s
                 };
             }
         }
-        """);
+        """.formatted(linked ? SAVE_CYCLE : "repository.save1(new E1());"));
         Path file = Files.writeString(directory.resolve("Shop.java"), source);
         if (ToolProvider.getSystemJavaCompiler()
                         .run(
@@ -106,15 +127,13 @@ public final class ModelBenchmarks {
         }
     }
 
-    private static long[] start(Path application, boolean member) throws IOException, InterruptedException {
+    private static long[] start(Path application, String classPath) throws IOException, InterruptedException {
         Path run = Files.createTempDirectory(application, "run");
         int port;
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = free.getLocalPort();
         }
-        String classPath = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-                .filter(entry -> member || !entry.contains("raftify-autoconfigure"))
-                .collect(Collectors.joining(File.pathSeparator));
+
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx512m",
