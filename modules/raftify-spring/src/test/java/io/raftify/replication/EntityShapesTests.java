@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import io.raftify.node.StoredSnapshot;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -250,12 +253,28 @@ class EntityShapesTests {
                 .as("result of a query")
                 .isEqualTo(true);
         List<String> digests = member.digests();
-        member.node().restore(member.node().writeSnapshot());
+        restoreAtItsFormatLevel(member);
         assertThat(member.digests()).isEqualTo(digests);
         assertThat(member.call("check")).as("restored").isEqualTo(true);
         assertThatThrownBy(() -> member.call("fail")).hasMessage("undone");
         assertThat(member.call("check")).as("rolled back").isEqualTo(true);
         assertThat(member.node().warnings()).doesNotContainKeys("inexactValues", "uncopiedState");
+    }
+
+    /** A snapshot without a level might be one of preview 4, in which a twin looks like the copy of a constant. */
+    private static void restoreAtItsFormatLevel(CompiledApp.Running member) throws IOException {
+        byte[] snapshot = member.node().writeSnapshot();
+        CallSuite.member(member.context()).getBean(ReplicatedStateMachine.class).restore(new StoredSnapshot() {
+            @Override
+            public InputStream open() {
+                return new ByteArrayInputStream(snapshot);
+            }
+
+            @Override
+            public int formatLevel() {
+                return member.node().formatLevel();
+            }
+        });
     }
 
     @Test

@@ -53,6 +53,23 @@ class IndirectCodeTests {
                     public void either(boolean due) { fee++; if (due) reset(); else total = null; }
                     public void batched(boolean last) { fee++; if (last) reset(); }
                     public void batch() { batched(false); reset(); }
+                    public void checked(long cents) { if (cents < 0) throw new Error(); fee++; if (cents > 9) reset(); } // Order.total
+                    public void noted(String note) { fee++; if (note != null) reset(); } // Order.total
+                    public void named(String name) { fee++; if (name.isEmpty()) reset(); } // Order.total
+                    public void grown() { lines.add(1L); if (lines.size() > 3) reset(); } // Order.total
+                    public void chosen(int kind) { fee++; switch (kind) { case 1: reset(); } } // Order.total
+                    public void helped() { fee++; resetIfOpen(); } // Order.total
+                    void resetIfOpen() { if (open) reset(); }
+                    void raise() { fee++; } // Order.total
+                    public void outer() { raise(); if (open) reset(); }
+                    boolean drop() { return lines.remove(null); }
+                    public void dropped() { if (drop()) reset(); }
+                    public void counted() { int size = lines.size(); lines.clear(); if (lines.size() != size) reset(); }
+                    public void many(List<Long> more) { for (Long line : more) lines.add(line); if (!more.isEmpty()) reset(); }
+                    public void merged(List<Long> more) { lines.addAll(more); if (!more.isEmpty()) reset(); }
+                    public void owned(Order owner) { fee++; if (owner != null) owner.reset(); }
+                    public void told() { resetIf(lines.remove(null)); }
+                    void resetIf(boolean changed) { if (changed) reset(); }
                     public static class Tier { static final Tier TOP = new Tier(); public boolean equals(Object other) { return true; } }
                     public static class Kept { static final Kept ONE = new Kept(); public boolean equals(Object other) { return true; } }
                     public enum Side { LEFT }
@@ -109,6 +126,16 @@ class IndirectCodeTests {
                     void set(int value) { set = value; }
                 }
                 public record Agreed(int limit) {}
+                public record Printer(java.text.DateFormat format) {}
+                public static class Report {
+                    @Autowired java.text.DateFormat local, zoned;
+                    @Autowired Printer printer;
+                    void print() {
+                        local.format(new Date(0)); // default time zone
+                        printer.format().format(new Date(0)); // default time zone
+                        zoned.format(new Date(0));
+                    }
+                }
                 public static class Wiring {
                     @Bean Settings shopSettings() { return new Settings(); }
                     @Bean @ConfigurationProperties Bound bound() { return new Bound(); }
@@ -119,6 +146,9 @@ class IndirectCodeTests {
                     }
                     @Bean @Deterministic("the same in every deployment") Agreed agreed(@Value("7") int limit) { return new Agreed(limit); }
                     @Bean IntSupplier fee(@Value("7") int fee) { return () -> fee; } // a property
+                    @Bean java.text.DateFormat local() { return new java.text.SimpleDateFormat("dd"); }
+                    @Bean java.text.DateFormat zoned() { var made = new java.text.SimpleDateFormat("dd"); made.setTimeZone(TimeZone.getTimeZone("Etc/UTC")); return made; }
+                    @Bean Printer printer() { return new Printer(new java.text.SimpleDateFormat("dd")); }
                 }
 
                 static class Utc {
@@ -127,6 +157,10 @@ class IndirectCodeTests {
                 }
                 public static class Service {
                     @Autowired Rules rules; @Autowired Agreed agreed; @Autowired Bound bound; @Autowired IntSupplier fee; @Autowired Desk desk;
+                    @Autowired Report report;
+                    final Map<String, Iterator<Long>> ranges = new HashMap<>();
+                    Iterator<Long> kept() { return IDS; }
+                    Iterator<Long> fresh() { return FREE.iterator(); }
                     final com.google.common.util.concurrent.AtomicLongMap<String> ids = com.google.common.util.concurrent.AtomicLongMap.create();
                     static final ThreadLocal<String> USER = new ThreadLocal<>(), STEP = new ThreadLocal<>(), BUFFER = ThreadLocal.withInitial(String::new);
                     static final List<Long> FREE = List.of(1L);
@@ -149,6 +183,10 @@ class IndirectCodeTests {
                         used = new java.text.SimpleDateFormat("dd").format(new Date(0)); // default time zone
                         used = DAY.get().parse("01"); // default time zone
                         used = Utc.DAY.format(new Date(0));
+                        report.print();
+                        used = kept().next(); // Service.IDS
+                        used = ranges.get("a").next(); // Service.ranges
+                        used = fresh().next();
                         desk.book(1L, null);
                         validator.validate(form);
                         used = rules.fixed + agreed.limit() + fee.getAsInt();
@@ -164,7 +202,7 @@ class IndirectCodeTests {
             """;
 
     private static final String BEANS = """
-            @org.springframework.context.annotation.Import({#Wiring.class, #Service.class, #Desk.class})
+            @org.springframework.context.annotation.Import({#Wiring.class, #Service.class, #Report.class, #Desk.class})
             public static class Wiring {}
             @org.springframework.validation.annotation.Validated
             public static class Shop {
@@ -184,6 +222,19 @@ class IndirectCodeTests {
                 @ReplicatedCommand("twice") public void twice() { order.twice(true); }
                 @ReplicatedCommand("either") public void either() { order.either(true); }
                 @ReplicatedCommand("batch") public void batch() { order.batch(); }
+                @ReplicatedCommand("checked") public void checked() { order.checked(1); }
+                @ReplicatedCommand("noted") public void noted() { order.noted(null); }
+                @ReplicatedCommand("named") public void named() { order.named(null); }
+                @ReplicatedCommand("grown") public void grown() { order.grown(); }
+                @ReplicatedCommand("chosen") public void chosen() { order.chosen(1); }
+                @ReplicatedCommand("helped") public void helped() { order.helped(); }
+                @ReplicatedCommand("outer") public void outer() { order.outer(); }
+                @ReplicatedCommand("dropped") public void dropped() { order.dropped(); }
+                @ReplicatedCommand("counted") public void counted() { order.counted(); }
+                @ReplicatedCommand("many") public void many() { order.many(null); }
+                @ReplicatedCommand("merged") public void merged() { order.merged(null); }
+                @ReplicatedCommand("owned") public void owned() { order.owned(null); }
+                @ReplicatedCommand("told") public void told() { order.told(); }
                 @ReplicatedCommand("rate") public boolean rate(#Order.Tier tier, #Order.Side side) { return order.isTop(tier) || order.isAny(tier, side); }
                 @ReplicatedQuery public long total() { return order.isOpen() ? order.total() : order.rank(); }
             }

@@ -13,16 +13,26 @@ import io.raftify.replication.outcome.QueryResults;
 import io.raftify.replication.wire.CommandOutcome;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.DayOfWeek;
 import java.time.Duration;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.BeanUtils;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.core.ResolvableType;
 import org.springframework.test.util.ReflectionTestUtils;
 
@@ -431,9 +441,10 @@ class ObjectValuesTests {
                         }));
     }
 
-    @Test
-    void rollbackBelowLevel4CopiesAConstantAsReleasedAndTheCopyIsNamed() throws IOException {
-        CompiledApp app = new CompiledApp(directory, STATUS + """
+    @ParameterizedTest
+    @ValueSource(strings = {"private", "public"})
+    void rollbackBelowLevel4CopiesAConstantAsReleasedAndTheCopyIsNamed(String constructor) throws IOException {
+        CompiledApp app = new CompiledApp(directory, STATUS.replace("private", constructor) + """
                 public static class Desk {
                     @ReplicatedState Status status;
                     @ReplicatedCommand("open") public void open() { status = Status.OPEN; }
@@ -502,5 +513,159 @@ class ObjectValuesTests {
             member.call("pay", account, List.of(account));
             assertThat(member.node().warnings().get("inexactValues")).contains("a mutable Account is referenced twice");
         });
+    }
+
+    @Test
+    void lostSortingOfAnArgumentIsNamedUnlessItIsOnlyRead() throws IOException {
+        CompiledApp app = new CompiledApp(directory, """
+                record Week(String name, Set<java.time.DayOfWeek> days) {
+                    static Week of(Set<java.time.DayOfWeek> days) { return new Week("a", days); }
+                }
+                public static class Rota {
+                    @ReplicatedState final List<Week> weeks = new ArrayList<>();
+                    @ReplicatedCommand("read") public Set<java.time.DayOfWeek> read(Set<java.time.DayOfWeek> days, Week week) {
+                        for (var day : week.days()) weeks.add(new Week(week.name(), new TreeSet<>(days)));
+                        week.days().stream().filter(days::contains).forEach(day -> days.size());
+                        return EnumSet.copyOf(days);
+                    }
+                    @ReplicatedCommand("add") public void add(Set<java.time.DayOfWeek> days) { days.add(java.time.DayOfWeek.MONDAY); }
+                    @ReplicatedCommand("keep") public void keep(Week week) { weeks.add(week); }
+                    @ReplicatedCommand("fill") public void fill(Week week) { List.of(java.time.DayOfWeek.MONDAY).forEach(week.days()::add); }
+                }
+                """);
+        app.run("Rota", member -> {
+            Object week = app.call("Week", "of", EnumSet.of(DayOfWeek.FRIDAY));
+            Object result = member.call("read", EnumSet.of(DayOfWeek.FRIDAY), week);
+            assertThat(member.node().warnings()).doesNotContainKey("inexactValues");
+
+            member.call("add", EnumSet.of(DayOfWeek.FRIDAY));
+            member.call("keep", week);
+            member.call("fill", week);
+            assertThat(member.node().warnings().get("inexactValues"))
+                    .contains("'add'", "'keep'", "'fill'", "Week.days would no longer sort");
+            assertThat(result).isInstanceOf(EnumSet.class);
+        });
+    }
+
+    @Test
+    void partOfARenamedConstantIsFoundOrNamed() throws IOException {
+        String source = """
+                static final class Money { final int cents; Money(int cents) { this.cents = cents; } }
+                static final class Plan {
+                    static final Plan BASIC = new Plan();
+                    final Money price = new Money(1), fee = new Money(2), tax = new Money(2);
+                }
+                public static class Contracts {
+                    @ReplicatedState Money price, fee;
+                    @ReplicatedCommand("price") public void price() { price = Plan.BASIC.price; }
+                    @ReplicatedCommand("fee") public void fee() { fee = Plan.BASIC.fee; }
+                    @ReplicatedState Plan plan;
+                    @ReplicatedQuery public String shared() { return (price == Plan.BASIC.price) + " " + (fee == Plan.BASIC.fee); }
+                }
+                """;
+        String renamed = source.replace("BASIC", "SMALL");
+        new CompiledApp(directory, source).run("Contracts", first -> {
+            new CompiledApp(directory, renamed).run("Contracts", next -> {
+                first.call("price");
+                next.node().restore(first.node().writeSnapshot());
+                assertThat(next.call("shared")).isEqualTo("true false");
+                assertThat(next.node().warnings()).doesNotContainKey("inexactValues");
+
+                first.call("fee");
+                next.node().restore(first.node().writeSnapshot());
+                assertThat(next.node().warnings().get("inexactValues")).contains("App$Money", "@Formerly");
+            });
+            new CompiledApp(directory, renamed.replace("static final Plan", "@Formerly(\"BASIC\") static final Plan"))
+                    .run("Contracts", next -> {
+                        next.node().restore(first.node().writeSnapshot());
+                        assertThat(next.call("shared")).isEqualTo("true true");
+                    });
+        });
+    }
+
+    @Test
+    void arrayOrMutableConvertedValueThatIsPassedTwiceIsNamed() throws IOException {
+        CompiledApp app = new CompiledApp(directory, """
+                static class Dates implements ValueConverter<Stamp, Long> {
+                    public Long toStored(Stamp stamp) { return stamp.time; }
+                    public Stamp fromStored(Long time) { Stamp made = new Stamp(); made.move(time); return made; }
+                }
+                static class Stamp { private long time; void move(long by) { time += by; } }
+                static class Ids implements ValueConverter<Id, byte[]> {
+                    public byte[] toStored(Id id) { return id.bytes; }
+                    public Id fromStored(byte[] bytes) { return new Id(); }
+                }
+                static class Id { private final byte[] bytes = {1}; }
+                static class Linked { Linked self = this; Stamp from = new Stamp(), to = from; int[] one = {1}, other = one; }
+                public static class Calls {
+                    @ReplicatedState int count;
+                    @ReplicatedCommand("arrays") public void arrays(int[] one, List<int[]> more) {}
+                    @ReplicatedCommand("stamps") public void stamps(Stamp one, List<Stamp> more) {}
+                    @ReplicatedCommand("ids") public void ids(Id one, List<Id> more) {}
+                    @ReplicatedCommand("graph") public String graph(Linked linked) { return (linked.from == linked.to) + " " + (linked.one == linked.other); }
+                }
+                """, "Dates", "Ids");
+        app.run("Calls", member -> {
+            Object id = BeanUtils.instantiateClass(app.type("Id"));
+            int[] empty = {};
+            member.call("ids", id, List.of(id, id));
+            member.call("arrays", empty, List.of(empty, empty));
+            assertThat(member.call("graph", BeanUtils.instantiateClass(app.type("Linked"))))
+                    .isEqualTo("true true");
+            assertThat(member.node().warnings()).doesNotContainKey("inexactValues");
+
+            Object stamp = BeanUtils.instantiateClass(app.type("Stamp"));
+            int[] numbers = {1};
+            member.call("arrays", numbers, List.of(numbers, numbers));
+            member.call("stamps", stamp, List.of(stamp, stamp));
+            assertThat(member.node().warnings().get("inexactValues"))
+                    .contains(
+                            "was accepted, although a mutable int[]",
+                            "were accepted, although a mutable int[]",
+                            "was accepted, although a mutable Stamp",
+                            "were accepted, although a mutable Stamp");
+        });
+    }
+
+    @Test
+    void mapWithEnumKeysKeepsItsOwnOrder() throws IOException {
+        new CompiledApp(directory, """
+                public static class Rota {
+                    @ReplicatedState int count;
+                    @ReplicatedCommand("add") public Map<java.time.DayOfWeek, Integer> add(Map<java.time.DayOfWeek, Integer> hours) {
+                        hours.put(java.time.DayOfWeek.MONDAY, 1);
+                        return hours;
+                    }
+                }
+                """).run("Rota", member -> {
+            Map<DayOfWeek, Integer> hours = new LinkedHashMap<>(Map.of(DayOfWeek.SUNDAY, 7));
+            hours.put(DayOfWeek.FRIDAY, 5);
+            assertThat(member.call("add", new EnumMap<>(hours))).hasToString("{MONDAY=1, FRIDAY=5, SUNDAY=7}");
+            assertThat(member.call("add", hours)).hasToString("{SUNDAY=7, FRIDAY=5, MONDAY=1}");
+            assertThat(member.node().warnings()).doesNotContainKey("inexactValues");
+
+            hours.remove(DayOfWeek.SUNDAY);
+            member.call("add", hours);
+            assertThat(member.node().warnings().get("inexactValues")).contains("sorted by its enum keys");
+        });
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void storedMapValueThatItsEnumKeysReorderIsLogged(CapturedOutput output) throws IOException {
+        new CompiledApp(directory, """
+                enum Day { MON, TUE }
+                static final class Hours { final Map<Day, Integer> byDay; Hours(Map<Day, Integer> byDay) { this.byDay = byDay; } }
+                public static class Rota {
+                    @ReplicatedState final StoredMap<Long, Hours> rows = StoredMap.create();
+                    @ReplicatedCommand("add") public void add() {
+                        Map<Day, Integer> byDay = new LinkedHashMap<>(Map.of(Day.TUE, 2));
+                        byDay.put(Day.MON, 1);
+                        rows.put(1L, new Hours(byDay));
+                    }
+                }
+                """).run("Rota", member -> member.call("add"));
+
+        assertThat(output.getOut()).contains("Hours.byDay would be sorted by its enum keys");
     }
 }

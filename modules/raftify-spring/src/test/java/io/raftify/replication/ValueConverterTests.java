@@ -280,4 +280,51 @@ class ValueConverterTests {
             }
         });
     }
+
+    @Test
+    void elementsAndKeysAreCheckedAndALostPrivateFieldIsNamed() throws IOException {
+        CompiledApp app = new CompiledApp(directory, """
+                record Role(String label) {
+                    public boolean equals(Object other) { return other instanceof Role; }
+                    public int hashCode() { return 1; }
+                }
+                static class User {
+                    public final Set<Role> roles;
+                    public final Map<String, Integer> limits;
+                    private final List<String> notes = new ArrayList<>();
+                    private final Map<String, String> cache = new HashMap<>();
+                    private String text;
+                    User(String role, String key) { roles = Set.of(new Role(role)); limits = Map.of(key, 1); }
+                    public boolean equals(Object other) { return other instanceof User; }
+                    public String toString() { if (text == null) text = "user"; return text; }
+                    static User of(String role, String key, List<String> notes) {
+                        User made = new User(role, key);
+                        made.notes.addAll(notes);
+                        made.cache.put("a", made.toString());
+                        return made;
+                    }
+                }
+                static class Users implements ValueConverter<User, String> {
+                    public String toStored(User user) { return ""; }
+                    public User fromStored(String text) { return new User("guest", "day"); }
+                }
+                public static class Team {
+                    @ReplicatedState User lead;
+                    @ReplicatedCommand("set") public void set(User user) { lead = user; }
+                }
+                """, "Users");
+        app.run("Team", member -> {
+            member.call("set", app.call("User", "of", "guest", "day", List.of()));
+            assertThat(member.node().warnings()).doesNotContainKey("inexactValues");
+
+            for (Object changed : List.of(
+                    app.call("User", "of", "admin", "day", List.of()),
+                    app.call("User", "of", "guest", "week", List.of()))) {
+                assertThatThrownBy(() -> member.call("set", changed))
+                        .hasMessageContaining("would restore another User");
+            }
+            member.call("set", app.call("User", "of", "guest", "day", List.of("late")));
+            assertThat(member.node().warnings().get("inexactValues")).contains("User.notes");
+        });
+    }
 }

@@ -4,20 +4,25 @@ import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.objectweb.asm.Handle;
 import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
 import org.objectweb.asm.tree.AbstractInsnNode;
 import org.objectweb.asm.tree.ClassNode;
 import org.objectweb.asm.tree.FieldInsnNode;
+import org.objectweb.asm.tree.InvokeDynamicInsnNode;
 import org.objectweb.asm.tree.MethodInsnNode;
 import org.objectweb.asm.tree.MethodNode;
 import org.objectweb.asm.tree.TypeInsnNode;
@@ -54,18 +59,35 @@ public final class ArgumentOrder {
     private static final Set<String> HASHED = Set.of("java/util/HashSet", "java/util/HashMap");
     private static final Set<String> UNORDERED_COPIES = Set.of("java/util/Set.copyOf", "java/util/Map.copyOf");
 
+    private static final Set<String> ITERATIONS =
+            Set.of("iterator", "stream", "forEach", "toArray", "toString", "containsAll", "containsValue");
+    private static final Pattern COPIES = Pattern.compile("java/util/\\w*(Set|Map|List) (<init>|copyOf|addAll|putAll)");
+
     private final Class<?> beanClass;
+
+    /** The class of the parameter, if reading it in order is exempt too. */
+    private final @Nullable Class<?> readable;
+
     private final Set<List<Object>> visited = new HashSet<>();
     private final Set<Field> addedTo = new HashSet<>();
     private boolean searched;
 
-    private ArgumentOrder(Class<?> beanClass) {
+    private ArgumentOrder(Class<?> beanClass, @Nullable Class<?> readable) {
+        this.readable = readable;
         this.beanClass = beanClass;
     }
 
     /** Returns null if the method may depend on the order of the parameter, or passes it to code that is not followed. */
     public static @Nullable Uses usesOf(Class<?> beanClass, Method method, int parameter) {
-        ArgumentOrder order = new ArgumentOrder(beanClass);
+        return usesOf(new ArgumentOrder(beanClass, null), method, parameter);
+    }
+
+    /** Whether the method is known to neither add to nor keep the parameter, or the sets and maps in it if it is a record. */
+    public static boolean onlyReads(Class<?> beanClass, Method method, int parameter) {
+        return usesOf(new ArgumentOrder(beanClass, method.getParameterTypes()[parameter]), method, parameter) != null;
+    }
+
+    private static @Nullable Uses usesOf(ArgumentOrder order, Method method, int parameter) {
         try {
             return order.ignoresOrder(method, parameter + 1)
                     ? new Uses(order.searched, Set.copyOf(order.addedTo))
@@ -92,7 +114,10 @@ public final class ArgumentOrder {
         }
         Operands flow = new Operands(!Modifier.isStatic(method.getModifiers()));
         new Analyzer<>(flow).analyze(owner.name, code);
-        AbstractInsnNode argument = flow.parameters.get(operand);
+        return allUsesIgnoreOrder(flow, flow.parameters.get(operand));
+    }
+
+    private boolean allUsesIgnoreOrder(Operands flow, AbstractInsnNode argument) throws IOException, AnalyzerException {
         for (Map.Entry<AbstractInsnNode, List<SourceValue>> use : flow.operands.entrySet()) {
             for (int i = 0; i < use.getValue().size(); i++) {
                 if (use.getValue().get(i).insns.contains(argument) && !ignoresOrder(flow, use.getKey(), i)) {
@@ -105,6 +130,9 @@ public final class ArgumentOrder {
 
     private boolean ignoresOrder(Operands flow, AbstractInsnNode use, int operand)
             throws IOException, AnalyzerException {
+        if (readable != null && reads(flow, use, operand, readable)) {
+            return true;
+        }
         if (!(use instanceof MethodInsnNode call)) {
             return use.getOpcode() == Opcodes.IFNULL || use.getOpcode() == Opcodes.IFNONNULL;
         }
@@ -136,6 +164,35 @@ public final class ArgumentOrder {
                 && ADDITIONS.contains(call.name)
                 && !flow.of(call).get(0).insns.isEmpty()
                 && flow.of(call).get(0).insns.stream().allMatch(receiver -> isKnownTarget(flow, receiver));
+    }
+
+    private boolean reads(Operands flow, AbstractInsnNode use, int operand, Class<?> parameter)
+            throws IOException, AnalyzerException {
+        if (use instanceof InvokeDynamicInsnNode dynamic) {
+            if (dynamic.bsmArgs.length < 2 || !(dynamic.bsmArgs[1] instanceof Handle body)) {
+                return dynamic.name.startsWith("makeConcat");
+            }
+            Method own = ownMethod(
+                    new MethodInsnNode(Opcodes.INVOKEVIRTUAL, body.getOwner(), body.getName(), body.getDesc()));
+            return own != null
+                    ? ignoresOrder(own, operand)
+                    : body.getOwner().startsWith("java/util/") && SEARCHES.contains(body.getName());
+        }
+        if (!(use instanceof MethodInsnNode call)) {
+            return false;
+        }
+        if (operand > 0 || call.getOpcode() == Opcodes.INVOKESTATIC) {
+            return COPIES.matcher(call.owner + " " + call.name).matches();
+        }
+        if (parameter.isRecord() && call.owner.equals(Type.getInternalName(parameter))) {
+            for (RecordComponent component : parameter.getRecordComponents()) {
+                if (component.getName().equals(call.name) && call.desc.startsWith("()")) {
+                    return Stream.of(Set.class, Map.class, Queue.class).noneMatch(component.getType()::isAssignableFrom)
+                            || allUsesIgnoreOrder(flow, call);
+                }
+            }
+        }
+        return call.owner.startsWith("java/") && ITERATIONS.contains(call.name);
     }
 
     private boolean isKnownTarget(Operands flow, AbstractInsnNode source) {

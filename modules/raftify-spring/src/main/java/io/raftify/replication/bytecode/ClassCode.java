@@ -3,12 +3,14 @@ package io.raftify.replication.bytecode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
@@ -196,6 +198,36 @@ public final class ClassCode {
         } catch (IllegalStateException unreadable) {
             return true;
         }
+    }
+
+    /** Whether a method without parameters tests the field for null or zero, assigns it and returns a value; false if that is unknown. */
+    public static boolean isFilledOnFirstUse(Field field) {
+        Class<?> owner = field.getDeclaringClass();
+        try {
+            return !Modifier.isFinal(field.getModifiers())
+                    && read(owner, Type.getInternalName(owner)).methods.stream()
+                            .anyMatch(method -> method.desc.matches("\\(\\)[^V].*") && fills(method, field.getName()));
+        } catch (IllegalStateException unreadable) {
+            return false;
+        }
+    }
+
+    private static boolean fills(MethodNode method, String field) {
+        boolean tested = false;
+        for (AbstractInsnNode each : method.instructions) {
+            if (each instanceof FieldInsnNode access && access.name.equals(field)) {
+                if (access.getOpcode() == Opcodes.PUTFIELD) {
+                    return tested;
+                }
+                AbstractInsnNode next = each.getNext();
+                while (next instanceof VarInsnNode) {
+                    next = next.getNext();
+                }
+                tested |= Set.of(Opcodes.IFNULL, Opcodes.IFNONNULL, Opcodes.IFEQ, Opcodes.IFNE)
+                        .contains(next.getOpcode());
+            }
+        }
+        return false;
     }
 
     /** Whether the packages of two class names begin with the same two segments. */

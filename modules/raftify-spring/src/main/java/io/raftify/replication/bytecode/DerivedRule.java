@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -108,7 +107,8 @@ final class DerivedRule {
                 .flatMap(this::changesOf)
                 .filter(change -> resetting.isEmpty()
                         || (changesState(change)
-                                && (isRunWithout(resetting, change) || skipsReset(change, resets, resetting, used))))
+                                && (isRunWithout(resetting, change)
+                                        || new SkippedReset(commands, resets, resetting, used).follows(change))))
                 .forEach(change -> findings.add(commands, Cause.DERIVED_STALE, change, WriteRule.nameOf(field)));
     }
 
@@ -135,24 +135,6 @@ final class DerivedRule {
                 .anyMatch(entry -> entry.virtual() && changing.contains(entry) && !resetting.contains(entry));
     }
 
-    /** Whether the method of the change resets only under a condition, and no direct caller makes up for that. */
-    private boolean skipsReset(Site change, List<Site> resets, Set<CallGraph.Node> resetting, List<Field> used) {
-        Function<Code, Set<AbstractInsnNode>> resetsIn = method -> method.sites().stream()
-                .filter(site -> resets.contains(site)
-                        || (site instanceof Call call
-                                && resetting.contains(commands.signature(call))
-                                && !commands.targets(call).contains(change.code())))
-                .map(Site::instruction)
-                .collect(Collectors.toSet());
-        Set<AbstractInsnNode> own = resetsIn.apply(change.code());
-        List<Call> callers = commands.callers(change.code());
-        return !own.isEmpty()
-                && new SkippedReset(commands, change, own, used).isPossible()
-                && (callers.isEmpty()
-                        || callers.stream()
-                                .anyMatch(call -> resetsIn.apply(call.code()).isEmpty()));
-    }
-
     private static boolean isIncrement(Reach reach, Site assignment) {
         return reach.sources(assignment.operand(0))
                 .filter(value -> value.opcode() >= Opcodes.IADD && value.opcode() <= Opcodes.DSUB)
@@ -168,7 +150,7 @@ final class DerivedRule {
         return site.opcode() == Opcodes.PUTFIELD;
     }
 
-    private static List<Site> sitesRunBy(Reach reach, Code method) {
+    static List<Site> sitesRunBy(Reach reach, Code method) {
         Set<Code> found = new LinkedHashSet<>();
         Deque<Code> pending = new ArrayDeque<>(List.of(method));
         for (Code next = pending.poll(); next != null && found.size() < MAX_METHODS; next = pending.poll()) {

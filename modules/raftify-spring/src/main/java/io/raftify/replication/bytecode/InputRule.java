@@ -4,6 +4,7 @@ import io.raftify.replication.bytecode.CallGraph.Signature;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
+import java.text.DateFormat;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.objectweb.asm.Opcodes;
@@ -22,6 +24,7 @@ import org.objectweb.asm.tree.AbstractInsnNode;
 import org.objectweb.asm.tree.FieldInsnNode;
 import org.objectweb.asm.tree.LdcInsnNode;
 import org.objectweb.asm.tree.MethodInsnNode;
+import org.objectweb.asm.tree.MethodNode;
 import org.objectweb.asm.tree.TypeInsnNode;
 import org.objectweb.asm.tree.analysis.SourceValue;
 import org.springframework.aop.framework.AopProxyUtils;
@@ -165,21 +168,51 @@ final class InputRule {
                 : Stream.empty();
     }
 
-    /** Whether the classes that a date format passes through create one, and never set a zone. */
+    /** Whether the code that a date format passes through creates one, and never sets a zone. */
     private boolean hasDefaultZone(Call use) {
-        List<String> called = Trace.origins(
-                        reach, use.receiver(), site -> site instanceof Call call ? List.of(call.receiver()) : null)
-                .stream()
-                .map(site -> site.code().owner())
-                .distinct()
-                .flatMap(owner -> owner.methods.stream())
-                .flatMap(method -> Stream.of(method.instructions.toArray()))
-                .map(each -> each instanceof MethodInsnNode call && call.owner.endsWith("DateFormat") ? call.name : "")
-                .distinct()
+        List<Site> origins = Trace.origins(
+                reach, use.receiver(), site -> site instanceof Call call ? List.of(call.receiver()) : null);
+        List<String> called = Stream.concat(
+                        origins.stream()
+                                .map(site -> site.code().owner())
+                                .distinct()
+                                .flatMap(owner -> dateFormatCalls(owner.methods.stream())),
+                        origins.stream()
+                                .flatMap(origin -> Stream.ofNullable(reach.field(origin)))
+                                .flatMap(this::callsBeforeInjection))
                 .toList();
-        return called.stream().anyMatch(name -> name.matches("<init>|get\\w*Instance"))
-                && !called.contains("setTimeZone")
-                && !called.contains("setCalendar");
+        return createsFormat(called) && !called.contains("setTimeZone") && !called.contains("setCalendar");
+    }
+
+    /** A configuration may have several formats, so its other methods count only if the {@code @Bean} method creates none itself. */
+    private Stream<String> callsBeforeInjection(Field field) {
+        return reach.objects().valuesOf(field).stream()
+                .filter(DateFormat.class::isInstance)
+                .flatMap(format -> settings.suppliersOf(field, application.factoryMethodOf(format)))
+                .flatMap(factory -> {
+                    List<MethodNode> all = factory.owner().methods;
+                    Set<String> run = Stream.concat(
+                                    Stream.of(factory.signature()),
+                                    factory.calls()
+                                            .filter(call -> call.owner().equals(factory.owner().name))
+                                            .map(call -> call.name() + call.descriptor()))
+                            .collect(Collectors.toSet());
+                    List<String> own = dateFormatCalls(
+                                    all.stream().filter(method -> run.contains(method.name + method.desc)))
+                            .toList();
+                    return createsFormat(own) ? own.stream() : dateFormatCalls(all.stream());
+                });
+    }
+
+    private static Stream<String> dateFormatCalls(Stream<MethodNode> methods) {
+        return methods.flatMap(method -> Stream.of(method.instructions.toArray()))
+                .flatMap(each -> each instanceof MethodInsnNode call && call.owner.endsWith("DateFormat")
+                        ? Stream.of(call.name)
+                        : Stream.empty());
+    }
+
+    private static boolean createsFormat(List<String> called) {
+        return called.stream().anyMatch(name -> name.matches("<init>|get\\w*Instance"));
     }
 
     private boolean isInAccessOrder(Call call) {

@@ -15,7 +15,9 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.objectweb.asm.Opcodes;
+import org.objectweb.asm.Type;
 import org.objectweb.asm.tree.FieldInsnNode;
 import org.objectweb.asm.tree.VarInsnNode;
 import org.objectweb.asm.tree.analysis.SourceValue;
@@ -55,6 +57,15 @@ final class Settings {
                                 .add(call));
             });
         }
+    }
+
+    /** The {@code @Bean} method of that name, or without a name those that set up the holder of the field. */
+    Stream<Code> suppliersOf(Field field, @Nullable String name) {
+        String holder = Type.getInternalName(field.getDeclaringClass());
+        return factories.keySet().stream()
+                .filter(method -> name != null
+                        ? method.name().equals(name)
+                        : method.calls().anyMatch(call -> call.owner().equals(holder)));
     }
 
     /** Whether Spring itself supplies the value of the field. */

@@ -4,6 +4,7 @@ import io.raftify.annotation.Derived;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -27,6 +28,9 @@ final class WriteRule {
 
     private static final Pattern ADVANCES = Pattern.compile(
             "(java/util|kotlin/collections)/(\\S*Iterator\\S*|Enumeration|Scanner) (next|previous)(?!Index)");
+
+    private static final Pattern LOOKS_UP =
+            Pattern.compile("java/\\S+(Map|List|ThreadLocal|Reference) (get|computeIfAbsent)");
 
     private final Reach reach;
     private final StateFields state;
@@ -106,9 +110,15 @@ final class WriteRule {
             return into(site.operand(2), "by assigning an element");
         }
         if (site instanceof Call call && call.is(ADVANCES)) {
-            // Only an iterator that is itself kept in a field outlives the call.
+            // Only an iterator that is kept in a field outlives the call.
             return new Write(
-                    reach.sources(call.receiver())
+                    Trace.origins(
+                                    reach,
+                                    call.receiver(),
+                                    origin -> origin instanceof Call lookup && lookup.is(LOOKS_UP)
+                                            ? List.of(lookup.receiver())
+                                            : null)
+                            .stream()
                             .flatMap(read -> Stream.ofNullable(reach.field(read)))
                             .filter(kept -> Modifier.isStatic(kept.getModifiers())
                                     || reach.objects().hasObjectsOf(kept.getDeclaringClass()))

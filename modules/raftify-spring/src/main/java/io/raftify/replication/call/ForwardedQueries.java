@@ -121,7 +121,10 @@ public final class ForwardedQueries {
             @Nullable Object[] arriving = cbor.decodeCall(query.signature, payload);
             for (int i = 0; i < given.length; i++) {
                 Losses losses = Differences.of(given[i], arriving[i]);
-                if (!losses.isEmpty() || losses.omitted() != null || losses.split() != null) {
+                if (!losses.isEmpty()
+                        || losses.omitted() != null
+                        || losses.split() != null
+                        || cbor.lostSorting(query.signature, i, losses) != null) {
                     return null;
                 }
             }

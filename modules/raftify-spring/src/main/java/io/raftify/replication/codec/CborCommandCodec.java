@@ -55,6 +55,7 @@ public final class CborCommandCodec implements CommandCodec {
                             && group.types().stream().anyMatch(type -> type.kind() == ValueType.Kind.CLASS)));
 
     private final InexactValues inexact = new InexactValues();
+    private final ReadOnlyArguments readOnly = new ReadOnlyArguments();
     private final CborFormat format;
     private final CborFormat bounded;
     private final CborFormat strict;
@@ -234,6 +235,11 @@ public final class CborCommandCodec implements CommandCodec {
         inexact.add("The result of " + method + " was returned, although " + clause + ".");
     }
 
+    /** As {@link Losses#unsorted}, unless the method is known to only read the argument. */
+    public @Nullable String lostSorting(ReplicatedMethod method, int argument, Losses losses) {
+        return losses.unsorted() == null || readOnly.contains(method, argument) ? null : losses.unsorted();
+    }
+
     InexactValues inexact() {
         return inexact;
     }
@@ -245,7 +251,7 @@ public final class CborCommandCodec implements CommandCodec {
         }
         Values type = values(method.resultType());
         Losses losses = lossesOf(type, result, payload);
-        if (losses != null && losses.isEmpty()) {
+        if (losses != null && losses.isEmpty() && losses.unsorted() == null) {
             if (losses.omitted() != null) {
                 reportResult(method, losses.omitted());
             }
@@ -267,8 +273,9 @@ public final class CborCommandCodec implements CommandCodec {
             return new ResultCheck(
                     problem, graphOf(type, result), type.hasTree(result) ? 0 : ValueChecksum.ofGraph(result));
         } catch (UnfitValueException noGraph) {
-            if (problem.isEmpty() && losses != null && losses.behavior() != null) {
-                reportResult(method, losses.behavior() + ": " + noGraph.getMessage());
+            String lost = losses == null ? null : losses.behavior() != null ? losses.behavior() : losses.unsorted();
+            if (problem.isEmpty() && lost != null) {
+                reportResult(method, lost + ": " + noGraph.getMessage());
             }
             return new ResultCheck(
                     Arrays.equals(payload, noTree()) ? String.valueOf(noGraph.getMessage()) : problem,

@@ -130,7 +130,8 @@ final class ExactArguments {
     }
 
     private void reportOmissions(ReplicatedMethod method, int argument, Losses losses) {
-        for (String clause : Arrays.asList(losses.omitted(), losses.split())) {
+        for (String clause :
+                Arrays.asList(losses.omitted(), losses.split(), codec.lostSorting(method, argument, losses))) {
             if (clause != null) {
                 codec.inexact()
                         .add("Argument " + (argument + 1) + " of " + method + " was accepted, although " + clause

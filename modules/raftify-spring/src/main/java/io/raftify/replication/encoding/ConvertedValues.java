@@ -4,13 +4,9 @@ import io.raftify.replication.types.ClassModel;
 import io.raftify.replication.types.Converter;
 import io.raftify.replication.types.ValueType;
 import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
-import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.IdentityHashMap;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,13 +15,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
-import org.springframework.util.ReflectionUtils;
-import org.springframework.util.StringUtils;
 import tools.jackson.core.JsonParser;
 import tools.jackson.databind.DatabindException;
 import tools.jackson.databind.JacksonModule;
@@ -42,24 +35,20 @@ public final class ConvertedValues {
 
     private static final Set<Class<?>> PLAIN_COLLECTIONS = Set.of(Collection.class, List.class, Set.class);
 
-    private static final int MAX_DEPTH = 32;
-
-    /** The fields of a class that are surely no caches: they are final or have a setter, and are scalar or exposed. */
-    private static final ClassValue<List<Field>> PROPERTIES = new ClassValue<>() {
+    /** By the class of the converter, which belongs to the class path and not to one member. */
+    private static final ClassValue<InexactValues> INEXACT = new ClassValue<>() {
         @Override
-        protected List<Field> computeValue(Class<?> type) {
-            return ClassModel.of(type).treeFields().stream()
-                    .filter(field -> (ValueType.isScalar(field.getType()) || isExposed(field))
-                            && !ClassModel.isJdk(field.getDeclaringClass())
-                            && field.trySetAccessible())
-                    .filter(field -> Modifier.isFinal(field.getModifiers())
-                            || ClassUtils.hasMethod(
-                                    type, "set" + StringUtils.capitalize(field.getName()), field.getType()))
-                    .toList();
+        protected InexactValues computeValue(Class<?> converter) {
+            return new InexactValues();
         }
     };
 
     private ConvertedValues() {}
+
+    /** What the converter of a class was seen to lose. */
+    public static InexactValues inexact(Class<?> declared) {
+        return INEXACT.get(converterOf(declared).code().getClass());
+    }
 
     public static boolean isConverted(Object value) {
         return Converter.of(value.getClass()) != null;
@@ -117,7 +106,7 @@ public final class ConvertedValues {
     public static Object toStoredExactly(Class<?> declared, Object value) {
         Object stored = toStored(declared, value);
         Object copy = fromStored(declared, stored);
-        if (!areSame(value, copy) || !Differences.onlyInOrder(stored, toStored(declared, copy))) {
+        if (!areSame(declared, value, copy) || !Differences.onlyInOrder(stored, toStored(declared, copy))) {
             throw new UnfitValueException("the converter " + converterOf(declared) + " would restore another "
                     + declared.getSimpleName() + " than it was given; let its stored form hold all of the value");
         }
@@ -136,10 +125,14 @@ public final class ConvertedValues {
     }
 
     /** Without {@code equals}, the fields decide, or the text if they are inaccessible. */
-    private static boolean areSame(Object value, Object copy) {
+    private static boolean areSame(Class<?> declared, Object value, Object copy) {
         Class<?> type = value.getClass();
         if (ClassModel.of(type).hasEquals()) {
-            return value.equals(copy) && haveSameProperties(value, copy, new IdentityHashMap<>(), 0);
+            Consumer<Field> lost = field -> inexact(declared)
+                    .add("The converter " + converterOf(declared) + " does not restore "
+                            + Differences.describe("the value", field)
+                            + ", which equals ignores. Add it to the stored form, or mark a cache @Derived.");
+            return value.equals(copy) && new PropertyComparison(lost).same(value, copy, 0);
         }
         if (type != copy.getClass()) {
             return false;
@@ -148,49 +141,6 @@ public final class ConvertedValues {
                 ? ClassUtils.getMethod(type, "toString").getDeclaringClass() == Object.class
                         || value.toString().equals(copy.toString())
                 : Differences.haveSameFields(value, copy);
-    }
-
-    private static boolean isExposed(Field field) {
-        return Modifier.isPublic(field.getModifiers())
-                || Stream.of(field.getName(), "get" + StringUtils.capitalize(field.getName()))
-                        .anyMatch(getter -> ClassUtils.hasMethod(field.getDeclaringClass(), getter, new Class<?>[0]));
-    }
-
-    /** Compares what {@code equals} may ignore. Objects of different classes cannot be compared, and pass. */
-    private static boolean haveSameProperties(
-            @Nullable Object value, @Nullable Object copy, IdentityHashMap<Object, Object> seen, int depth) {
-        if (value instanceof BigDecimal one && copy instanceof BigDecimal other) {
-            // JavaMoney does not reveal the scale of its number.
-            return one.compareTo(other) == 0;
-        }
-        if (value == null || copy == null || Differences.isScalar(value)) {
-            return Objects.deepEquals(value, copy);
-        }
-        if (depth > MAX_DEPTH || seen.put(value, copy) != null) {
-            return true;
-        }
-        BiPredicate<@Nullable Object, @Nullable Object> same =
-                (one, other) -> haveSameProperties(one, other, seen, depth + 1);
-        if (value instanceof Map<?, ?> one && copy instanceof Map<?, ?> other) {
-            return one.size() == other.size()
-                    && one.entrySet().stream()
-                            .allMatch(entry -> !other.containsKey(entry.getKey())
-                                    || same.test(entry.getValue(), other.get(entry.getKey())));
-        }
-        Collection<?> elements = Differences.contents(value);
-        Collection<?> copies = Differences.contents(copy);
-        if (elements != null && copies != null) {
-            Iterator<?> next = copies.iterator();
-            return elements.size() == copies.size()
-                    && (!(elements instanceof List<?> && copies instanceof List<?>)
-                            || elements.stream().allMatch(each -> same.test(each, next.next())));
-        }
-        // The fields of a container, such as an offset or a capacity, are no part of its value.
-        return value.getClass() != copy.getClass()
-                || value instanceof Iterable<?>
-                || PROPERTIES.get(value.getClass()).stream()
-                        .allMatch(field -> same.test(
-                                ReflectionUtils.getField(field, value), ReflectionUtils.getField(field, copy)));
     }
 
     /** Rejects an object that was not stored by the converter that the class has now, given the name of its first part. */

@@ -69,7 +69,7 @@ public final class Differences {
 
     private @Nullable Losses losses;
 
-    /** Positive while elements are matched in any order, which compares each of them several times. */
+    /** Positive where a second visit is no second reference: in a stored form, and while elements are matched in any order. */
     private int matching;
 
     private Differences(boolean anyOrder) {
@@ -130,14 +130,19 @@ public final class Differences {
         if (original == null || copy == null) {
             return changed(original, in);
         }
+        if (losses != null && matching == 0 && !(original instanceof Record) && Losses.hasIdentity(original)) {
+            losses.noteReference(original, in);
+        }
         if (isScalar(original)) {
             return Objects.deepEquals(original, copy) ? null : changed(original, in);
         }
         if (ConvertedValues.isConverted(original) && ConvertedValues.isConverted(copy)) {
+            matching++;
             String difference = compare(
                     ConvertedValues.toStored(original.getClass(), original),
                     ConvertedValues.toStored(copy.getClass(), copy),
                     in);
+            matching--;
             return difference == null || original.equals(copy) ? null : difference;
         }
         if (original instanceof AtomicReference<?> one && copy instanceof AtomicReference<?> other) {
@@ -146,9 +151,7 @@ public final class Differences {
         if (original instanceof LongAdder one && copy instanceof LongAdder other) {
             return compare(one.sum(), other.sum(), in);
         }
-        if (losses != null && matching == 0 && !(original instanceof Record)) {
-            losses.noteReference(original, in);
-        }
+
         if (losses != null && (original instanceof Collection<?> || original instanceof Map<?, ?>)) {
             losses.compareContainers(original, copy, in);
         }

@@ -5,19 +5,24 @@ import io.raftify.replication.types.Constants;
 import io.raftify.replication.types.FinalFields;
 import java.io.Externalizable;
 import java.io.ObjectOutputStream;
+import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.Spliterator;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ReflectionUtils;
 
@@ -29,6 +34,8 @@ import org.springframework.util.ReflectionUtils;
  */
 public final class Losses {
 
+    private static final Pattern TAKES_NO_ADDITIONS = Pattern.compile("Unmodifiable|Immutable|KeySet");
+
     @Nullable String difference;
 
     private @Nullable String content;
@@ -38,6 +45,8 @@ public final class Losses {
 
     private @Nullable String omitted;
     private @Nullable String split;
+    private @Nullable String unsorted;
+    private @Nullable String reordered;
     private @Nullable Set<Object> seen;
 
     Losses() {}
@@ -52,14 +61,35 @@ public final class Losses {
         return split;
     }
 
+    /** A collection that would place additions differently. Its tree counts as exact, so that upcasters can still edit it. */
+    public @Nullable String unsorted() {
+        return unsorted;
+    }
+
     /** Called once for each reference to an object or a container. */
     void noteReference(Object original, @Nullable Field in) {
+        if (seen == null && in == null && Differences.isScalar(original)) {
+            // The array is the whole value.
+            return;
+        }
         if (seen == null) {
             seen = Collections.newSetFromMap(new IdentityHashMap<>());
         }
-        if (!seen.add(original) && split == null && !Constants.isFrozen(original)) {
+        if (!seen.add(original) && split == null && canChange(original)) {
             split = referencedTwice(original, in);
         }
+    }
+
+    private static boolean canChange(Object value) {
+        if (value.getClass().isArray()) {
+            return Array.getLength(value) > 0;
+        }
+        return (!ConvertedValues.isConverted(value) || ConvertedClass.of(value).mutable())
+                && !Constants.isFrozen(value);
+    }
+
+    static boolean hasIdentity(Object value) {
+        return value.getClass().isArray() || !Differences.isScalar(value);
     }
 
     private static String referencedTwice(Object shared, @Nullable Field in) {
@@ -71,7 +101,7 @@ public final class Losses {
     public static @Nullable String splitBetween(@Nullable Object[] arguments) {
         int objects = 0;
         for (Object argument : arguments) {
-            objects += argument == null || Differences.isScalar(argument) ? 0 : 1;
+            objects += argument != null && hasIdentity(argument) ? 1 : 0;
         }
         if (objects < 2) {
             return null;
@@ -82,13 +112,13 @@ public final class Losses {
             pending.add(arguments[i]);
             while (!pending.isEmpty()) {
                 Object value = pending.remove(pending.size() - 1);
-                if (value == null || Differences.isScalar(value) || ConvertedValues.isConverted(value)) {
+                if (value == null || !hasIdentity(value)) {
                     continue;
                 }
                 Integer earlier = lastSeenIn.put(value, i);
                 if (earlier == null || (earlier < i && value instanceof Record)) {
                     addParts(value, pending);
-                } else if (earlier < i && !Constants.isFrozen(value)) {
+                } else if (earlier < i && canChange(value)) {
                     return referencedTwice(value, null);
                 }
             }
@@ -97,6 +127,9 @@ public final class Losses {
     }
 
     private static void addParts(Object value, List<@Nullable Object> parts) {
+        if (ConvertedValues.isConverted(value)) {
+            return;
+        }
         Collection<?> contents = Differences.contents(value);
         if (contents != null) {
             parts.addAll(contents);
@@ -128,6 +161,11 @@ public final class Losses {
         return behavior;
     }
 
+    /** The {@link #behavior} of a map whose copy already iterates in another order. */
+    public @Nullable String reordered() {
+        return reordered;
+    }
+
     public boolean losesConstant() {
         return constant;
     }
@@ -154,11 +192,34 @@ public final class Losses {
                 && !comparator.equals(Comparator.naturalOrder())
                 && Comparators.behind(copy) == null) {
             behavior = Differences.describe("a sorted collection", in) + " would lose its comparator";
-        } else if (in != null
-                && !in.getDeclaringClass().isRecord()
-                && (comparator != null || sorts(original))
-                && !sorts(copy)) {
-            behavior = Differences.describe("a sorted collection", in) + " would no longer sort what is added to it";
+        } else if (copy instanceof EnumMap<?, ?> sorted && original instanceof Map<?, ?> map) {
+            compareWithEnumMap(map, sorted, in);
+        } else if ((comparator != null || sorts(original)) && !sorts(copy)) {
+            String clause =
+                    Differences.describe("a sorted collection", in) + " would no longer sort what is added to it";
+            if (in != null && !in.getDeclaringClass().isRecord()) {
+                behavior = clause;
+            } else if (!TAKES_NO_ADDITIONS
+                    .matcher(original.getClass().getName())
+                    .find()) {
+                unsorted = clause
+                        + "; declare it as an EnumSet, EnumMap, SortedSet or SortedMap, or copy it to a LinkedHashSet or LinkedHashMap";
+            }
+        }
+    }
+
+    /** Jackson creates an {@code EnumMap} for every {@code Map} with enum keys. */
+    private void compareWithEnumMap(Map<?, ?> original, EnumMap<?, ?> copy, @Nullable Field in) {
+        if (!original.keySet().spliterator().hasCharacteristics(Spliterator.ORDERED)) {
+            return;
+        }
+        String clause = Differences.describe("a map", in)
+                + " would be sorted by its enum keys; pass an EnumMap, or keep the order in a List";
+        if (!Arrays.equals(original.keySet().toArray(), copy.keySet().toArray())) {
+            behavior = clause;
+            reordered = clause;
+        } else if (original instanceof LinkedHashMap<?, ?>) {
+            unsorted = clause;
         }
     }
 

@@ -58,9 +58,9 @@ final class EventCodec {
                 throw new Unusable("it has more than " + MAX_BYTES + " bytes");
             }
             ValueChecks.requireRoundTrip(event, binding.reader(), cbor, losses -> {
-                if (losses.missingContent() == null && losses.content() != null) {
-                    inexact.add("An event of type " + type.getName() + " was sent to clients, although "
-                            + losses.content() + ".");
+                String lost = losses.content() != null ? losses.content() : losses.reordered();
+                if (losses.missingContent() == null && lost != null) {
+                    inexact.add("An event of type " + type.getName() + " was sent to clients, although " + lost + ".");
                 }
                 return losses.missingContent();
             });

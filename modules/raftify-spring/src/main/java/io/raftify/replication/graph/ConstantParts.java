@@ -2,6 +2,7 @@ package io.raftify.replication.graph;
 
 import io.raftify.replication.encoding.ConstantTags;
 import io.raftify.replication.encoding.Differences;
+import io.raftify.replication.encoding.InexactValues;
 import io.raftify.replication.types.ClassModel;
 import io.raftify.replication.types.Constants;
 import io.raftify.replication.types.SerializedNames;
@@ -12,7 +13,6 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +27,7 @@ final class ConstantParts {
     /** Below the tags of constants. Releases that do not know them ignore them. */
     private static final int TAG_BIT = 1 << 29;
 
-    private final Set<Class<?>> classes = ConcurrentHashMap.newKeySet();
+    private final Map<Class<?>, List<Object>> byClass = new ConcurrentHashMap<>();
     private final Map<Object, Integer> tags = Collections.synchronizedMap(new IdentityHashMap<>());
 
     /** The elements of a set share a path, because their order differs between members. */
@@ -62,8 +62,10 @@ final class ConstantParts {
         } else if (part != null && !ClassModel.isJdk(part.getClass()) && !ValueType.isScalar(part.getClass())) {
             int tag = TAG_BIT | (path.hashCode() & (TAG_BIT - 1));
             byTag.computeIfAbsent(tag, none -> new CopyOnWriteArrayList<>()).add(part);
-            tags.putIfAbsent(part, tag);
-            classes.add(part.getClass());
+            if (tags.putIfAbsent(part, tag) == null) {
+                byClass.computeIfAbsent(part.getClass(), none -> new CopyOnWriteArrayList<>())
+                        .add(part);
+            }
             addFields(part, path);
         }
     }
@@ -71,16 +73,26 @@ final class ConstantParts {
     /** The tag of a constant or of a part of one; 0 for any other object. */
     int tagOf(Object value) {
         int own = Constants.tagOf(value);
-        return own == 0 && classes.contains(value.getClass()) ? tags.getOrDefault(value, 0) : own;
+        return own == 0 && byClass.containsKey(value.getClass()) ? tags.getOrDefault(value, 0) : own;
     }
 
     /** The constant or the unchanged part that a deserialized object stands for, or else the object. */
-    Object resolve(int tag, Object read) {
-        for (Object part : byTag.getOrDefault(tag, List.of())) {
-            if (part.getClass() == read.getClass() && Differences.between(part, read) == null) {
-                return part;
-            }
+    Object resolve(int tag, Object read, InexactValues inexact) {
+        if (tag < TAG_BIT || Constants.isTag(tag)) {
+            return ConstantTags.resolve(tag, read);
         }
-        return ConstantTags.resolve(tag, read);
+        // A rename changes the path, and then only the content identifies a part.
+        List<Object> atPath = byTag.get(tag);
+        List<Object> alike = (atPath != null ? atPath : byClass.getOrDefault(read.getClass(), List.of()))
+                .stream()
+                        .filter(part -> part.getClass() == read.getClass() && Differences.between(part, read) == null)
+                        .toList();
+        if (atPath == null && alike.size() > 1) {
+            inexact.add(
+                    "A stored " + read.getClass().getName()
+                            + " was part of a constant that has been renamed, and is now a copy, because several parts have its content. Mark the constant @Formerly with its old name, or let a command assign the part again.");
+            return read;
+        }
+        return alike.isEmpty() ? read : alike.get(0);
     }
 }

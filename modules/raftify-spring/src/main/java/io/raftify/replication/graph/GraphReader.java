@@ -370,12 +370,10 @@ public final class GraphReader {
 
     private Object identify(int tag, Object read) {
         if (tag >= 0 && roots.keepsConstants()) {
-            return shapes.constants().resolve(tag, read);
+            return shapes.constants().resolve(tag, read, shapes.inexact());
         }
-        // Without a tag, an object of a class that anyone can create may always have been a twin.
-        if ((tag >= 0 || roots.mayLackTags())
-                && ConstantTags.isUnequalCopy(read)
-                && (Constants.isTag(tag) || Constants.of(read.getClass()).areEnumLike())) {
+        // Without a tag, a copy cannot be told from an object that the application created with the same fields.
+        if ((Constants.isTag(tag) || roots.mayLackTags()) && ConstantTags.isUnequalCopy(read)) {
             shapes.inexact()
                     .add(
                             "The state may hold a copy of a constant of "

@@ -5,6 +5,7 @@ import io.raftify.node.RaftNode;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.codec.CborCommandCodec;
 import io.raftify.replication.codec.Codecs;
+import io.raftify.replication.encoding.ConvertedValues;
 import io.raftify.replication.encoding.InexactValues;
 import io.raftify.replication.encoding.Losses;
 import io.raftify.replication.state.ApplicationState;
@@ -76,6 +77,11 @@ final class ModelCheck {
         beanFactory.getBeanProvider(RaftNode.class).ifAvailable(node -> {
             node.addWarning("inexactValues", inexact::warning);
             node.addWarning("inexactValues", codecs::warning);
+            ValueType.reach(roots, ValueType::treeTypes)
+                    .filter(type -> type.kind() == ValueType.Kind.CONVERTED)
+                    .map(type -> ConvertedValues.inexact(type.raw()))
+                    .distinct()
+                    .forEach(losses -> node.addWarning("inexactValues", losses::warning));
             node.addWarning("largeInitialValues", state::beginningWarning);
         });
     }

@@ -5,6 +5,8 @@ import io.raftify.replication.bytecode.ConstructorFingerprint;
 import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.encoding.ConstantTags;
 import io.raftify.replication.encoding.Differences;
+import io.raftify.replication.encoding.InexactValues;
+import io.raftify.replication.encoding.Losses;
 import io.raftify.replication.encoding.Redacted;
 import io.raftify.replication.encoding.RepeatedReader;
 import io.raftify.replication.encoding.StateSchema;
@@ -26,6 +28,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.core.ResolvableType;
@@ -58,6 +61,7 @@ final class RowFormat {
     private final boolean needsCopies;
     private final boolean hasConstants;
     private final boolean hasLookups;
+    private final InexactValues inexact = new InexactValues();
     private volatile boolean warned;
 
     RowFormat(ResolvableType keyType, ResolvableType valueType, CborFormat cbor) {
@@ -255,6 +259,13 @@ final class RowFormat {
     /** @throws UnfitValueException if the entry would come back as another one */
     void check(Object key, Object value, byte[] encoded, boolean exactObjects) {
         keys.check(key);
-        ValueChecks.requireRoundTrip(value, reader, encoded, exactObjects && hasLookups);
+        ValueChecks.requireRoundTrip(value, reader, encoded, hasLookups ? losses -> fatal(losses, exactObjects) : null);
+    }
+
+    private @Nullable String fatal(Losses losses, boolean exactObjects) {
+        if (losses.reordered() != null) {
+            inexact.add("A " + valueType + " was stored, although " + losses.reordered() + ".");
+        }
+        return exactObjects ? losses.content() : null;
     }
 }

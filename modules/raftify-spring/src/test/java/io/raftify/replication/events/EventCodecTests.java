@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftify.client.wire.Changes.Event;
 import io.raftify.replication.encoding.InexactValues;
 import java.math.BigDecimal;
+import java.time.DayOfWeek;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -113,5 +115,20 @@ class EventCodecTests {
         assertThat(read(new EventCodec(inexact).write(new Mail(headers)), Mail.class))
                 .isEqualTo(new Mail(Map.of("To", "ann")));
         assertThat(inexact.warning()).contains("Mail.headers would no longer ignore the case");
+    }
+
+    record Hours(Map<DayOfWeek, Integer> byDay) {}
+
+    @Test
+    void mapThatItsEnumKeysReorderIsNamed() {
+        Map<DayOfWeek, Integer> byDay = new LinkedHashMap<>(Map.of(DayOfWeek.SUNDAY, 7));
+        InexactValues inexact = new InexactValues();
+        EventCodec codec = new EventCodec(inexact);
+        codec.write(new Hours(byDay));
+        assertThat(inexact.warning()).isNull();
+
+        byDay.put(DayOfWeek.MONDAY, 1);
+        codec.write(new Hours(byDay));
+        assertThat(inexact.warning()).contains("Hours.byDay would be sorted by its enum keys");
     }
 }
