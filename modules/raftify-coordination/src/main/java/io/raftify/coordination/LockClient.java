@@ -11,6 +11,7 @@ import io.raftify.node.RaftException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -77,12 +78,18 @@ final class LockClient implements AutoCloseable {
     }
 
     Optional<HeldLease> acquire(String name, Duration ttl, Duration wait) throws InterruptedException {
+        return acquire(name, ttl, wait, true);
+    }
+
+    /** @param interruptible if false, an interrupted caller keeps its place, and has its interrupt flag set afterward */
+    Optional<HeldLease> acquire(String name, Duration ttl, Duration wait, boolean interruptible)
+            throws InterruptedException {
         Arguments.name("lock name", name);
         if (!supports(ttl)) {
             throw new IllegalArgumentException("Lock '" + Arguments.printable(name) + "' cannot have a lease of " + ttl
                     + ". Use one second to one day; it is renewed automatically.");
         }
-        Request request = new Request(name, ttl, wait);
+        Request request = new Request(name, ttl, wait, interruptible);
         Outcome outcome = Outcome.FAILED;
         waiting.incrementAndGet();
         try {
@@ -92,7 +99,14 @@ final class LockClient implements AutoCloseable {
         } finally {
             waiting.decrementAndGet();
             outcomes.merge(outcome, 1L, Long::sum);
+            if (request.interruptDeferred) {
+                Thread.currentThread().interrupt();
+            }
         }
+    }
+
+    private interface Step<T> {
+        T run() throws InterruptedException;
     }
 
     /** One call of {@link #acquire}. */
@@ -102,8 +116,11 @@ final class LockClient implements AutoCloseable {
         private final Duration ttl;
         private final long waitNanos;
         private final long start = System.nanoTime();
+        private final boolean interruptible;
+        private boolean interruptDeferred;
 
-        Request(String name, Duration ttl, Duration wait) {
+        Request(String name, Duration ttl, Duration wait, boolean interruptible) {
+            this.interruptible = interruptible;
             this.name = name;
             this.ttl = ttl;
             this.waitNanos = Math.max(0, TimeUnit.NANOSECONDS.convert(wait));
@@ -134,7 +151,7 @@ final class LockClient implements AutoCloseable {
                 }
                 checkNotStopping();
             }
-            if (!place.awaitAdmission(left())) {
+            if (!complete(() -> place.awaitAdmission(left()))) {
                 return null;
             }
             Claim claim = enqueue();
@@ -163,6 +180,24 @@ final class LockClient implements AutoCloseable {
 
         /** Returns a claim that holds the lock, or null. */
         private @Nullable Claim attempt(boolean enqueue) throws InterruptedException {
+            return complete(() -> Optional.ofNullable(attemptOnce(enqueue))).orElse(null);
+        }
+
+        /** Repeats a step that was interrupted, unless the request is interruptible. */
+        private <T> T complete(Step<T> step) throws InterruptedException {
+            while (true) {
+                try {
+                    return step.run();
+                } catch (InterruptedException interrupted) {
+                    if (interruptible) {
+                        throw interrupted;
+                    }
+                    interruptDeferred = true;
+                }
+            }
+        }
+
+        private @Nullable Claim attemptOnce(boolean enqueue) throws InterruptedException {
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             }
@@ -174,7 +209,7 @@ final class LockClient implements AutoCloseable {
             }
             boolean held = false;
             try {
-                held = claim.awaitGrant(stopping ? 0 : left()) && (!shortened || lengthen(claim));
+                held = complete(() -> claim.awaitGrant(stopping ? 0 : left()) && (!shortened || lengthen(claim)));
             } finally {
                 if (!held) {
                     release(claim, false);
@@ -206,7 +241,7 @@ final class LockClient implements AutoCloseable {
         private boolean submit(Claim claim, Change request) throws InterruptedException {
             long status;
             try {
-                status = withinWait(() -> send(request).get(0));
+                status = requestTicket(request);
             } catch (RuntimeException failure) {
                 if (failure instanceof OutcomeUnknownException unknown) {
                     if (origin.client()) {
@@ -232,6 +267,30 @@ final class LockClient implements AutoCloseable {
                             ? "it already has " + LockTable.MAX_WAITERS + " waiters"
                             : "the cluster already has " + LockTable.MAX_TICKETS + " lock holders and waiters")
                     + ". Retry later, and look for unclosed leases with 'raftify locks'.");
+        }
+
+        /** An interrupt ends the wait for the answer, while the ticket may already have a place in the queue. */
+        private long requestTicket(Change request) {
+            try {
+                return withinWait(() -> send(request).get(0));
+            } catch (OutcomeUnknownException unknown) {
+                while (!interruptible && waitNanos > 0 && Thread.interrupted()) {
+                    interruptDeferred = true;
+                    try {
+                        return ((Reply) Objects.requireNonNull(unknown.resolve()))
+                                .statuses()
+                                .get(0);
+                    } catch (OutcomeUnknownException stillUnknown) {
+                        log.debug(
+                                "The request for lock '{}' was not resolved", Arguments.printable(name), stillUnknown);
+                    } catch (Exception notApplied) {
+                        // There is no place to keep. The flag makes the caller start a new attempt.
+                        Thread.currentThread().interrupt();
+                        break;
+                    }
+                }
+                throw unknown;
+            }
         }
 
         private long withinWait(Supplier<Long> request) {

@@ -142,9 +142,13 @@ public final class RaftLockRegistry implements RenewableLockRegistry<Distributed
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             }
+            return acquire(waitTime, ttl, true);
+        }
+
+        private boolean acquire(Duration waitTime, Duration ttl, boolean interruptible) throws InterruptedException {
             Hold hold = holds.get(key());
             if (hold == null || hold.replaceable()) {
-                Optional<HeldLease> lease = client.acquire(name, rounded(ttl), waitTime);
+                Optional<HeldLease> lease = client.acquire(name, rounded(ttl), waitTime, interruptible);
                 lease.ifPresent(this::beginHold);
                 return lease.isPresent();
             }
@@ -169,19 +173,10 @@ public final class RaftLockRegistry implements RenewableLockRegistry<Distributed
         }
 
         private boolean tryLockUninterruptibly(Duration wait, Duration ttl) {
-            boolean interrupted = false;
             try {
-                while (true) {
-                    try {
-                        return tryLock(wait, ttl);
-                    } catch (InterruptedException deferred) {
-                        interrupted = true;
-                    }
-                }
-            } finally {
-                if (interrupted) {
-                    Thread.currentThread().interrupt();
-                }
+                return acquire(wait, ttl, false);
+            } catch (InterruptedException impossible) {
+                throw new IllegalStateException("An uninterruptible request defers all interrupts.", impossible);
             }
         }
 

@@ -1,7 +1,9 @@
 package io.raftify.coordination;
 
+import io.github.bucket4j.Bandwidth;
 import io.github.bucket4j.BucketExceptions;
 import io.github.bucket4j.TimeMeter;
+import io.github.bucket4j.distributed.expiration.BasedOnTimeForRefillingBucketUpToMaxExpirationAfterWriteStrategy;
 import io.github.bucket4j.distributed.proxy.ClientSideConfig;
 import io.github.bucket4j.distributed.proxy.generic.compare_and_swap.AbstractCompareAndSwapBasedProxyManager;
 import io.github.bucket4j.distributed.proxy.generic.compare_and_swap.AsyncCompareAndSwapOperation;
@@ -20,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.util.ReflectionUtils;
@@ -117,7 +120,7 @@ public final class RaftProxyManager extends AbstractCompareAndSwapBasedProxyMana
     }
 
     private List<CommandResult<?>> update(String key, List<RemoteCommand<?>> commands) {
-        MultiCommand batch = new MultiCommand(commands);
+        MultiCommand batch = new BucketBatch(commands);
         return super.execute(key, new Request<>(batch, getBackwardCompatibilityVersion(), getClientSideTime(), null))
                 .getData()
                 .getResults();
@@ -133,9 +136,19 @@ public final class RaftProxyManager extends AbstractCompareAndSwapBasedProxyMana
         throw new UnsupportedOperationException("Asynchronous requests run in the same batches as synchronous ones.");
     }
 
-    private long ttlMillis(RemoteBucketState state) {
+    private static boolean exceedsCapacity(RemoteBucketState state) {
+        Bandwidth[] limits = state.getConfiguration().getBandwidths();
+        return IntStream.range(0, limits.length)
+                .anyMatch(i -> state.getState().getCurrentSize(i) > limits[i].getCapacity());
+    }
+
+    /** Expiry after the refill assumes that a new bucket can stand for a full one. Other strategies apply to every bucket. */
+    private long ttlMillis(RemoteBucketState state, boolean reconfigured) {
+        boolean ordinary = !reconfigured && !exceedsCapacity(state);
         return getClientSideConfig()
                 .getExpirationAfterWriteStrategy()
+                .filter(strategy -> ordinary
+                        || !(strategy instanceof BasedOnTimeForRefillingBucketUpToMaxExpirationAfterWriteStrategy))
                 .map(strategy -> strategy.calculateTimeToLiveMillis(state, currentTimeNanos()))
                 .filter(millis -> millis > 0)
                 .orElse(ValueSpace.NEVER);

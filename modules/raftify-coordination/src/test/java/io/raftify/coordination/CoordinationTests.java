@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.github.bucket4j.Bucket;
+import io.github.bucket4j.BucketConfiguration;
+import io.github.bucket4j.TokensInheritanceStrategy;
 import io.raftify.coordination.LockTable.Change;
 import io.raftify.node.ClusterClock;
 import io.raftify.node.NodeStoppedException;
@@ -19,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -288,6 +292,87 @@ class CoordinationTests {
             first.destroy();
             second.destroy();
         }
+    }
+
+    @Test
+    void interruptedLockKeepsItsPlaceInTheClusterAndInItsProcess() throws Exception {
+        Lease first = tryAcquire(0).orElseThrow();
+        FencedLock lock = on(1, RaftLockRegistry.class).obtain(name);
+        List<Thread> waiters = new ArrayList<>();
+        List<Thread> interruptedHolders = new CopyOnWriteArrayList<>();
+        for (int i = 1; i <= LocalQueues.MAX_ADMITTED + 2; i++) {
+            Thread waiter = new Thread(() -> {
+                lock.lock();
+                try {
+                    if (Thread.interrupted()) {
+                        interruptedHolders.add(Thread.currentThread());
+                    }
+                    // Lets the waiter that was admitted last reach the cluster before the next one is admitted.
+                    if (interruptedHolders.size() == 2) {
+                        awaitWaiters(LocalQueues.MAX_ADMITTED - 1);
+                    }
+                } finally {
+                    lock.unlock();
+                }
+            });
+            waiters.add(waiter);
+            waiter.start();
+            awaitWaiters(Math.min(i, LocalQueues.MAX_ADMITTED));
+            awaitBlocked(waiter);
+        }
+        for (int i = waiters.size() - 1; i >= 0; i--) {
+            waiters.get(i).interrupt();
+            awaitBlocked(waiters.get(i));
+        }
+
+        first.close();
+
+        await().atMost(MINUTE).until(() -> waiters.stream().noneMatch(Thread::isAlive));
+        assertThat(interruptedHolders).isEqualTo(waiters);
+    }
+
+    private static void awaitBlocked(Thread thread) {
+        await().pollInterval(Duration.ofMillis(1))
+                .atMost(MINUTE)
+                .until(() -> !thread.isInterrupted() && thread.getState() == Thread.State.TIMED_WAITING);
+    }
+
+    @Test
+    void onlyBucketsWithAReplacedLimitOrExtraTokensOutlastTheirRefill() {
+        bucket(0, "new").replaceConfiguration(limit(10), TokensInheritanceStrategy.AS_IS);
+        List.of("used", "versioned", "ordinary").forEach(key -> bucket(0, key).tryConsume(1));
+        bucket(0, "used").replaceConfiguration(limit(10), TokensInheritanceStrategy.RESET);
+        bucket(0, "same").replaceConfiguration(limit(5), TokensInheritanceStrategy.AS_IS);
+        for (String key : List.of("versioned", "first version")) {
+            on(0, RaftProxyManager.class)
+                    .builder()
+                    .withImplicitConfigurationReplacement(2, TokensInheritanceStrategy.AS_IS)
+                    .build(name + key, () -> limit(10))
+                    .tryConsume(1);
+        }
+        bucket(0, "extra").forceAddTokens(6);
+        bucket(0, "spent").forceAddTokens(1);
+        List<String> kept = List.of("new", "used", "versioned", "extra");
+        kept.forEach(key -> bucket(1, key).tryConsume(1));
+        bucket(1, "spent").tryConsume(1);
+
+        advance(Duration.ofDays(1));
+
+        assertThat(kept).map(key -> bucket(0, key).getAvailableTokens()).containsOnly(10L);
+        RaftProxyManager buckets = on(0, RaftProxyManager.class);
+        buckets.removeProxy(name + "used");
+        assertThat(List.of("ordinary", "same", "first version", "spent", "used"))
+                .allMatch(key -> buckets.getProxyConfiguration(name + key).isEmpty());
+    }
+
+    private Bucket bucket(int caller, String key) {
+        return on(caller, RaftProxyManager.class).getProxy(name + key, () -> limit(5));
+    }
+
+    private static BucketConfiguration limit(int perHour) {
+        return BucketConfiguration.builder()
+                .addLimit(limit -> limit.capacity(perHour).refillGreedy(perHour, Duration.ofHours(1)))
+                .build();
     }
 
     private LockRegistryLeaderInitiator initiator(Caller node) {

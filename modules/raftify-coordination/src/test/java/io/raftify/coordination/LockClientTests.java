@@ -106,6 +106,26 @@ class LockClientTests {
     }
 
     @Test
+    void lockKeepsTheTicketWhoseAnswerWasInterrupted() {
+        LeadersTable table = new LeadersTable() {
+            @Override
+            public synchronized Reply apply(Change change, @Nullable CommandContext context) {
+                assertThat(size()).as("tickets before the request").isZero();
+                Reply reply = super.apply(change, null);
+                Thread.currentThread().interrupt();
+                throw new OutcomeUnknownException("Injected.", "id", () -> reply);
+            }
+        };
+        LockClient client = new LockClient(table, new Claims(), new Origin(false, () -> true, table::read));
+        FencedLock lock = new RaftLockRegistry(client, MINUTE).obtain("lock");
+
+        lock.lock();
+
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(lock.token()).isEqualTo(table.tickets().get(0).token());
+    }
+
+    @Test
     void renewalAndExpiryContinueAfterAnError() throws Exception {
         CountDownLatch runs = new CountDownLatch(2);
         try (PeriodicTask task = new PeriodicTask("test", () -> {
