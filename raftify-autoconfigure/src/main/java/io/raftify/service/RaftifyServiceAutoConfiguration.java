@@ -75,7 +75,7 @@ public final class RaftifyServiceAutoConfiguration {
         WithoutServer() {
             throw new InvalidSettingException(
                     "raftify.service.enabled",
-                    "The application has no gRPC server. Add the dependency org.springframework.boot:spring-boot-starter-grpc-server.");
+                    "The application has no gRPC server. Add the dependency org.springframework.boot:spring-boot-starter-grpc-server, which needs Spring Boot 4.1 or later. On Spring Boot 4.0, add the server starter of Spring gRPC 1.0.");
         }
     }
 }

@@ -24,7 +24,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.BeanWrapperImpl;
 import org.springframework.context.ApplicationContext;
+import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.function.SingletonSupplier;
@@ -39,7 +41,9 @@ final class UnaryRules {
     private static final String CUSTOMIZER = "org.springframework.grpc.server.ServerBuilderCustomizer";
     private static final String GLOBAL = "org.springframework.grpc.server.GlobalServerInterceptor";
     private static final String FACTORY = "org.springframework.grpc.server.GrpcServerFactory";
-    private static final String SERVLET = "org.springframework.boot.grpc.server.GrpcServletRegistration";
+    private static final String SERVLET = "jakarta.servlet.Servlet";
+    private static final String REGISTRATION = "org.springframework.boot.web.servlet.ServletRegistrationBean";
+    private static final String GRPC_REGISTRATION = "org.springframework.boot.grpc.server.GrpcServletRegistration";
     private static final long TIMEOUT_SECONDS = 10;
 
     private final ApplicationContext context;
@@ -64,7 +68,8 @@ final class UnaryRules {
             // A proxy may protect the methods of that release by their paths.
             return false;
         }
-        boolean filtered = !beans(SERVLET).isEmpty() && context.containsBean("springSecurityFilterChain");
+        boolean servlet = mayRunInServlet();
+        boolean filtered = servlet && context.containsBean("springSecurityFilterChain");
         // A customizer may add an interceptor directly to the server.
         boolean customized = beans(CUSTOMIZER).stream()
                 .anyMatch(each -> !each.getClass().getName().startsWith("org.springframework.boot."));
@@ -79,7 +84,38 @@ final class UnaryRules {
                             : customized ? "a ServerBuilderCustomizer" : "a ServerInterceptor");
             return false;
         }
+        if (servlet) {
+            log.warn(
+                    "The gRPC service accepts streams, which servlet filters and constraints for raftify.v1.RaftService/Call or /Query do not cover. Apply any such rules to raftify.v1.RaftService/Invoke, and set raftify.service.streams=true.");
+        }
         return true;
+    }
+
+    /** A server without a factory is not known to be native. If the application serves nothing, the server is the test kit's. */
+    private boolean mayRunInServlet() {
+        Environment environment = context.getEnvironment();
+        boolean served = environment.getProperty("raftify.service.enabled", Boolean.class, false)
+                && environment.getProperty("spring.grpc.server.enabled", Boolean.class, true);
+        return (served && beans(FACTORY).isEmpty()) || hasGrpcServlet();
+    }
+
+    private boolean hasGrpcServlet() {
+        if (type(SERVLET) == null) {
+            return false;
+        }
+        return !beans(GRPC_REGISTRATION).isEmpty()
+                || beans(SERVLET).stream().anyMatch(UnaryRules::isGrpcServlet)
+                || beans(REGISTRATION).stream()
+                        .anyMatch(each -> isGrpcServlet(new BeanWrapperImpl(each).getPropertyValue("servlet")));
+    }
+
+    private static boolean isGrpcServlet(@Nullable Object servlet) {
+        for (Class<?> type = servlet == null ? null : servlet.getClass(); type != null; type = type.getSuperclass()) {
+            if (type.getSimpleName().equals("GrpcServlet")) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private Collection<?> beans(String typeName) {
