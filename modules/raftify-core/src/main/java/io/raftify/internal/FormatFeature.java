@@ -36,6 +36,9 @@ public enum FormatFeature {
     /** A new idempotency key stands for its arguments without their null fields, which earlier releases would not match. */
     SPARSE_KEY_DIGESTS(4),
 
+    /** A command removes one expired idempotency key, and the leader appends empty entries for the others. */
+    PACED_KEY_EXPIRY(4),
+
     /** Advice such as {@code @Async} and {@code @Cacheable} follows its rule for calls inside a command. */
     NESTED_ADVICE(4),
 

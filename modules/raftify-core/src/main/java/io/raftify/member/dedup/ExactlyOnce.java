@@ -89,7 +89,7 @@ public final class ExactlyOnce {
         }
         long now = time.advance(entry.getProposer(), entry.getProposedAtMillis());
         sessions.expire(time.agreed());
-        keyed.expire(time);
+        keyed.expire(time, entry.hasCommand() && FormatFeature.PACED_KEY_EXPIRY.isOn(format.current()));
         CommandId id = CommandId.of(entry);
         if (MigratedEntries.isMigrated(entry)) {
             // Migrated entries precede any format upgrade.

@@ -60,6 +60,12 @@ public final class KeyRetentionWatch {
                 dropped.beforeRestore + budget.droppedResults());
     }
 
+    /** For how many milliseconds a key has been waiting for an entry to remove it; 0 if none is. */
+    public long overdueMillis() {
+        long due = current.get().nextRemoval();
+        return due == Long.MAX_VALUE ? 0 : Math.max(0, clusterMillis.getAsLong() - due);
+    }
+
     /** To be called once a second. */
     public synchronized void check() {
         KeyRetention retention = retention();

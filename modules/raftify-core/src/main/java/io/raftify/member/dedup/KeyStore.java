@@ -18,8 +18,17 @@ public sealed interface KeyStore permits KeyedOutcomes, StoredKeys {
     /** Callable from any thread. */
     Usage usage();
 
-    /** Called before each entry is applied. */
-    void expire(LogTime time);
+    /**
+     * Called before each entry is applied.
+     *
+     * @param paced whether to remove only one key, unless the keys exceed their budget
+     */
+    void expire(LogTime time, boolean paced);
+
+    /** The cluster time from which any entry would remove a key, or {@link Long#MAX_VALUE}. Callable from any thread. */
+    default long nextRemoval() {
+        return Long.MAX_VALUE;
+    }
 
     /** The outcome of the first call with the key; null if this is the first. */
     @Nullable Outcome find(Key call);

@@ -56,7 +56,7 @@ final class KeyedOutcomes implements KeyStore {
     }
 
     @Override
-    public void expire(LogTime time) {
+    public void expire(LogTime time, boolean paced) {
         expire(time.agreed());
     }
 

@@ -60,6 +60,7 @@ public final class StoredKeys implements KeyStore {
     private long evictedEarly;
     private long rejected;
     private long droppedResults;
+    private volatile long nextRemoval = KeyQueue.NEVER;
     private volatile Usage usage = new Usage(0, 0, 0, KeyBudget.NONE);
 
     private StoredKeys(StateTables tables) {
@@ -103,7 +104,31 @@ public final class StoredKeys implements KeyStore {
         return usage;
     }
 
+    @Override
+    public long nextRemoval() {
+        return nextRemoval;
+    }
+
+    /** When {@link #expireOne} or, above the capacity, {@link #evictOne} first succeeds. */
+    private long findNextRemoval() {
+        long shortRetention = dueAt(shortLived, SHORT_RETENTION);
+        if (size() > policy.capacity()) {
+            return Math.min(
+                    shortRetention, Math.min(dueAt(longLived, policy.minimum()), dueAt(shortLived, policy.minimum())));
+        }
+        return Math.min(
+                dueAt(longLived, policy.retention()),
+                shortLived.size() > SHORT_LIVED_RESERVE
+                        ? shortRetention
+                        : Math.max(shortRetention, dueAt(shortLived, policy.retention())));
+    }
+
+    private static long dueAt(KeyQueue queue, Duration age) {
+        return queue.size() == 0 ? KeyQueue.NEVER : queue.oldestSince() + age.toMillis();
+    }
+
     private void publishUsage() {
+        nextRemoval = findNextRemoval();
         usage = new Usage(
                 (int) size(),
                 longLived.size() == 0 ? 0 : longLived.oldestSince(),
@@ -121,11 +146,12 @@ public final class StoredKeys implements KeyStore {
 
     /** At this level every entry carries cluster time, so one proposer's entries are enough to expire keys. */
     @Override
-    public void expire(LogTime time) {
+    public void expire(LogTime time, boolean paced) {
         now = time.latest();
         resultBytesBeforeEntry = resultBytes();
         int removed = 0;
-        while (removed < STEPS_PER_ENTRY && (expireOne() || (size() > policy.capacity() && evictOne()))) {
+        int steps = paced && size() <= policy.capacity() ? 1 : STEPS_PER_ENTRY;
+        while (removed < steps && (expireOne() || (size() > policy.capacity() && evictOne()))) {
             removed++;
         }
         // Starts below the limit, to leave room for a result that is larger than what one entry can free.
@@ -184,7 +210,12 @@ public final class StoredKeys implements KeyStore {
         long since = shortLived.oldestResultSince();
         if (hasReached(since, SHORT_RETENTION)) {
             shortLived.dropOldestResult();
-        } else if ((since < longLived.oldestResultSince() ? shortLived : longLived).dropOldestResult()) {
+            return;
+        }
+        long longSince = longLived.oldestResultSince();
+        // The result of an expired key that awaits its removal is no loss.
+        boolean expired = since >= longSince && hasReached(longSince, policy.retention());
+        if ((since < longSince ? shortLived : longLived).dropOldestResult() && !expired) {
             droppedResults++;
         }
     }

@@ -301,7 +301,8 @@ public final class RunningMember implements Replica, PeerRules {
             recovery.backups().replaceDamagedSnapshot();
             snapshots.look();
             if (consensus.role() == Role.LEADER) {
-                keyCleanup.check();
+                keyCleanup.check(
+                        applier.appliedIndex(), applier.state().format().current());
             }
             if (withFiles && !apply.directory().temporary()) {
                 checkFiles();

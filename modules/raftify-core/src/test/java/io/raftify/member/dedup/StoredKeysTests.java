@@ -40,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
@@ -242,6 +243,56 @@ class StoredKeysTests {
         }
     }
 
+    @Test
+    void atLevelFourACommandRemovesOneExpiredKeyAndIsAdmitted() {
+        member.apply(Entry.newBuilder().setFormatLevel(4));
+        member.limit(SMALL);
+        member.fill("key", CAPACITY, false);
+        member.pass(SMALL.retention());
+
+        assertThat(member.call("key99").kind()).isEqualTo(Kind.RESULT);
+        assertThat(member.applied).isEqualTo(CAPACITY + 1);
+        assertThat(member.keys()).isEqualTo(CAPACITY);
+        member.idle(1);
+        assertThat(member.keys()).isEqualTo(CAPACITY - StoredKeys.STEPS_PER_ENTRY);
+        assertThat(member.state.keys().usage().evictedEarly()).isZero();
+    }
+
+    @Test
+    void atLevelFourCommandsStillEnforceALoweredBudget() {
+        member.apply(Entry.newBuilder().setFormatLevel(4));
+        member.fill("key", 2 * CAPACITY, false);
+        member.limit(SMALL);
+        member.pass(SMALL.minimum());
+        member.fill("new", CAPACITY / StoredKeys.STEPS_PER_ENTRY, false);
+        assertThat(member.keys()).isEqualTo(CAPACITY);
+    }
+
+    @Test
+    void idleLeaderRemovesExpiredKeysAndThenAppendsNothing(@TempDir Path directory) {
+        try (TestCluster cluster = TestCluster.of(1, directory).startAll()) {
+            RaftNode node = cluster.leader().node;
+            await().atMost(DEADLINE)
+                    .ignoreExceptions()
+                    .until(() -> !node.upgradeFormat(DEADLINE).join());
+            IntStream.range(0, CAPACITY)
+                    .mapToObj(i -> propose(node, "key" + i))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+            node.setKeyPolicy(new KeyPolicy(Duration.ofSeconds(1), Duration.ZERO, 1 << 20), DEADLINE)
+                    .join();
+            long before = node.status().appliedIndex();
+
+            await().atMost(DEADLINE).until(() -> node.keyRetention().keys() == 0);
+
+            AtomicLong last = new AtomicLong();
+            await().during(Duration.ofMillis(500))
+                    .atMost(DEADLINE)
+                    .until(() -> last.getAndSet(node.status().appliedIndex()) == last.get());
+            assertThat(last.get() - before).isLessThan(CAPACITY / 2);
+        }
+    }
+
     private static CompletableFuture<byte[]> propose(RaftNode node, String key) {
         return node.propose(key.getBytes(UTF_8), new CallKey(key.getBytes(UTF_8), 1, new byte[0]), DEADLINE);
     }
@@ -307,7 +358,7 @@ class StoredKeysTests {
 
         Outcome apply(Entry.Builder entry) {
             index++;
-            entry.setFormatVersion(Math.max(1, entry.getFormatLevel()))
+            entry.setFormatVersion(entry.getFormatLevel() == 0 ? 1 : 2)
                     .setProposer("n1")
                     .setProposedAtMillis(now)
                     .setSequence(entry.getSequence() == 0 ? index : entry.getSequence())
