@@ -15,6 +15,7 @@ import io.raftify.benchmarks.harness.Side.Load;
 import io.raftify.benchmarks.harness.Target;
 import io.raftify.benchmarks.peers.EtcdClient;
 import io.raftify.benchmarks.peers.EtcdCluster;
+import io.raftify.node.KeyPolicy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -33,6 +34,8 @@ public final class ClientBenchmark {
 
     private static final String USAGE = """
             benchmarks/run-clients [options], with etcd on the PATH
+              --short            3 rounds of 3 s, a warm-up of 120 s and a retention of 8 s: about seven minutes
+              --key-retention N  seconds until idempotency keys expire; a pause lasts half as long (30)
               --heap             a HashMap instead of a stored map
               --etcd-entries N   in etcd and in the map (100000)
               --callers N        concurrent callers (64)
@@ -46,10 +49,12 @@ public final class ClientBenchmark {
 
     private final Settings settings;
     private final Class<?> bean;
+    private final Duration retention;
     private final List<String> addresses = List.of(Ports.nextAddress(), Ports.nextAddress(), Ports.nextAddress());
     private final Results table = new Results();
 
-    private ClientBenchmark(Settings settings, Class<?> bean) throws IOException {
+    private ClientBenchmark(Settings settings, Class<?> bean, Duration retention) throws IOException {
+        this.retention = retention;
         this.settings = settings;
         this.bean = bean;
     }
@@ -63,26 +68,38 @@ public final class ClientBenchmark {
                 Stream.of("--rounds", "5", "--seconds", "5", "--warm-up", "320", "--work", "benchmarks/target/clients");
         List<String> words = new ArrayList<>(List.of(arguments));
         Class<?> bean = words.remove("--heap") ? ServedAccounts.InHeap.class : ServedAccounts.Stored.class;
+        int retention = 30;
+        if (words.remove("--short")) {
+            words.addAll(0, List.of("--rounds", "3", "--seconds", "3", "--warm-up", "120"));
+            retention = 8;
+        }
+        int option = words.indexOf("--key-retention");
+        if (option >= 0) {
+            String name = words.remove(option);
+            retention = Settings.number(name, option < words.size() ? words.remove(option) : "");
+        }
         Settings settings =
                 Settings.parse(Stream.concat(defaults, words.stream()).toArray(String[]::new));
         Locale.setDefault(Locale.ROOT);
         HostProcess.killChildrenAtExit();
-        new ClientBenchmark(settings, bean).run();
+        new ClientBenchmark(settings, bean, Duration.ofSeconds(retention)).run();
     }
 
     private void run() throws Exception {
         Files.createDirectories(settings.work());
         table.add(
                 "Setup",
-                "Java %s, %d cores, %d callers, %d entries"
+                "Java %s, %d cores, %d callers, %d entries, keys retained for %d s"
                         .formatted(
                                 Runtime.version(),
                                 Runtime.getRuntime().availableProcessors(),
                                 settings.callers(),
-                                settings.etcdEntries()));
+                                settings.etcdEntries(),
+                                retention.toSeconds()));
         try (BeanCluster cluster = new BeanCluster("members", bean, settings, memberProperties())) {
             cluster.start(3);
             cluster.growTo(settings.etcdEntries());
+            setKeyRetention(cluster, retention);
             HostProcess client = startClient("client-1");
             try (EtcdCluster etcd = new EtcdCluster(settings)) {
                 etcd.start();
@@ -92,6 +109,17 @@ public final class ClientBenchmark {
         } finally {
             table.write(settings.work().resolve("results.md"));
         }
+    }
+
+    /** Raises the format level first, which stays low if a member was late for the first command. */
+    private static void setKeyRetention(BeanCluster cluster, Duration retention) throws Exception {
+        cluster.leader().run(host -> {
+            Duration timeout = Duration.ofSeconds(30);
+            host.node().upgradeFormat(timeout).join();
+            host.node()
+                    .setKeyPolicy(new KeyPolicy(retention, retention, KeyPolicy.DEFAULT.budgetBytes()), timeout)
+                    .join();
+        });
     }
 
     private String[] memberProperties() {
@@ -138,10 +166,44 @@ public final class ClientBenchmark {
             groups.add(group);
             group.get(0).run("warm-up", settings.time());
         }
-        warmUp(groups.stream().flatMap(group -> group.stream().skip(1)).toList());
+        Side keyed = new Side(
+                "bean put with a key",
+                time -> cluster.profile(
+                        "keyed put", () -> client.call(host -> ClientLoads.keyed(host, callers, keys, time))));
+        warmUp(Stream.concat(
+                        Stream.of(keyed),
+                        groups.stream().flatMap(group -> group.stream().skip(1)))
+                .toList());
+        // The four other loads have run since the last keyed one. Its keys must not expire during their rounds.
+        Thread.sleep(
+                Math.max(0, retention.minus(settings.time().multipliedBy(4)).toMillis()));
         // The pause lets the previous system finish its background writes.
         Side.interleave(groups.stream().flatMap(List::stream).toList(), settings, Duration.ofSeconds(1));
         groups.forEach(this::report);
+        reportIdleCpu(cluster, client, etcd);
+        SustainedWrites sustained = new SustainedWrites(settings, retention, addresses.size(), table);
+        for (Side side : List.of(groups.get(0).get(1), groups.get(0).get(2), keyed)) {
+            sustained.measure(side);
+        }
+    }
+
+    private void reportIdleCpu(BeanCluster cluster, HostProcess client, EtcdCluster etcd) throws Exception {
+        List<String> names = List.of("three members", "one client", "three members of etcd");
+        Supplier<List<Duration>> cpu =
+                () -> List.of(cluster.cpu(), Target.cpuOf(Stream.of(client.process())), etcd.cpu());
+        long millis = settings.time().multipliedBy(2).toMillis();
+        // Lets compilers and checkpoints finish.
+        Thread.sleep(millis);
+        List<Duration> before = cpu.get();
+        long started = System.nanoTime();
+        Thread.sleep(millis);
+        List<Duration> after = cpu.get();
+        long nanos = System.nanoTime() - started;
+        for (int i = 0; i < names.size(); i++) {
+            table.add(
+                    "Idle CPU, % of a core: " + names.get(i),
+                    "%.1f".formatted(100.0 * after.get(i).minus(before.get(i)).toNanos() / nanos));
+        }
     }
 
     /** Alternates the loads, because each invalidates code that the JIT compiled for the others alone. */

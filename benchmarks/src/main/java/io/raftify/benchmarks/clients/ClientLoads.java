@@ -12,6 +12,7 @@ import java.io.Serializable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.function.LongConsumer;
 
 /** The loads of {@link ClientBenchmark}, which run in a client's process. */
@@ -27,6 +28,12 @@ final class ClientLoads {
         Accounts accounts = host.accounts();
         return Callers.onRandomKeys(
                 callers, keys, time, write ? id -> accounts.put(id, Accounts.Account.changed(id)) : accounts::balance);
+    }
+
+    static Measurement keyed(Host host, int callers, int keys, Duration time) throws InterruptedException {
+        Accounts accounts = host.accounts();
+        return Callers.onRandomKeys(
+                callers, keys, time, id -> accounts.putOnce(UUID.randomUUID(), id, Accounts.Account.changed(id)));
     }
 
     static Measurement json(List<String> members, boolean write, int callers, int keys, Duration time)
