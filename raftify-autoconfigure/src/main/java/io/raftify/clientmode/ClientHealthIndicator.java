@@ -2,6 +2,7 @@ package io.raftify.clientmode;
 
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
+import io.raftify.client.ClusterConnection;
 import io.raftify.replication.EventDelivery;
 import io.raftify.replication.client.RemoteCluster;
 import java.util.LinkedHashMap;
@@ -9,7 +10,7 @@ import java.util.Map;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 
-/** Down while no member can be reached. It is not part of readiness, because replacing a client would not help. */
+/** Up while a member can take commands. It is not part of readiness, because replacing a client would not help. */
 final class ClientHealthIndicator implements HealthIndicator {
 
     private final RemoteCluster cluster;
@@ -22,15 +23,15 @@ final class ClientHealthIndicator implements HealthIndicator {
 
     @Override
     public Health health() {
+        ClusterConnection.Health state = cluster.connection().health();
         Map<String, ConnectivityState> members = new LinkedHashMap<>();
         for (ManagedChannel channel : cluster.connection().channels()) {
             members.put(channel.authority(), channel.getState(true));
         }
-        Health.Builder health = members.containsValue(ConnectivityState.READY)
-                ? Health.up()
-                : members.values().stream().allMatch(ConnectivityState.TRANSIENT_FAILURE::equals)
-                        ? Health.down()
-                        : Health.unknown();
+        Health.Builder health = state.serving() ? Health.up() : state.failing() ? Health.down() : Health.unknown();
+        if (!state.problems().isEmpty()) {
+            health.withDetail("problems", state.problems());
+        }
         String streamProblem = events.streamProblem();
         if (streamProblem != null) {
             health.withDetail("events", streamProblem);

@@ -1,9 +1,11 @@
 package io.raftify.clientmode;
 
+import io.raftify.client.ClientOptions;
 import io.raftify.node.InvalidSettingException;
 import io.raftify.node.PeerAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -15,13 +17,19 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param members The gRPC servers of the members, as host:port. If set, the application runs as a client, without a member or a disk.
  * @param timeout How long a call may take, including its retries, unless its command declares a timeout.
  * @param allowInsecure Whether calls may go to another host without TLS.
+ * @param clusterName The raftify.cluster.name of the members. By default, the client stays with the cluster that answers first.
+ * @param discovery Whether to try the addresses that members advertise when none of the listed ones works.
+ * @param queriesOnFollowers Whether queries go to a follower, where a slow one does not delay commands.
  */
 @ConfigurationProperties("raftify.client")
 record ClientProperties(
         @DefaultValue List<String> members,
         @DefaultValue("10s") Duration timeout,
         @DefaultValue Ssl ssl,
-        @DefaultValue("false") boolean allowInsecure) {
+        @DefaultValue("false") boolean allowInsecure,
+        @Nullable String clusterName,
+        @DefaultValue("true") boolean discovery,
+        @DefaultValue("false") boolean queriesOnFollowers) {
 
     private static final String MEMBERS = "raftify.client.members";
     private static final Pattern LOOPBACK = Pattern.compile("(?i)localhost|127(\\.\\d{1,3}){3}|\\[?::1]?");
@@ -33,6 +41,13 @@ record ClientProperties(
     @Nullable String bundle() {
         String bundle = ssl.bundle();
         return bundle == null || bundle.isBlank() ? null : bundle.strip();
+    }
+
+    ClientOptions options() {
+        return ClientOptions.defaults()
+                .withClusterName(Objects.requireNonNullElse(clusterName, ""))
+                .withDiscovery(discovery)
+                .withQueriesOnFollowers(queriesOnFollowers);
     }
 
     Duration checkedTimeout() {

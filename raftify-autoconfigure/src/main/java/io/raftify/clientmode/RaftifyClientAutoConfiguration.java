@@ -48,8 +48,18 @@ public final class RaftifyClientAutoConfiguration {
                 .info(
                         "This application is a client of {}. It has no member, and ignores the settings of one.",
                         members);
+        List<ClientCustomizer> all = customizers.orderedStream().toList();
         return new ClusterConnection(
-                members, credentials, channel -> customizers.orderedStream().forEach(each -> each.customize(channel)));
+                members,
+                credentials,
+                channel -> all.forEach(each -> each.customize(channel)),
+                properties.options(),
+                () -> RemoteCluster.headersOf(all));
+    }
+
+    @Bean
+    ClientShutdown raftClientShutdown(RemoteCluster cluster) {
+        return new ClientShutdown(cluster);
     }
 
     @Bean

@@ -1,7 +1,10 @@
 package io.raftify.service;
 
 import io.grpc.BindableService;
+import io.grpc.Context;
+import io.grpc.Deadline;
 import io.grpc.MethodDescriptor;
+import io.grpc.ServerInterceptors;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
@@ -15,9 +18,12 @@ import io.raftify.client.wire.RaftServiceGrpc;
 import io.raftify.replication.JsonCalls;
 import io.raftify.replication.call.CallProgress;
 import io.raftify.replication.remote.Failures;
+import io.raftify.replication.remote.RemoteMethods;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import org.springframework.util.ClassUtils;
 
 /** Calls of replicated beans. What each status means stands in {@code raft_service.proto}. */
@@ -48,7 +54,7 @@ class BeanService implements RaftServiceGrpc.AsyncService, BindableService {
         methods.forEach(method -> descriptor.addMethod(method.getMethodDescriptor()));
         ServerServiceDefinition.Builder service = ServerServiceDefinition.builder(descriptor.build());
         methods.forEach(service::addMethod);
-        return service.build();
+        return ServerInterceptors.intercept(service.build(), new ClusterCheck(streams.reports));
     }
 
     @Override
@@ -65,9 +71,19 @@ class BeanService implements RaftServiceGrpc.AsyncService, BindableService {
         CallProgress progress = CallProgress.track();
         try (progress) {
             String key = command ? request.getKey() : "";
+            if (request.getRetry().getSequence() != 0) {
+                throw RemoteMethods.rejected("A unary call cannot have a session. Send it with a key alone.");
+            }
+            Deadline deadline = Context.current().getDeadline();
             return CallResponse.newBuilder()
                     .setResult(calls.call(
-                            !command, request.getName(), request.getArguments(), key, request.getNumbersAsStrings()))
+                            !command,
+                            request.getName(),
+                            request.getArguments(),
+                            key,
+                            request.getNumbersAsStrings(),
+                            request.hasRetry() ? request.getRetry() : null,
+                            Duration.ofMillis(deadline == null ? 0 : deadline.timeRemaining(TimeUnit.MILLISECONDS))))
                     .build();
         } catch (RuntimeException failed) {
             if (progress.succeeded()) {

@@ -4,11 +4,12 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.raftify.client.ClusterConnection;
+import io.raftify.client.Protocol;
 import io.raftify.client.wire.Answer;
 import io.raftify.client.wire.Answers;
 import io.raftify.client.wire.Invocation;
 import io.raftify.client.wire.Invocations;
+import io.raftify.client.wire.MemberInfo;
 import io.raftify.node.OutcomeUnknownException;
 import io.raftify.replication.remote.CallOrigin;
 import io.raftify.replication.remote.Failures;
@@ -48,12 +49,19 @@ final class CallStream extends ServerCall.Listener<Invocations> {
 
     private static final int FEW_CALLS = 16;
 
+    private static final long HEARTBEAT_MILLIS = 100;
+
     private final CallStreams member;
     private final ServerCall<Invocations, Answers> call;
     private final Metadata headers;
     private final long expiry;
     private final Lane quick;
     private final Lane blocking;
+
+    /** Its own lane, because slow calls may hold all threads of the others. */
+    private final Lane heartbeat;
+
+    private final boolean wantsReports;
     private final Origin commands = new Origin(false);
     private final Origin queries = new Origin(true);
     private final AtomicBoolean flushDue = new AtomicBoolean();
@@ -62,11 +70,18 @@ final class CallStream extends ServerCall.Listener<Invocations> {
     private volatile boolean halfClosed;
     private volatile boolean ended;
 
+    /** Whether so many answers wait for the client that no more are computed. */
+    private volatile boolean congested;
+
     /** Frames that were received; only gRPC's callbacks write it. */
     private volatile long received;
 
     // Guarded by this.
     private final Queue<Answer> unsent = new ArrayDeque<>();
+    private final Queue<Runnable> deferred = new ArrayDeque<>();
+    private @Nullable MemberInfo reported;
+    private boolean beating;
+    private boolean sentSinceBeat;
     private long requested;
     private long accepted;
     private int window = 1;
@@ -85,6 +100,8 @@ final class CallStream extends ServerCall.Listener<Invocations> {
         this.expiry = member.nanos.getAsLong() + member.limits.lifetime().toNanos();
         this.quick = member.lane(false);
         this.blocking = member.lane(true);
+        this.heartbeat = member.lane(false);
+        this.wantsReports = headers.containsKey(Protocol.CLIENT);
     }
 
     /** Acknowledges the stream: a client sends no call before it knows when the lifetime began. */
@@ -151,10 +168,53 @@ final class CallStream extends ServerCall.Listener<Invocations> {
                     && (inFlight > FEW_CALLS || size > SMALL_BYTES)) {
                 answer(next, Failures.retryLater(next, "The member has too many calls of clients in flight."));
             } else {
-                quick.execute(() -> start(next));
+                whenUncongested(quick, () -> start(next));
             }
         }
+        if (wantsReports && !beating) {
+            scheduleBeat();
+        }
         flushSoon();
+    }
+
+    private void whenUncongested(Lane lane, Runnable step) {
+        lane.execute(() -> {
+            if (!congested || !defer(() -> whenUncongested(lane, step))) {
+                step.run();
+            }
+        });
+    }
+
+    private synchronized boolean defer(Runnable step) {
+        return congested && deferred.add(step);
+    }
+
+    /** A stream without waiting answers always proceeds, so that a slow client cannot stall another. */
+    private void updateCongestion() {
+        congested = !ended
+                && (answerBytes >= member.limits.bytes()
+                        || (answerBytes > FRAME_BYTES && member.totalBytes.get() > member.limits.totalBytes() / 2));
+        while (!congested && !deferred.isEmpty()) {
+            deferred.remove().run();
+        }
+    }
+
+    private void scheduleBeat() {
+        beating = inFlight > 0 && !ended && !closed;
+        if (beating) {
+            var unused =
+                    member.timer.schedule(() -> heartbeat.execute(this::beat), HEARTBEAT_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /** Shows the client that its calls are being worked on. */
+    private synchronized void beat() {
+        if (!sentSinceBeat && inFlight > 0) {
+            roleAsked = true;
+            flush();
+        }
+        sentSinceBeat = false;
+        scheduleBeat();
     }
 
     private void start(Invocation next) {
@@ -189,6 +249,7 @@ final class CallStream extends ServerCall.Listener<Invocations> {
         unsent.add(answer);
         answerBytes += answer.getSerializedSize();
         member.totalBytes.addAndGet((long) answer.getSerializedSize() - released);
+        updateCongestion();
         flushSoon();
     }
 
@@ -200,9 +261,7 @@ final class CallStream extends ServerCall.Listener<Invocations> {
                     Failures.undeliverable(
                             request.getQuery(), "has " + size + " bytes, and a stream carries 4 MiB. Return less."));
         }
-        if (size <= SMALL_BYTES
-                || (answerBytes + size <= member.limits.bytes()
-                        && member.totalBytes.get() + size <= member.limits.totalBytes())) {
+        if (size <= SMALL_BYTES || member.totalBytes.get() + size <= member.limits.totalBytes()) {
             return answer;
         }
         String why = "The answer was dropped, because clients read their answers too slowly.";
@@ -228,14 +287,14 @@ final class CallStream extends ServerCall.Listener<Invocations> {
             if (roleAsked && !ended) {
                 // An empty frame asks whether this member is the leader.
                 roleAsked = false;
-                call.sendMessage(
-                        Answers.newBuilder().setLeader(member.isLeader()).build());
+                write(Answers.newBuilder());
             }
             if (unsent.isEmpty()) {
                 break;
             }
             send();
         }
+        updateCongestion();
         boolean lastFrameRead = halfClosed; // Read first: gRPC reports it after that frame.
         boolean idle = inFlight == 0 && accepted == received;
         if (ended) {
@@ -244,6 +303,8 @@ final class CallStream extends ServerCall.Listener<Invocations> {
             }
         } else if (idle && (lastFrameRead || refusal() != null)) {
             finish();
+        } else if (congested && refusal() != null) {
+            linger();
         } else if (!closed
                 && requested - accepted <= window / 2
                 && inFlight + unsent.size() < member.limits.calls()
@@ -257,7 +318,13 @@ final class CallStream extends ServerCall.Listener<Invocations> {
     private void finish() {
         if (unsent.isEmpty() && call.isReady()) {
             close(Status.OK);
-        } else if (!closed && !lingering) {
+        } else {
+            linger();
+        }
+    }
+
+    private void linger() {
+        if (!closed && !lingering) {
             lingering = true;
             long linger = member.limits.linger().toNanos();
             var unused = member.timer.schedule(() -> quick.execute(this::reset), linger, TimeUnit.NANOSECONDS);
@@ -281,8 +348,22 @@ final class CallStream extends ServerCall.Listener<Invocations> {
         }
         bufferedBytes += size;
         if (!ended) {
-            call.sendMessage(frame.setLeader(member.isLeader()).build());
+            write(frame);
         }
+    }
+
+    private void write(Answers.Builder frame) {
+        MemberInfo report = member.reports.current();
+        // A single large answer leaves no room in its frame.
+        if (wantsReports
+                && report != null
+                && !report.equals(reported)
+                && bufferedBytes <= LARGEST_ANSWER - FRAME_BYTES) {
+            reported = report;
+            frame.setMember(report);
+        }
+        sentSinceBeat = true;
+        call.sendMessage(frame.setLeader(report != null && report.getLeader()).build());
     }
 
     private void close(Status status) {
@@ -290,7 +371,7 @@ final class CallStream extends ServerCall.Listener<Invocations> {
             closed = true;
             Metadata trailers = new Metadata();
             if (status.isOk()) {
-                trailers.put(ClusterConnection.DRAINED, "true");
+                trailers.put(Protocol.DRAINED, "true");
             }
             call.close(status, trailers);
         }
@@ -314,12 +395,12 @@ final class CallStream extends ServerCall.Listener<Invocations> {
 
         @Override
         public Executor quick() {
-            return quick;
+            return query ? step -> whenUncongested(quick, step) : quick;
         }
 
         @Override
         public Executor blocking() {
-            return blocking;
+            return step -> whenUncongested(blocking, step);
         }
 
         @Override

@@ -8,7 +8,6 @@ import io.raftify.client.wire.Answers;
 import io.raftify.client.wire.Invocations;
 import io.raftify.internal.DaemonThreads;
 import io.raftify.node.RaftNode;
-import io.raftify.node.Role;
 import io.raftify.replication.remote.StreamedCalls;
 import java.time.Duration;
 import java.util.Set;
@@ -21,7 +20,6 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationContext;
 
 /** Accepts the {@code Invoke} streams of a member, and holds the threads and limits that they share. */
@@ -43,7 +41,6 @@ final class CallStreams extends StreamingService implements ServerCallHandler<In
     static final String STOPPING = "The member is stopping. Use another member.";
 
     private static final int SPARE_THREADS = 256;
-    private static final long ROLE_CACHE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     final StreamedCalls calls;
     final UnaryRules rules;
@@ -54,7 +51,9 @@ final class CallStreams extends StreamingService implements ServerCallHandler<In
     final AtomicLong totalBytes = new AtomicLong();
     final ScheduledThreadPoolExecutor timer = DaemonThreads.executor("raftify-service", 1);
 
-    private final @Nullable RaftNode node;
+    final MemberReports reports;
+
+    private final ServiceAddresses addresses;
     private final Set<CallStream> open = ConcurrentHashMap.newKeySet();
     private final Semaphore spareThreads = new Semaphore(SPARE_THREADS);
 
@@ -69,8 +68,6 @@ final class CallStreams extends StreamingService implements ServerCallHandler<In
             new ThreadPoolExecutor.DiscardPolicy());
 
     private volatile boolean stopping;
-    private volatile boolean leader;
-    private volatile long roleRead = System.nanoTime() - ROLE_CACHE_NANOS;
 
     CallStreams(StreamedCalls calls, UnaryRules rules, ApplicationContext context, Limits limits, LongSupplier nanos) {
         super(context);
@@ -78,7 +75,9 @@ final class CallStreams extends StreamingService implements ServerCallHandler<In
         this.calls = calls;
         this.rules = rules;
         this.limits = limits;
-        this.node = context.getBeanProvider(RaftNode.class).getIfAvailable();
+        RaftNode node = context.getBeanProvider(RaftNode.class).getIfAvailable();
+        this.addresses = new ServiceAddresses(node, context);
+        this.reports = new MemberReports(node, addresses, calls::runningQueries, context.getEnvironment());
         this.traces = new RemoteTraces(context);
     }
 
@@ -122,14 +121,9 @@ final class CallStreams extends StreamingService implements ServerCallHandler<In
         return stopping;
     }
 
-    /** A hint for clients. The status is too costly to read for each frame. */
-    boolean isLeader() {
-        long now = System.nanoTime();
-        if (now - roleRead >= ROLE_CACHE_NANOS) {
-            leader = node != null && node.status().role() == Role.LEADER;
-            roleRead = now;
-        }
-        return leader;
+    @Override
+    void listening(int port) {
+        addresses.listening(port);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.raftify.service;
 
+import org.springframework.beans.BeanWrapperImpl;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.event.ContextClosedEvent;
@@ -22,6 +23,9 @@ abstract class StreamingService implements SmartApplicationListener {
     /** Called with true when the server or the application begins to stop, and with false when the server has started. */
     abstract void setStopping(boolean stopping);
 
+    /** Called when a server has started. */
+    void listening(int port) {}
+
     @Override
     public boolean supportsEventType(Class<? extends ApplicationEvent> type) {
         return type == ContextClosedEvent.class
@@ -31,6 +35,10 @@ abstract class StreamingService implements SmartApplicationListener {
 
     @Override
     public void onApplicationEvent(ApplicationEvent event) {
+        if (event.getClass().getSimpleName().equals(STARTED)
+                && new BeanWrapperImpl(event).getPropertyValue("port") instanceof Integer port) {
+            listening(port);
+        }
         if (!(event instanceof ContextClosedEvent closed) || context.equals(closed.getApplicationContext())) {
             setStopping(!event.getClass().getSimpleName().equals(STARTED));
         }

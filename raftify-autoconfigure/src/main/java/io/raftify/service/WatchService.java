@@ -4,6 +4,7 @@ import io.grpc.BindableService;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
+import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import io.grpc.Status;
@@ -62,6 +63,7 @@ final class WatchService extends StreamingService implements BindableService, Au
             Changes.newBuilder().setEventsWithheld("reset").build();
 
     private final UnaryRules rules;
+    private final Supplier<ClusterCheck> clusterCheck;
     private final SingletonSupplier<RaftNode> node;
     private final EventFeed feed;
     private final Supplier<String> withheld;
@@ -82,6 +84,7 @@ final class WatchService extends StreamingService implements BindableService, Au
             ApplicationContext context, UnaryRules rules, EventFeed feed, Supplier<String> withheld, Limits limits) {
         super(context);
         this.rules = rules;
+        this.clusterCheck = () -> new ClusterCheck(context.getBean(CallStreams.class).reports);
         this.node = SingletonSupplier.of(context.getBeanProvider(RaftNode.class)::getIfAvailable);
         this.feed = feed;
         this.withheld = withheld;
@@ -92,13 +95,15 @@ final class WatchService extends StreamingService implements BindableService, Au
     @Override
     public ServerServiceDefinition bindService() {
         MethodDescriptor<WatchRequest, Changes> method = StreamReset.enable(WatchServiceGrpc.getWatchMethod(), RESET);
-        return ServerServiceDefinition.builder(ServiceDescriptor.newBuilder(WatchServiceGrpc.SERVICE_NAME)
-                        .setSchemaDescriptor(
-                                WatchServiceGrpc.getServiceDescriptor().getSchemaDescriptor())
-                        .addMethod(method)
-                        .build())
+        ServerServiceDefinition service = ServerServiceDefinition.builder(
+                        ServiceDescriptor.newBuilder(WatchServiceGrpc.SERVICE_NAME)
+                                .setSchemaDescriptor(
+                                        WatchServiceGrpc.getServiceDescriptor().getSchemaDescriptor())
+                                .addMethod(method)
+                                .build())
                 .addMethod(method, (call, headers) -> new Stream(call, headers))
                 .build();
+        return ServerInterceptors.intercept(service, clusterCheck.get());
     }
 
     @Override

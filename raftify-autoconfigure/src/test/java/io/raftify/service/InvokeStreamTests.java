@@ -201,7 +201,8 @@ class InvokeStreamTests {
                 for (int i = 0; i < 20; i++) {
                     assertThat(healthy.ask(query("store.text", "[5000]")).getJson())
                             .hasSize(5002);
-                    assertThat(limited.streams().totalBytes.get()).isLessThan(2 << 20);
+                    // Answers that were already being computed are kept.
+                    assertThat(limited.streams().totalBytes.get()).isLessThan((8 + 16 + 1) * 401_000L);
                 }
                 assertThat(started.get()).isLessThan(500);
                 try (RawStream third = limited.open(true)) {
@@ -215,6 +216,20 @@ class InvokeStreamTests {
                     return get(CompletableFuture.anyOf(next.accepted, next.ended)) instanceof Metadata;
                 }
             });
+        }
+    }
+
+    @Test
+    void largeAnswersWaitForTheClientInsteadOfBeingDropped() throws IOException {
+        try (Limited limited = Limited.to(new Limits(2, 1000, 1 << 20, 1000, 24 << 20, LONG, LONG));
+                RawStream stream = limited.open(false)) {
+            List<CompletableFuture<Answer>> answers =
+                    stream.send(Collections.nCopies(200, query("store.text", "[250000]")));
+            eventually(() -> limited.streams().totalBytes.get() > 1 << 20);
+            stream.read();
+
+            assertThat(answers).allMatch(answer -> get(answer).getJson().length() == 250_002);
+            assertThat(started).hasValue(200);
         }
     }
 

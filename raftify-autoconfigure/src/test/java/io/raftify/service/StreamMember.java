@@ -1,5 +1,6 @@
 package io.raftify.service;
 
+import io.raftify.member.FreePorts;
 import io.raftify.node.RaftNode;
 import java.nio.file.Path;
 import org.jspecify.annotations.NullMarked;
@@ -24,9 +25,10 @@ record StreamMember(ConfigurableApplicationContext context) implements AutoClose
                 .run(
                         "--raftify.service.enabled=true",
                         "--spring.grpc.server.address=127.0.0.1",
-                        "--spring.grpc.server.port=0",
+                        "--spring.grpc.server.port=${test.port:0}",
                         "--spring.grpc.server.shutdown.grace-period=10m",
-                        "--raftify.standalone=true",
+                        "--raftify.node-id=n1",
+"--raftify.cluster.peers.n1=127.0.0.1:" + FreePorts.find(1).get(0),
                         "--raftify.determinism.check=off",
                         "--raftify.proposal.timeout=60s",
                         "--raftify.read.timeout=60s",

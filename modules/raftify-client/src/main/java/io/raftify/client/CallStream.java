@@ -1,7 +1,10 @@
 package io.raftify.client;
 
+import io.raftify.client.wire.MemberInfo;
+import java.util.Objects;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
+import io.grpc.ClientStreamTracer;
 import io.grpc.ConnectivityState;
 import io.grpc.Context;
 import io.grpc.Metadata;
@@ -13,6 +16,7 @@ import io.raftify.client.wire.Failure;
 import io.raftify.client.wire.Invocation;
 import io.raftify.client.wire.Invocations;
 import io.raftify.client.wire.RaftServiceGrpc;
+import io.raftify.client.wire.Retry;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -32,11 +36,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class CallStream extends ClientCall.Listener<Answers> {
 
-    /** Larger calls are sent alone, so that a member's message limit fails no other call. */
+    /** What a frame adds to a call, at most. */
+static final int ENVELOPE_BYTES = 96;
+
+/** Larger calls are sent alone, so that a member's message limit fails no other call. */
     private static final int FRAME_BYTES = 64 << 10;
 
     private static final long MAX_AGE_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final long MAX_IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** With this threshold, the stream is ready only when all earlier frames have been written to the socket. */
@@ -51,6 +59,8 @@ final class CallStream extends ClientCall.Listener<Answers> {
     private final boolean shared;
     private final ScheduledExecutorService timer;
     private final long opened = System.nanoTime();
+    private final Pulse link;
+    private final Pulse pulse = new Pulse();
 
     private final Map<Long, Waiting> unsent = new LinkedHashMap<>();
     private final Map<Long, Failover<Answer>.Attempt> unanswered = new HashMap<>();
@@ -68,6 +78,8 @@ final class CallStream extends ClientCall.Listener<Answers> {
     private boolean wasDrained;
 
     private volatile long lastAnswer = opened;
+    private volatile long probedAt;
+    
     private volatile boolean accepted;
     private volatile boolean retired;
     private volatile boolean overdue;
@@ -75,6 +87,7 @@ final class CallStream extends ClientCall.Listener<Answers> {
 
     CallStream(Connection member, Map<String, String> headers, boolean shared, ScheduledExecutorService timer) {
         this.member = member;
+        this.link = member.link();
         this.headers = headers;
         this.shared = shared;
         this.timer = timer;
@@ -98,6 +111,7 @@ final class CallStream extends ClientCall.Listener<Answers> {
             if (retired) {
                 return null;
             }
+            attempt.queuedOn(pulse);
             id = ++lastId;
             unsent.put(id, new Waiting(invocation, attempt));
             retired = !shared;
@@ -114,10 +128,11 @@ final class CallStream extends ClientCall.Listener<Answers> {
         write();
     }
 
-    /** Asks whether the member is the leader. */
+    /** Asks for the member's report. */
     void probe() {
         synchronized (this) {
             probing = true;
+            probedAt = probedAt == 0 ? System.nanoTime() | 1 : probedAt;
         }
         write();
     }
@@ -152,6 +167,11 @@ final class CallStream extends ClientCall.Listener<Answers> {
                 || (accepted && member.channel().getState(false) != ConnectivityState.READY)) {
             retire();
         }
+        member.reconnectIfDown(now);
+        long asked = probedAt;
+        if (asked != 0 && now - asked > PROBE_NANOS && !hasCalls()) {
+            member.replaceIfSilent(link, asked);
+        }
         if (now - lastAnswer > SILENCE_NANOS && hasCalls()) {
             member.findLeaderElsewhere(headers);
         }
@@ -183,8 +203,8 @@ final class CallStream extends ClientCall.Listener<Answers> {
         Context caller = Context.ROOT.attach();
         try {
             checks = timer.scheduleWithFixedDelay(this::check, 250, 250, TimeUnit.MILLISECONDS);
-            ClientCall<Invocations, Answers> opening =
-                    member.channel().newCall(RaftServiceGrpc.getInvokeMethod(), OPTIONS);
+            ClientCall<Invocations, Answers> opening = member.channel()
+                    .newCall(RaftServiceGrpc.getInvokeMethod(), OPTIONS.withStreamTracerFactory(new Progress()));
             call = opening;
             opening.start(this, metadata);
             opening.request(Integer.MAX_VALUE);
@@ -225,11 +245,14 @@ final class CallStream extends ClientCall.Listener<Answers> {
             if (bytes > FRAME_BYTES && frame.getCallsCount() > 0) {
                 break;
             }
-            if (waiting.attempt().markSent()) {
+            Retry retry = waiting.attempt().markSent();
+            if (retry != null) {
                 long millis = TimeUnit.NANOSECONDS.toMillis(waiting.attempt().nanosLeft());
                 unanswered.put(next.getKey(), waiting.attempt());
-                frame.addCalls(waiting.call().toBuilder().setId(next.getKey()).setTimeoutMillis((int)
-                        Math.max(1, Math.min(millis, Integer.MAX_VALUE))));
+                frame.addCalls(waiting.call().toBuilder()
+                        .setRetry(retry)
+                        .setId(next.getKey())
+                        .setTimeoutMillis((int) Math.max(1, Math.min(millis, Integer.MAX_VALUE))));
             }
             calls.remove();
         }
@@ -242,11 +265,22 @@ final class CallStream extends ClientCall.Listener<Answers> {
      */
     @Override
     public void onHeaders(Metadata responseHeaders) {
-        accepted = true;
+        pulse.beat(responseHeaders.get(Protocol.MEMBER));
+        rejectOversized(Objects.requireNonNullElse(pulse.info(), MemberInfo.getDefaultInstance()).getMaxRequestBytes());
+accepted = true;
         write();
     }
 
-    @Override
+    private void rejectOversized(long limit) {
+List<Waiting> oversized;
+synchronized (this) {
+oversized = unsent.values().stream().filter(waiting -> limit > 0 && waiting.call().getSerializedSize() > limit - ENVELOPE_BYTES).toList();
+unsent.values().removeAll(oversized);
+}
+oversized.forEach(waiting -> waiting.attempt().tooLarge("its gRPC server accepts " + limit + " bytes"));
+}
+
+@Override
     public void onReady() {
         write();
     }
@@ -254,7 +288,9 @@ final class CallStream extends ClientCall.Listener<Answers> {
     @Override
     public void onMessage(Answers frame) {
         lastAnswer = System.nanoTime();
-        member.received(headers, frame.getLeader(), frame.getAnswersCount() == 0);
+        probedAt = 0;
+        pulse.beat(frame.hasMember() ? frame.getMember() : null);
+        member.received(link, headers, frame);
         for (Answer answer : frame.getAnswersList()) {
             Failover<Answer>.Attempt attempt;
             synchronized (this) {
@@ -294,12 +330,16 @@ final class CallStream extends ClientCall.Listener<Answers> {
         if (refused && headers.isEmpty()) {
             member.refusedStream();
         }
+        if (!accepted && (code == Code.UNIMPLEMENTED || code == Code.ABORTED)) {
+            member.refused(link, Connection.describe(status));
+        }
         for (Failover<Answer>.Attempt attempt : lost) {
             if (shared && code != Code.UNAVAILABLE && code != Code.OK) {
                 // The cause may be the stream itself, or another call in it.
                 attempt.sendAlone(refused);
-            } else if (code == Code.OK && trailers.containsKey(ClusterConnection.DRAINED)) {
+            } else if (code == Code.OK && trailers.containsKey(Protocol.DRAINED)) {
                 attempt.unread();
+            
             } else {
                 attempt.failed(ofCall(status, refused).asRuntimeException(trailers), "");
             }
@@ -319,5 +359,23 @@ final class CallStream extends ClientCall.Listener<Answers> {
                 .withDescription("the stream ended with " + stream.getCode())
                 .augmentDescription(stream.getDescription())
                 .withCause(stream.getCause());
+    }
+
+    /** The first bytes of a large frame are a sign of life too. */
+    private final class Progress extends ClientStreamTracer.Factory {
+
+        @Override
+        public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, Metadata sent) {
+            return new ClientStreamTracer() {
+                @Override
+                public void inboundWireSize(long bytes) {
+                    if (accepted) {
+                        pulse.beat(null);
+                    }
+                }
+
+                
+            };
+        }
     }
 }

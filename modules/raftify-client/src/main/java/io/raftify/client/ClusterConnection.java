@@ -3,7 +3,6 @@ package io.raftify.client;
 import io.grpc.ChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
-import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.Status.Code;
 import io.raftify.client.CallFailedException.Fate;
@@ -11,11 +10,19 @@ import io.raftify.client.wire.Answer;
 import io.raftify.client.wire.Failure;
 import io.raftify.client.wire.Invocation;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends calls to a cluster, many per frame, and fails over between its members. Thread-safe. Internal to raftify.
@@ -24,14 +31,16 @@ import java.util.function.Consumer;
  */
 public final class ClusterConnection implements AutoCloseable {
 
-    /** A trailer by which a member says that it has started none of the stream's unanswered calls. */
-    public static final Metadata.Key<String> DRAINED =
-            Metadata.Key.of("raftify-drained", Metadata.ASCII_STRING_MARSHALLER);
+    /** Gives urgent calls their own stream. Members ignore it. */
+    private static final String URGENT = "raftify-urgent";
+
+    private static final Duration HEALTH_WAIT = Duration.ofMillis(800);
 
     /** The default message limit of a gRPC server, less room for the frame. */
-    private static final int MAX_CALL_BYTES = (4 << 20) - 64;
+    private static final int MAX_CALL_BYTES = (4 << 20) - CallStream.ENVELOPE_BYTES;
 
     private final Members members;
+    private final Supplier<Map<String, String>> ownHeaders;
 
     /**
      * Connects with the first call.
@@ -42,7 +51,19 @@ public final class ClusterConnection implements AutoCloseable {
      */
     public ClusterConnection(
             List<String> members, ChannelCredentials credentials, Consumer<ManagedChannelBuilder<?>> customizer) {
-        this.members = new Members(members, credentials, customizer);
+        this(members, credentials, customizer, ClientOptions.defaults(), Map::of);
+    }
+
+    /** With options, and with the headers of requests that belong to no call. */
+    public ClusterConnection(
+            List<String> members,
+            ChannelCredentials credentials,
+            Consumer<ManagedChannelBuilder<?>> customizer,
+            ClientOptions options,
+            Supplier<Map<String, String>> ownHeaders) {
+        this.members = new Members(members, credentials, customizer, options);
+        this.ownHeaders = ownHeaders;
+        this.members.probeWhenIdle(this::probe);
     }
 
     /**
@@ -54,30 +75,102 @@ public final class ClusterConnection implements AutoCloseable {
      * @param headers with ASCII names and values; calls with different headers never share a stream
      */
     public CompletableFuture<Answer> invoke(Invocation call, Map<String, String> headers, Duration timeout) {
-        Invocation keyed = call.getQuery() || !call.getKey().isEmpty()
-                ? call
-                : call.toBuilder().setKey(RetryKeys.next(timeout)).build();
-        Map<String, String> fixed = Map.copyOf(headers);
-        Failover<Answer> failover = new Failover<>(
-                members, timeout, Runnable::run, attempt -> send(keyed, fixed, attempt), ClusterConnection::answer);
-        failover.start(keyed.getSerializedSize());
-        return failover.result();
+        boolean ownKey = !call.getQuery() && call.getKey().isEmpty();
+        return new Call(
+                        ownKey
+                                ? call.toBuilder()
+                                        .setKey(RetryKeys.next(timeout))
+                                        .build()
+                                : call,
+                        headers,
+                        ownKey)
+                .send(timeout);
     }
 
-    private static Runnable send(Invocation call, Map<String, String> headers, Failover<Answer>.Attempt attempt) {
-        String problem;
-        if (call.getSerializedSize() > MAX_CALL_BYTES) {
-            problem = "The call of " + call.getName() + " has " + call.getSerializedSize()
-                    + " bytes, and a client can send at most 4 MiB. Split it into smaller calls";
-        } else {
+    /**
+     * Returns a function that works like {@link #invoke} with a timeout, and can be called again after an unknown outcome.
+     *
+     * @param call a command has a key from {@link RetryKeys}
+     * @param urgent whether the call neither waits behind other calls nor counts against the client's bounds
+     */
+    public Function<Duration, CompletableFuture<Answer>> prepare(
+            Invocation call, Map<String, String> headers, boolean urgent) {
+        Map<String, String> all = urgent ? new HashMap<>(headers) : headers;
+        if (urgent) {
+            all.put(URGENT, "true");
+        }
+        return new Call(call, all, true)::send;
+    }
+
+    private final class Call implements Failover.Request<Answer> {
+
+        private final Invocation call;
+        private final Map<String, String> headers;
+        private final @Nullable CallIdentity identity;
+
+        Call(Invocation call, Map<String, String> headers, boolean ownKey) {
+            this.call = call;
+            this.headers = Map.copyOf(headers);
+            this.identity = call.getQuery() ? null : new CallIdentity(members.sessions(), call.getName(), ownKey, true);
+        }
+
+        CompletableFuture<Answer> send(Duration timeout) {
+            Failover<Answer> failover =
+                    new Failover<>(members, timeout, Runnable::run, this, ClusterConnection::answer);
+            int size = call.getSerializedSize();
+            if (size > MAX_CALL_BYTES) {
+                String problem = "The call of " + call.getName() + " has " + size
+                        + " bytes, and a client can send at most 4 MiB. Split it into smaller calls";
+                failover.fail(
+                        problem,
+                        Status.INVALID_ARGUMENT.withDescription(problem).asRuntimeException(),
+                        Protocol.TOO_LARGE);
+            } else {
+                failover.start(headers.containsKey(URGENT) ? 0 : size);
+            }
+            return failover.result();
+        }
+
+        @Override
+        public Runnable send(Failover<Answer>.Attempt attempt) {
             try {
                 return attempt.member().send(call, headers, attempt);
             } catch (IllegalArgumentException invalidHeader) {
-                problem = invalidHeader.getMessage();
+                attempt.failed(
+                        Status.INVALID_ARGUMENT
+                                .withDescription(invalidHeader.getMessage())
+                                .asRuntimeException(),
+                        "");
+                return () -> {};
             }
         }
-        attempt.failed(Status.INVALID_ARGUMENT.withDescription(problem).asRuntimeException(), "");
-        return () -> {};
+
+        @Override
+        public void probe(Connection member) {
+            ClusterConnection.probe(member, () -> headers);
+        }
+
+        @Override
+        public Invocation call() {
+            return call;
+        }
+
+        @Override
+        public @Nullable CallIdentity identity() {
+            return identity;
+        }
+    }
+
+    void probe(Connection member) {
+        probe(member, ownHeaders);
+    }
+
+    private static void probe(Connection member, Supplier<Map<String, String>> headers) {
+        try {
+            member.probe(headers.get());
+        } catch (RuntimeException noValidHeaders) {
+            // A call reports that to its caller. The member's state stays unknown.
+        }
     }
 
     private static Answer answer(Failover.Failed failed) {
@@ -108,7 +201,51 @@ public final class ClusterConnection implements AutoCloseable {
 
     /** Returns the channels in the order of the members. */
     public List<ManagedChannel> channels() {
-        return members.channels();
+        return members.listed().stream().map(Connection::channel).toList();
+    }
+
+    Members members() {
+        return members;
+    }
+
+    /**
+     * Whether calls would work.
+     *
+     * @param serving whether a member of the client's cluster has just reported that it can take commands
+     * @param failing whether every address has a problem; neither holds while the client connects, or if its own credentials are denied
+     * @param problems by address
+     */
+    public record Health(boolean serving, boolean failing, Map<String, String> problems) {}
+
+    /** Asks the members, and waits less than a second for them. */
+    public Health health() {
+        long asked = System.nanoTime();
+        Set<Connection> probed = new HashSet<>();
+        BooleanSupplier serving = () -> members.usable().stream()
+                .anyMatch(member -> member.isHealthy() && member.link().heardSince(asked));
+        Members.await(HEALTH_WAIT, () -> {
+            for (Connection member : members.usable()) {
+                if (probed.add(member)) {
+                    member.reconnectIfDown(asked);
+                    if (!member.isHealthy()) {
+                        member.replace(member.link());
+                    }
+                    probe(member);
+                }
+            }
+            return serving.getAsBoolean();
+        });
+
+        Map<String, String> problems = new LinkedHashMap<>();
+        for (Connection member : members.usable()) {
+            problems.compute(member.address(), (address, before) -> member.problem());
+        }
+        return new Health(serving.getAsBoolean(), members.usable().stream().noneMatch(Connection::isHealthy), problems);
+    }
+
+    /** Waits for the calls that are in flight now, while a member can be reached. */
+    public void drain(Duration limit) {
+        members.drain(limit);
     }
 
     /** Ends the connections and the calls in flight. */

@@ -2,7 +2,6 @@ package io.raftify.client;
 
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
-import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -12,6 +11,7 @@ import io.raftify.client.wire.WatchServiceGrpc;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -40,22 +40,25 @@ public final class ClusterWatch {
         void failed(String problem, boolean everywhere);
     }
 
-    private final List<ManagedChannel> channels;
+    private final ClusterConnection connection;
+    private final Members members;
     private final ScheduledExecutorService thread;
     private final Observer observer;
     private final List<String> failures = new ArrayList<>();
 
     private WatchRequest request = WatchRequest.getDefaultInstance();
     private @Nullable Stream current;
-    private int member;
+    private Connection member;
 
     /** The executor must have a single thread. */
     public ClusterWatch(ClusterConnection connection, ScheduledExecutorService thread, Observer observer) {
-        this.channels = connection.channels();
+        this.connection = connection;
+        this.members = connection.members();
         this.thread = thread;
         this.observer = observer;
         // Spreads the clients over the members.
-        this.member = ThreadLocalRandom.current().nextInt(channels.size());
+        this.member = members.listed()
+                .get(ThreadLocalRandom.current().nextInt(members.listed().size()));
     }
 
     /** Opens the stream, or replaces it if the request has changed. */
@@ -75,25 +78,25 @@ public final class ClusterWatch {
 
     private void open() {
         close();
-        ManagedChannel channel = channels.get(member);
-        if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
-            // gRPC's own backoff grows to two minutes.
-            channel.resetConnectBackoff();
-        }
-        current = new Stream(channel);
+        members.maintain(System.nanoTime(), connection::probe);
+        current = new Stream(member);
         current.start();
     }
 
     private final class Stream extends ClientCall.Listener<Changes> {
 
+        private final Connection target;
+        private final Pulse link;
         private final ManagedChannel channel;
         private @Nullable ClientCall<WatchRequest, Changes> call;
         private long lastHeard = System.nanoTime();
         private boolean answered;
         private boolean ended;
 
-        Stream(ManagedChannel channel) {
-            this.channel = channel;
+        Stream(Connection target) {
+            this.target = target;
+            this.link = target.link();
+            this.channel = target.channel();
         }
 
         void start() {
@@ -123,11 +126,9 @@ public final class ClusterWatch {
                 var unused = thread.schedule(this::checkSilence, left, TimeUnit.NANOSECONDS);
                 return;
             }
+            target.replaceIfSilent(link, lastHeard + 1);
+            target.replace(link);
             fail("was silent for 3 s");
-            if (channel.getState(false) == ConnectivityState.READY) {
-                // A connection to a host that vanished looks alive for minutes. Running calls continue.
-                channel.enterIdle();
-            }
         }
 
         @Override
@@ -152,6 +153,10 @@ public final class ClusterWatch {
                 reopenAfter(0);
                 return;
             }
+            if (status.getCode() == Status.Code.UNAVAILABLE) {
+                // Behind a balancer, only another connection reaches another member.
+                target.replace(link);
+            }
             fail("answered " + status.getCode()
                     + (status.getDescription() != null ? ": " + status.getDescription() : "")
                     + switch (status.getCode()) {
@@ -164,12 +169,12 @@ public final class ClusterWatch {
 
         private void fail(String reason) {
             failures.add(channel.authority() + " " + reason);
-            boolean everywhere = failures.size() >= channels.size();
+            boolean everywhere = failures.size() >= members.usable().size();
             observer.failed(String.join("; ", failures), everywhere);
             if (everywhere) {
                 failures.clear();
             }
-            member = (member + 1) % channels.size();
+            member = Objects.requireNonNullElse(members.after(target, any -> true), target);
             reopenAfter(everywhere ? ROUND_RETRY_MILLIS : RETRY_MILLIS);
         }
 

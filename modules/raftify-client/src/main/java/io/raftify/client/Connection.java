@@ -1,21 +1,52 @@
 package io.raftify.client;
 
+import io.grpc.ChannelCredentials;
 import io.grpc.ConnectivityState;
+import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.Status;
 import io.raftify.client.wire.Answer;
+import io.raftify.client.wire.Answers;
+import io.raftify.client.wire.CallRequest;
 import io.raftify.client.wire.Invocation;
+import io.raftify.client.wire.MemberInfo;
+import io.raftify.client.wire.RaftServiceGrpc;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/** The channel to one member, and its shared streams: one for each set of headers. Thread-safe. */
+/**
+ * The channel to one address, and its shared streams: one for each set of headers. The address may be a balancer or a name of several
+ * members, so a connection that does not serve is replaced. Thread-safe.
+ */
 final class Connection {
 
     static final int MAX_STREAMS = 32;
 
     private static final long REFUSAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    /** The limit for connecting grows with each failure, so that a slow handshake succeeds in the end. */
+    private static final long MIN_CONNECT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final long FIRST_CONNECT_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final long MAX_CONNECT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** Below the time after which common gateways forget a connection. */
+    private static final long IDLE_MINUTES = 2;
+
+    /** Otherwise every connection to a name would go to its first address. */
+    private static final Map<String, ?> ANY_ADDRESS =
+            Map.of("loadBalancingConfig", List.of(Map.of("pick_first", Map.of("shuffleAddressList", true))));
+
+    private final String address;
+    private final boolean listed;
+    private final AtomicBoolean pinging = new AtomicBoolean();
     private final ManagedChannel channel;
     private final Members members;
     private final OncePerSecond replacement = new OncePerSecond();
@@ -23,12 +54,71 @@ final class Connection {
     /** The least recently used first. Guarded by itself. */
     private final Map<Map<String, String>, CallStream> streams = new LinkedHashMap<>(4, 0.75f, true);
 
-    private volatile long lastAnswer = System.nanoTime();
+    /** Of the current connection; its identity tells that from earlier ones. */
+    private volatile Pulse link = new Pulse();
+
+    /** Why calls fail at this address; null if they do not, or if it was not tried. */
+    private volatile @Nullable String problem;
+
+    private volatile MemberInfo lastReport = MemberInfo.getDefaultInstance();
+    private volatile boolean reachable = true;
+    private volatile long connectingSince;
+    private volatile long connectLimit = FIRST_CONNECT_NANOS;
+
     private volatile long lastRefusal = System.nanoTime() - REFUSAL_NANOS;
 
-    Connection(ManagedChannel channel, Members members) {
-        this.channel = channel;
+    /** An address that is not listed was learned from a member. */
+    Connection(
+            String address,
+            boolean listed,
+            Members members,
+            ChannelCredentials credentials,
+            Consumer<ManagedChannelBuilder<?>> customizer) {
+        this.address = address;
+        this.listed = listed;
         this.members = members;
+        ManagedChannelBuilder<?> builder = Grpc.newChannelBuilder(address, credentials)
+                .idleTimeout(IDLE_MINUTES, TimeUnit.MINUTES)
+                .defaultServiceConfig(ANY_ADDRESS)
+                .intercept(new Greetings(this, members.cluster()));
+        customizer.accept(builder);
+        this.channel = builder.build();
+    }
+
+    String address() {
+        return address;
+    }
+
+    boolean isListed() {
+        return listed;
+    }
+
+    Pulse link() {
+        return link;
+    }
+
+    @Nullable String problem() {
+        return problem;
+    }
+
+    boolean isHealthy() {
+        return problem == null;
+    }
+
+    boolean isReachable() {
+        return reachable;
+    }
+
+    MemberInfo lastReport() {
+        return lastReport;
+    }
+
+    String clusterId() {
+        return lastReport.getClusterId();
+    }
+
+    static String describe(Status status) {
+        return status.getCode() + (status.getDescription() == null ? "" : ": " + status.getDescription());
     }
 
     ManagedChannel channel() {
@@ -57,6 +147,23 @@ final class Connection {
         }
     }
 
+    /** Asks for the member's report without a stream. */
+    void ping() {
+        if (!pinging.compareAndSet(false, true)) {
+            return;
+        }
+        try {
+            RaftServiceGrpc.newFutureStub(channel)
+                    .withOption(Greetings.PING, true)
+                    .withDeadlineAfter(FIRST_CONNECT_NANOS, TimeUnit.NANOSECONDS)
+                    .query(CallRequest.getDefaultInstance())
+                    .addListener(() -> pinging.set(false), Runnable::run);
+        } catch (RuntimeException rejectedByInterceptor) {
+            // The member then counts as silent.
+            pinging.set(false);
+        }
+    }
+
     private CallStream stream(Map<String, String> headers) {
         CallStream stream;
         CallStream evicted = null;
@@ -82,11 +189,53 @@ final class Connection {
         }
     }
 
-    void received(Map<String, String> headers, boolean leader, boolean probe) {
-        lastAnswer = System.nanoTime();
-        if (leader && probe) {
+    /** Takes the start of a response, and returns why it must be discarded; null if it comes from the client's cluster. */
+    @Nullable String greeted(Pulse on, @Nullable MemberInfo report) {
+        String refusal =
+                report != null ? members.refusal(this, report) : listed ? null : "it does not name its cluster";
+        if (refusal == null) {
+            heard(on, report);
+        } else if (on.equals(link)) {
+            lastReport = Objects.requireNonNullElse(report, MemberInfo.getDefaultInstance());
+            unreachable(on, refusal);
+            replace(on);
+        }
+        return refusal;
+    }
+
+    private void heard(Pulse on, @Nullable MemberInfo report) {
+        on.beat(report);
+        if (on.equals(link)) {
+            lastReport = Objects.requireNonNullElse(on.info(), MemberInfo.getDefaultInstance());
+            problem = lastReport.getProblem().isEmpty() ? null : lastReport.getProblem();
+            reachable = true;
+            connectingSince = 0;
+            connectLimit = MIN_CONNECT_NANOS;
+            if (report != null && isHealthy()) {
+                members.learn(report.getMembersList());
+            }
+        }
+    }
+
+    void refused(Pulse on, String why) {
+        if (on.equals(link)) {
+            problem = why;
+        }
+    }
+
+    void unreachable(Pulse on, String why) {
+        if (on.equals(link)) {
+            problem = why;
+            reachable = false;
+        }
+    }
+
+    void received(Pulse on, Map<String, String> headers, Answers frame) {
+        heard(on, frame.hasMember() ? frame.getMember() : null);
+        boolean probe = frame.getAnswersCount() == 0;
+        if (frame.getLeader() && probe && isHealthy() && on.equals(link)) {
             members.foundLeader(this);
-        } else if (!leader && !probe) {
+        } else if (!frame.getLeader() && !probe) {
             findLeaderElsewhere(headers);
         }
     }
@@ -103,22 +252,46 @@ final class Connection {
         return System.nanoTime() - lastRefusal < REFUSAL_NANOS;
     }
 
-    /** Overrides gRPC's backoff, which grows to two minutes. */
-    void reconnectIfDown() {
-        if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
-            channel.resetConnectBackoff();
+    /**
+     * Connects anew after a failure, or if connecting takes too long, for which gRPC has no limit. That also discards its backoff, which
+     * grows to two minutes, and its own cache of the name's addresses.
+     */
+    void reconnectIfDown(long now) {
+        ConnectivityState state = channel.getState(false);
+        boolean connecting = state == ConnectivityState.CONNECTING;
+        if (!connecting || connectingSince == 0) {
+            connectingSince = connecting ? now | 1 : 0;
+        }
+        boolean overdue = connecting && now - connectingSince > connectLimit;
+        if ((overdue || state == ConnectivityState.TRANSIENT_FAILURE) && replacement.isDue(now)) {
+            if (overdue) {
+                unreachable(link, "connecting took too long");
+                connectLimit = Math.min(MAX_CONNECT_NANOS, connectLimit / 4 * 5);
+            }
+            connectingSince = now | 1;
+            channel.enterIdle();
         }
     }
 
-    /** Gives new calls a new connection, since one to a host that vanished looks alive for minutes. Running calls continue. */
-    void timedOut(long begun) {
-        if (lastAnswer - begun < 0
+    /** Replaces a connection on which nothing has arrived since then, because one to a host that vanished looks alive for minutes. */
+    void replaceIfSilent(Pulse on, long since) {
+        if (!on.heardSince(since)) {
+            unreachable(on, "it does not answer");
+            replace(on);
+        }
+    }
+
+    /** Gives new calls a new connection, unless they have one. Running calls continue. */
+    void replace(Pulse used) {
+        if (used.equals(link)
                 && channel.getState(false) == ConnectivityState.READY
                 && replacement.isDue(System.nanoTime())) {
             channel.enterIdle();
             List<CallStream> open;
             synchronized (streams) {
+                link = new Pulse();
                 open = List.copyOf(streams.values());
+                streams.clear();
             }
             open.forEach(CallStream::retire);
         }

@@ -3,6 +3,8 @@ package io.raftify.client;
 import io.grpc.Status;
 import io.grpc.Status.Code;
 import io.raftify.client.CallFailedException.Fate;
+import io.raftify.client.wire.Invocation;
+import io.raftify.client.wire.Retry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -16,8 +18,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The attempts of one request. The next member is tried when an attempt fails or has used its share of the timeout. A slow attempt
- * continues meanwhile, and the first result wins. Thread-safe; it neither sends nor completes while it holds its lock.
+ * The attempts of one request. The next address is tried when an attempt fails, or when its member stops reporting that it works on it.
+ * That attempt continues meanwhile, and the first result wins. Thread-safe; it neither sends nor completes while it holds its lock.
  */
 final class Failover<T> {
 
@@ -27,11 +29,41 @@ final class Failover<T> {
     private static final Set<Code> RETRYABLE = EnumSet.of(
             Code.ABORTED, Code.UNAVAILABLE, Code.DEADLINE_EXCEEDED, Code.CANCELLED, Code.INTERNAL, Code.UNKNOWN);
 
+    /** The failures that another member would answer too. */
+    private static final Set<String> ANY_MEMBER =
+            Set.of(Protocol.OVERLOADED, Protocol.EXPIRED, Protocol.KEY_REQUIRED, "DiskFullException");
+
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** Sends the request once, and returns what cancels that attempt. */
+    /** Bounds the attempts on replaced connections that a request still waits for. */
+    private static final int MAX_EXTRA_ATTEMPTS = 3;
+
+    private static final long MIN_PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
+    private static final long MAX_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** A member is silent while it receives a call, at 1 MB a second or more. */
+    private static final long NANOS_PER_BYTE = 1_000;
+
+    /** What is sent. */
     interface Request<R> {
+
+        /** Sends the request once, and returns what cancels that attempt. */
         Runnable send(Failover<R>.Attempt attempt);
+
+        /** Asks a member for its report, with the credentials of this request. */
+        default void probe(Connection member) {
+            member.ping();
+        }
+
+        /** The command or query; the default instance for any other request. */
+        default Invocation call() {
+            return Invocation.getDefaultInstance();
+        }
+
+        /** Null unless this is a command. */
+        default @Nullable CallIdentity identity() {
+            return null;
+        }
     }
 
     /** Why there is no result. The cause has the gRPC status; {@code type} is that of the member's {@code Failure}, or empty. */
@@ -43,12 +75,19 @@ final class Failover<T> {
     private final Function<Failed, T> onFailure;
     private final CompletableFuture<T> result = new CompletableFuture<>();
     private final List<Attempt> inFlight = new ArrayList<>(2);
+    /** How long to wait for a member of a release that sends no reports. */
     private final long share;
+
+    /** How long to wait for a member's next report. */
+    private final long patience;
+
     private final long end;
     private long nextStart = System.nanoTime();
     private long bytes;
     private int attempts;
-    private int last;
+    private int overloads;
+    private Connection last;
+    private boolean answered;
     private boolean maybeApplied;
     private boolean ended;
     private @Nullable Failed rejection;
@@ -68,7 +107,12 @@ final class Failover<T> {
         this.request = request;
         this.sender = sender;
         this.onFailure = onFailure;
-        this.share = timeout.toNanos() / members.size();
+        this.share = timeout.toNanos() / members.listed().size();
+        this.patience = Math.max(MIN_PATIENCE_NANOS, Math.min(timeout.toNanos() / 6, MAX_PATIENCE_NANOS))
+                + NANOS_PER_BYTE * request.call().getSerializedSize();
+        this.last = members.first(request.call().getQuery());
+        CallIdentity identity = request.identity();
+        this.maybeApplied = identity != null && identity.isUnknown();
         this.end = nextStart + timeout.toNanos();
     }
 
@@ -86,7 +130,7 @@ final class Failover<T> {
         result.whenComplete((value, thrown) -> end());
         if (!members.admit(this, size)) {
             String message = "This client has too many calls in flight. Wait for results before making more calls";
-            fail(message, Status.ABORTED.withDescription(message).asRuntimeException(), "OverloadedException");
+            fail(message, Status.ABORTED.withDescription(message).asRuntimeException(), Protocol.OVERLOADED);
         } else if (members.isClosed()) {
             closed();
         } else {
@@ -107,42 +151,58 @@ final class Failover<T> {
     }
 
     private void advance() {
-        Attempt attempt = null;
         long now = System.nanoTime();
+        List<Attempt> running;
+        boolean late;
         synchronized (this) {
             if (ended) {
                 return;
             }
-            if (end - now > 0 || attempts == 0) {
-                if (now - nextStart < 0 || inFlight.size() == members.size()) {
-                    wakeAt(now - nextStart < 0 ? nextStart : end, now);
-                    return;
-                }
-                attempt = new Attempt(nextMember(), now);
-                inFlight.add(attempt);
-                nextStart = inFlight.size() == members.size() ? end : now + share;
-                wakeAt(nextStart, now);
-            }
+            running = List.copyOf(inFlight);
+            late = now - end >= 0 && attempts > 0;
         }
-        if (attempt == null) {
+        if (late) {
             timedOut();
-        } else {
-            members.reconnectIfDown(now);
-            attempt.send();
+            return;
+        }
+
+        running.forEach(attempt -> attempt.check(now));
+        members.maintain(now, request::probe);
+        Attempt next;
+        Runnable cancel = () -> {};
+        synchronized (this) {
+            if (ended) {
+                return;
+            }
+            boolean paused = now - nextStart < 0;
+            next = paused || !inFlight.stream().allMatch(attempt -> attempt.isStalled(now)) ? null : nextAttempt(now);
+            if (inFlight.size() > members.listed().size() + MAX_EXTRA_ATTEMPTS) {
+                Attempt oldest = inFlight.remove(0);
+                maybeApplied |= oldest.sent;
+                cancel = oldest.cancel;
+            }
+            wakeAt(paused ? nextStart : now + Math.min(share, patience) / 3, now);
+        }
+        cancel.run();
+        if (next != null) {
+            next.send();
         }
     }
 
-    private int nextMember() {
-        if (attempts++ == 0) {
-            last = members.preferred();
-            return last;
+    /** Returns null if every connection has the request already. */
+    private @Nullable Attempt nextAttempt(long now) {
+        Connection member = attempts == 0
+                ? last
+                : members.after(last, each -> inFlight.stream().noneMatch(attempt -> attempt.link.equals(each.link())));
+        if (member == null) {
+            return null;
         }
-        int previous = last;
-        do {
-            last = (last + 1) % members.size();
-        } while (inFlight.stream().anyMatch(attempt -> attempt.index == last));
-        members.preferInstead(previous, last);
-        return last;
+        members.preferInstead(last, member);
+        last = member;
+        attempts++;
+        Attempt attempt = new Attempt(member, now);
+        inFlight.add(attempt);
+        return attempt;
     }
 
     private void wakeAt(long time, long now) {
@@ -164,7 +224,7 @@ final class Failover<T> {
                     .withDescription("no answer within the timeout"
                             + (rejection == null ? "" : "; earlier, " + rejection.message()))
                     .asRuntimeException();
-            report(new Failed(fate(), members.get(last).answered(cause), cause, ""));
+            report(new Failed(fate(), last.answered(cause), cause, ""));
         }
     }
 
@@ -180,11 +240,15 @@ final class Failover<T> {
             timer.cancel(false);
         }
         members.release(this, bytes);
+        CallIdentity identity = request.identity();
+        if (identity != null) {
+            identity.ended(answered || fate() == Fate.NOT_DONE);
+        }
         for (Attempt attempt : inFlight) {
             attempt.cancel.run();
             long now = System.nanoTime();
             if (now - attempt.begun >= share || now - end >= 0) {
-                attempt.member().timedOut(attempt.begun);
+                attempt.member.replaceIfSilent(attempt.link, attempt.begun);
             }
         }
         return true;
@@ -205,19 +269,61 @@ final class Failover<T> {
     /** The request to one member. */
     final class Attempt {
 
-        private final int index;
+        private final Connection member;
+        private final Pulse link;
         private final long begun;
-        private boolean sent;
+
+        /** That of the attempt's stream, or else of its connection. */
+        private volatile Pulse pulse;
+
+        private volatile boolean sent;
         private volatile boolean alone;
         private Runnable cancel = () -> {};
 
-        private Attempt(int index, long begun) {
-            this.index = index;
+        private Attempt(Connection member, long begun) {
+            this.member = member;
+            this.link = member.link();
+            this.pulse = link;
             this.begun = begun;
         }
 
         Connection member() {
-            return members.get(index);
+            return member;
+        }
+
+        void queuedOn(Pulse stream) {
+            pulse = stream;
+        }
+
+        private boolean expectsReports() {
+            return members.cluster().isBound() && !pulse.isMute();
+        }
+
+        private long silence(long now) {
+            Invocation call = request.call();
+            return Math.min(now - begun, now - pulse.workingAt(call.getQuery() ? call.getName() : null));
+        }
+
+        private boolean isStalled(long now) {
+            return expectsReports() ? silence(now) >= patience : now - begun >= share;
+        }
+
+        private void check(long now) {
+            if (!expectsReports()) {
+                return;
+            }
+            if (isStalled(now)) {
+                member.replaceIfSilent(link, now - patience);
+                member.replace(link);
+            } else if (pulse.equals(link) && silence(now) >= patience / 4) {
+                member.ping();
+            }
+        }
+
+        /** Whether the command is bound to a session, which only a stream carries. */
+        boolean needsStream() {
+            CallIdentity identity = request.identity();
+            return identity != null && identity.hasSession() && fate() == Fate.UNKNOWN;
         }
 
         long nanosLeft() {
@@ -229,11 +335,26 @@ final class Failover<T> {
             return alone;
         }
 
-        /** Call this before writing the request, and write it only if this returns true. */
-        boolean markSent() {
+        /** Call this before writing the request. Returns what a command must carry, or null if the request must not be written. */
+        @Nullable Retry markSent() {
             synchronized (Failover.this) {
-                sent |= !ended;
-                return !ended;
+                if (ended || !inFlight.contains(this)) {
+                    return null;
+                }
+                CallIdentity identity = request.identity();
+                Retry retry = null;
+                // Another attempt may have overtaken this one while it waited for its connection.
+                if (inFlight.size() == 1
+                        || inFlight.stream().noneMatch(other -> other.sent && !other.isStalled(System.nanoTime()))) {
+                    retry = identity == null
+                            ? Retry.getDefaultInstance()
+                            : identity.stamp(pulse, !pulse.equals(link), fate() == Fate.UNKNOWN);
+                }
+                sent = retry != null;
+                if (!sent) {
+                    inFlight.remove(this);
+                }
+                return retry;
             }
         }
 
@@ -265,14 +386,22 @@ final class Failover<T> {
                 maybeApplied |= sent && !surelyNotApplied;
                 sent = false;
                 alone = true;
+                pulse = link;
             }
             send();
         }
 
-        /** The member has ended the stream before it read the request. */
+        void tooLarge(String limit) {
+String message = "The call is too large for the member (" + limit + "). Split it into smaller calls";
+failed(Status.INVALID_ARGUMENT.withDescription(message).asRuntimeException(), Protocol.TOO_LARGE);
+}
+
+/** The member has ended the stream before it read the request. */
         void unread() {
             synchronized (Failover.this) {
-                sent &= ended;
+                if (!ended) {
+                    sent = false;
+                }
             }
             failed(
                     Status.UNAVAILABLE
@@ -287,8 +416,9 @@ final class Failover<T> {
                     return;
                 }
                 maybeApplied = true;
-                if (attempts > 1) {
-                    members.prefer(index);
+                answered = true;
+                if (attempts > 1 && !request.call().getQuery()) {
+                    members.prefer(member);
                 }
             }
             if (end()) {
@@ -298,10 +428,15 @@ final class Failover<T> {
 
         /** Ends the request with this answer, unless another attempt may have been applied. */
         void rejectedByAdvice(T answer) {
+            synchronized (Failover.this) {
+                if (ended || !inFlight.remove(this)) {
+                    return;
+                }
+            }
             if (!end()) {
                 return;
             }
-            if (maybeApplied || inFlight.stream().anyMatch(other -> other.sent && !other.equals(this))) {
+            if (fate() == Fate.UNKNOWN) {
                 Throwable cause = Status.UNAVAILABLE
                         .withDescription("the bean's advice rejected a retry, but another attempt may be applied")
                         .asRuntimeException();
@@ -321,6 +456,10 @@ final class Failover<T> {
                     return;
                 }
                 maybeApplied |= sent && !NOT_APPLIED.contains(status.getCode());
+                CallIdentity identity = request.identity();
+                if (identity != null) {
+                    identity.rejected(type);
+                }
                 long now = System.nanoTime();
                 if (sent || !RETRYABLE.contains(status.getCode())) {
                     unsupported = type.equals("UnsupportedCommandException") ? reason : null;
@@ -330,16 +469,28 @@ final class Failover<T> {
                 }
                 // A rejection says more than another attempt that the deadline cuts short.
                 long needed = Math.max(now - begun, unsupported == null ? 0 : share / 2);
-                boolean tooLate = end - now - PAUSE_NANOS <= (maybeApplied ? 0 : needed);
-                retry = RETRYABLE.contains(status.getCode()) && !(tooLate && inFlight.isEmpty());
-                if (retry) {
+                long pause = type.equals(Protocol.OVERLOADED) ? PAUSE_NANOS << Math.min(overloads++, 2) : PAUSE_NANOS;
+                // A member that has waited until the deadline had the command in its log, where a retry would only add
+                // to the backlog.
+                long useful = type.equals("OutcomeUnknownException") ? needed / 8 : 0;
+                boolean tooLate = end - now - pause <= (maybeApplied ? useful : needed);
+                boolean hopeless = maybeApplied && type.equals(Protocol.EXPIRED);
+                retry = RETRYABLE.contains(status.getCode()) && !((tooLate || hopeless) && inFlight.isEmpty());
+                if (type.equals(Protocol.KEY_REQUIRED) && fate() == Fate.NOT_DONE) {
+                    retry = true;
+                    attempts = 0;
+                    wakeAt(now, now);
+                } else if (retry) {
                     rejection = reason;
-                    nextStart = tooLate ? end : now + PAUSE_NANOS;
+                    nextStart = tooLate ? end : now + pause;
                     wakeAt(nextStart, now);
                 }
             }
             if (status.getCode() == Code.DEADLINE_EXCEEDED) {
-                member().timedOut(begun);
+                member.replaceIfSilent(link, begun);
+            } else if (retry && expectsReports() && !ANY_MEMBER.contains(type)) {
+                // Behind a balancer, only another connection reaches another member.
+                member.replace(link);
             }
             if (status.getCode() == Code.FAILED_PRECONDITION) {
                 if (end()) {

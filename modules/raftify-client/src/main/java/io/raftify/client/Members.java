@@ -1,35 +1,57 @@
 package io.raftify.client;
 
 import io.grpc.ChannelCredentials;
-import io.grpc.Grpc;
-import io.grpc.ManagedChannel;
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannelBuilder;
+import io.raftify.client.wire.MemberInfo;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** What the requests of one client share: the connections, the member to try first, the timer and the bounds. Thread-safe. */
+/** What the requests of one client share: the addresses, the one to try first, the timer and the bounds. Thread-safe. */
 final class Members {
 
     static final int MAX_PENDING_CALLS = 16_384;
     static final long MAX_PENDING_BYTES = 64 << 20;
 
-    private final List<Connection> connections = new ArrayList<>();
-    private final AtomicInteger preferred = new AtomicInteger();
+    private static final int MAX_LEARNED = 32;
+    private static final long REFRESH_SECONDS = 30;
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final Pattern LOOPBACK =
+            Pattern.compile("(?i)(dns:///)?(localhost|127(\\.\\d{1,3}){3}|\\[[0:]+1]):\\d+");
+    private static final Pattern HOST_AND_PORT = Pattern.compile("([\\w.-]+|\\[[\\p{XDigit}:.]+]):\\d+");
+
+    private final ClientOptions options;
+    private final ChannelCredentials credentials;
+    private final Consumer<ManagedChannelBuilder<?>> customizer;
+    private final ClusterBinding cluster;
+    private final ClientSessions sessions = new ClientSessions();
+    private final List<Connection> listed;
+    private final AtomicReference<Connection> preferred;
+    private final int followerChoice = ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE);
     private final Set<Failover<?>> pending = ConcurrentHashMap.newKeySet();
     private final AtomicLong pendingBytes = new AtomicLong();
     private final OncePerSecond leaderSearch = new OncePerSecond();
-    private final OncePerSecond reconnect = new OncePerSecond();
+    private final OncePerSecond search = new OncePerSecond();
     private final @Nullable ClassLoader application = Thread.currentThread().getContextClassLoader();
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(
             1,
@@ -40,64 +62,198 @@ final class Members {
                 return thread;
             },
             new ThreadPoolExecutor.DiscardPolicy());
+
+    private volatile List<String> advertised = List.of();
+
+    /** The listed addresses, and then the learned ones. */
+    private volatile List<Connection> all;
+
+    private volatile @Nullable Consumer<Connection> idleProbe;
     private volatile boolean closed;
 
-    Members(List<String> addresses, ChannelCredentials credentials, Consumer<ManagedChannelBuilder<?>> customizer) {
+    Members(
+            List<String> addresses,
+            ChannelCredentials credentials,
+            Consumer<ManagedChannelBuilder<?>> customizer,
+            ClientOptions options) {
         if (addresses.isEmpty()) {
             throw new IllegalArgumentException("Name at least one member, as host:port");
         }
         timer.setRemoveOnCancelPolicy(true);
         timer.setKeepAliveTime(10, TimeUnit.SECONDS);
         timer.allowCoreThreadTimeOut(true);
-        for (String address : addresses) {
-            ManagedChannelBuilder<?> channel = Grpc.newChannelBuilder(address, credentials);
-            customizer.accept(channel);
-            connections.add(new Connection(channel.build(), this));
-        }
+        this.options = options;
+        this.credentials = credentials;
+        this.customizer = customizer;
+        this.cluster = new ClusterBinding(options.clusterName);
+        this.listed = addresses.stream()
+                .map(address -> new Connection(address, true, this, credentials, customizer))
+                .toList();
+        this.all = listed;
+        this.preferred = new AtomicReference<>(listed.get(0));
     }
 
-    int size() {
-        return connections.size();
+    /** Lets an idle client keep its learned addresses current. */
+    void probeWhenIdle(Consumer<Connection> probe) {
+        idleProbe = probe;
     }
 
-    Connection get(int index) {
-        return connections.get(index);
+    List<Connection> listed() {
+        return listed;
     }
 
-    List<ManagedChannel> channels() {
-        return connections.stream().map(Connection::channel).toList();
+    /** Learned addresses are a last resort, because the listed ones may lead through a proxy on purpose. */
+    List<Connection> usable() {
+        return preferred.get().isListed() && listed.stream().anyMatch(Connection::isHealthy) ? listed : all;
+    }
+
+    ClusterBinding cluster() {
+        return cluster;
+    }
+
+    ClientSessions sessions() {
+        return sessions;
     }
 
     ScheduledExecutorService timer() {
         return timer;
     }
 
-    int preferred() {
-        return preferred.get();
+    /** See {@link ClusterBinding#refusal}. */
+    @Nullable String refusal(Connection from, MemberInfo report) {
+        return cluster.refusal(
+                report,
+                from.isListed(),
+                () -> all.stream().filter(other -> !other.equals(from)).toList(),
+                listed.size());
     }
 
-    void prefer(int index) {
-        preferred.set(index);
+    /** A client keeps to one follower, so that its slow queries hold up only one. */
+    Connection first(boolean query) {
+        Connection usual = preferred.get();
+        if (!query || !(options.queriesOnFollowers || usual.lastReport().getBehind())) {
+            return usual;
+        }
+        List<Connection> followers = usable().stream()
+                .filter(member -> member.isHealthy()
+                        && isVerified(member)
+                        && !member.lastReport().getLeader()
+                        && !member.lastReport().getBehind())
+                .toList();
+        return followers.isEmpty() ? usual : followers.get(followerChoice % followers.size());
     }
 
-    void preferInstead(int failed, int index) {
-        preferred.compareAndSet(failed, index);
+    /** Returns the next address that passes the test, which may be the same one; null if there is none. */
+    @Nullable Connection after(Connection previous, Predicate<Connection> test) {
+        List<Connection> order = new ArrayList<>(usable());
+        Collections.rotate(order, -order.indexOf(previous) - 1);
+        return order.stream()
+                .filter(Members::isVerified)
+                .filter(test)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** A learned address gets calls only once a member of the cluster has answered there. */
+    private static boolean isVerified(Connection member) {
+        return member.isListed() || (member.isHealthy() && member.link().info() != null);
+    }
+
+    void prefer(Connection member) {
+        preferred.set(member);
+    }
+
+    void preferInstead(Connection failed, Connection next) {
+        preferred.compareAndSet(failed, next);
     }
 
     /** Asks the other members, with a frame that has no calls, because this one is a follower or is silent. */
     void findLeader(Connection current, Map<String, String> headers) {
-        if (leaderSearch.isDue(System.nanoTime())) {
-            connections.stream().filter(member -> member != current).forEach(member -> member.probe(headers));
+        if (current.equals(preferred.get()) && leaderSearch.isDue(System.nanoTime())) {
+            usable().stream().filter(member -> !member.equals(current)).forEach(member -> member.probe(headers));
         }
     }
 
     void foundLeader(Connection leader) {
-        prefer(connections.indexOf(leader));
+        Connection current = preferred.get();
+        if (leader.isListed() || !current.isListed() || !current.isHealthy()) {
+            prefer(leader);
+        }
     }
 
-    void reconnectIfDown(long now) {
-        if (reconnect.isDue(now)) {
-            connections.forEach(Connection::reconnectIfDown);
+    /** Reconnects, and asks the addresses that would otherwise never be heard from. To be called while the client is in use. */
+    void maintain(long now, Consumer<Connection> probe) {
+        for (Connection member : all) {
+            member.reconnectIfDown(now);
+        }
+        Connection usual = preferred.get();
+        boolean searching = options.queriesOnFollowers
+                || !usual.isListed()
+                || (!usual.isHealthy() && usable().size() > listed.size());
+        if (searching && cluster.isBound() && search.isDue(now)) {
+            usable().forEach(probe);
+        }
+    }
+
+    /** Takes the addresses that a member of the cluster advertises. */
+    void learn(List<String> addresses) {
+        if (options.discovery && !addresses.isEmpty() && !addresses.equals(advertised)) {
+            // Not on the transport's thread, because the application's customizer runs.
+            timer.execute(() -> update(addresses));
+        }
+    }
+
+    private synchronized void update(List<String> addresses) {
+        if (closed) {
+            return;
+        }
+        if (advertised.isEmpty()) {
+            var unused = timer.scheduleWithFixedDelay(
+                    () -> ForkJoinPool.commonPool().execute(this::refresh),
+                    REFRESH_SECONDS,
+                    REFRESH_SECONDS,
+                    TimeUnit.SECONDS);
+        }
+        advertised = addresses;
+
+        List<Connection> kept = new ArrayList<>();
+        for (Connection member : all) {
+            if (member.isListed() || addresses.contains(member.address())) {
+                kept.add(member);
+            } else {
+                member.channel().shutdown();
+            }
+        }
+        for (String address : addresses) {
+            if (kept.size() < listed.size() + MAX_LEARNED
+                    && mayDial(address)
+                    && kept.stream().noneMatch(member -> member.address().equals(address))) {
+                try {
+                    kept.add(new Connection(address, false, this, credentials, customizer));
+                } catch (IllegalArgumentException invalidAuthority) {
+                    // gRPC accepts fewer host names than members do.
+                }
+            }
+        }
+        all = List.copyOf(kept);
+    }
+
+    /** A member's loopback address means another host elsewhere, and a client on loopback may have no TLS. */
+    private boolean mayDial(String address) {
+        boolean loopback = LOOPBACK.matcher(address).matches();
+        return HOST_AND_PORT.matcher(address).matches()
+                && listed.stream()
+                        .anyMatch(member -> LOOPBACK.matcher(member.address()).matches() == loopback);
+    }
+
+    private void refresh() {
+        Consumer<Connection> probe = idleProbe;
+        Connection usual = preferred.get();
+        if (probe != null && !closed) {
+            (usual.isHealthy() && usual.channel().getState(false) == ConnectivityState.READY
+                            ? List.of(usual)
+                            : usable())
+                    .forEach(probe);
         }
     }
 
@@ -117,14 +273,35 @@ final class Members {
         }
     }
 
+    /** Waits for the requests that are in flight now, while a member can be reached. */
+    void drain(Duration limit) {
+        Set<Failover<?>> left = new HashSet<>(pending);
+        await(limit, () -> {
+            left.removeIf(request -> request.result().isDone());
+            return left.isEmpty() || usable().stream().noneMatch(Connection::isReachable);
+        });
+    }
+
+    /** Returns when the condition holds, the time is over or the thread is interrupted. */
+    static void await(Duration limit, BooleanSupplier condition) {
+        long end = System.nanoTime() + limit.toNanos();
+        while (!condition.getAsBoolean()
+                && System.nanoTime() - end < 0
+                && !Thread.currentThread().isInterrupted()) {
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+    }
+
     boolean isClosed() {
         return closed;
     }
 
     void close() {
-        closed = true;
+        synchronized (this) {
+            closed = true;
+        }
         pending.forEach(Failover::closed);
-        connections.forEach(member -> member.channel().shutdownNow());
+        all.forEach(member -> member.channel().shutdownNow());
         timer.shutdownNow();
     }
 }

@@ -1,24 +1,16 @@
 package io.raftify.client;
 
-import com.google.common.util.concurrent.FutureCallback;
-import com.google.common.util.concurrent.Futures;
-import com.google.common.util.concurrent.ListenableFuture;
 import io.grpc.ChannelCredentials;
 import io.grpc.Context;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.raftify.client.wire.Answer;
-import io.raftify.client.wire.CallRequest;
-import io.raftify.client.wire.CallResponse;
 import io.raftify.client.wire.Invocation;
 import io.raftify.client.wire.RaftServiceGrpc;
 import io.raftify.client.wire.RaftServiceGrpc.RaftServiceBlockingStub;
-import io.raftify.client.wire.RaftServiceGrpc.RaftServiceFutureStub;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -45,6 +37,7 @@ public final class RaftClient implements AutoCloseable {
 
     private static final Pattern UNPAIRED_SURROGATE = Pattern.compile("\\p{Cs}");
 
+    private static final Duration CLOSE_WAIT = Duration.ofSeconds(5);
     private static final Consumer<ManagedChannelBuilder<?>> NO_OPTIONS = channel -> {};
 
     private final Members members;
@@ -76,9 +69,36 @@ public final class RaftClient implements AutoCloseable {
             ChannelCredentials credentials,
             Duration timeout,
             Consumer<ManagedChannelBuilder<?>> customizer) {
-        this.members = new Members(members, credentials, customizer);
+        this(members, credentials, timeout, customizer, ClientOptions.defaults());
+    }
+
+    /**
+     * Like {@link #RaftClient(List, ChannelCredentials, Duration)}, with a choice of members.
+     *
+     * @since 0.1.0
+     */
+    public RaftClient(List<String> members, ChannelCredentials credentials, Duration timeout, ClientOptions options) {
+        this(members, credentials, timeout, NO_OPTIONS, options);
+    }
+
+    /**
+     * Like {@link #RaftClient(List, ChannelCredentials, Duration, Consumer)}, with a choice of members.
+     *
+     * @since 0.1.0
+     */
+    public RaftClient(
+            List<String> members,
+            ChannelCredentials credentials,
+            Duration timeout,
+            Consumer<ManagedChannelBuilder<?>> customizer,
+            ClientOptions options) {
+        this.members = new Members(members, credentials, customizer, options);
         this.streaming = customizer.equals(NO_OPTIONS) && credentials.equals(credentials.withoutBearerTokens());
         this.timeout = timeout;
+        if (streaming) {
+            // Otherwise the credentials may depend on the caller's thread.
+            this.members.probeWhenIdle(member -> JsonRequest.probe(member, true));
+        }
     }
 
     /**
@@ -100,7 +120,7 @@ public final class RaftClient implements AutoCloseable {
      * @throws CallFailedException if there is none
      */
     public String call(String command, String arguments, String key) {
-        return await(request(command(command, arguments, key))).getJson();
+        return await(command(command, arguments, key)).getJson();
     }
 
     /**
@@ -112,8 +132,7 @@ public final class RaftClient implements AutoCloseable {
      * @throws CallFailedException if there is none
      */
     public String query(String query, String arguments) {
-        return await(request(invocation(query, arguments).setQuery(true).build()))
-                .getJson();
+        return await(request(invocation(query, arguments).setQuery(true), null)).getJson();
     }
 
     /**
@@ -142,59 +161,23 @@ public final class RaftClient implements AutoCloseable {
      * @since 0.1.0
      */
     public CompletableFuture<String> queryAsync(String query, String arguments) {
-        return submit(invocation(query, arguments).setQuery(true).build());
+        return submit(request(invocation(query, arguments).setQuery(true), null));
     }
 
-    private Invocation command(String name, String arguments, String key) {
-        return invocation(name, arguments)
-                .setKey(key.isEmpty() ? RetryKeys.next(timeout) : key)
-                .build();
+    private JsonRequest command(String name, String arguments, String key) {
+        return request(
+                invocation(name, arguments).setKey(key.isEmpty() ? RetryKeys.next(timeout) : key),
+                new CallIdentity(members.sessions(), name, key.isEmpty(), false));
     }
 
     private static Invocation.Builder invocation(String name, String arguments) {
         return Invocation.newBuilder().setName(name).setJson(escapeSurrogates(arguments));
     }
 
-    private Failover.Request<Answer> request(Invocation call) {
+    private JsonRequest request(Invocation.Builder call, @Nullable CallIdentity identity) {
         // The deadline and the cancellation of a gRPC context also apply to a whole gRPC call.
-        boolean stream = streaming && Context.current().equals(Context.ROOT);
-        return attempt -> stream
-                        && CallStream.canShare(call, attempt)
-                        && !attempt.member().refusesStreams()
-                ? attempt.member().send(call, Map.of(), attempt)
-                : sendUnary(call, attempt);
-    }
-
-    private static Runnable sendUnary(Invocation call, Failover<Answer>.Attempt attempt) {
-        if (!attempt.markSent()) {
-            return () -> {};
-        }
-        CallRequest request = CallRequest.newBuilder()
-                .setName(call.getName())
-                .setArguments(call.getJson())
-                .setKey(call.getKey())
-                .build();
-        RaftServiceFutureStub member = RaftServiceGrpc.newFutureStub(
-                        attempt.member().channel())
-                .withDeadlineAfter(attempt.nanosLeft(), TimeUnit.NANOSECONDS);
-        ListenableFuture<CallResponse> response = call.getQuery() ? member.query(request) : member.call(request);
-        Futures.addCallback(
-                response,
-                new FutureCallback<>() {
-                    @Override
-                    public void onSuccess(@Nullable CallResponse result) {
-                        attempt.succeeded(Answer.newBuilder()
-                                .setJson(Objects.requireNonNull(result).getResult())
-                                .build());
-                    }
-
-                    @Override
-                    public void onFailure(Throwable failed) {
-                        attempt.failed(failed, "");
-                    }
-                },
-                Runnable::run);
-        return () -> response.cancel(true);
+        return new JsonRequest(
+                call.build(), identity, streaming && Context.current().equals(Context.ROOT));
     }
 
     /** Protobuf would replace an unpaired surrogate by a question mark. */
@@ -212,11 +195,11 @@ public final class RaftClient implements AutoCloseable {
      */
     public <T> T ask(Function<RaftServiceBlockingStub, T> request) {
         // Blocking attempts cannot overlap, so each one that times out doubles the time of the next.
-        AtomicLong limit = new AtomicLong(timeout.toNanos() / members.size());
+        AtomicLong limit = new AtomicLong(timeout.toNanos() / members.listed().size());
         return await(attempt -> {
             long nanos = Math.min(attempt.nanosLeft(), limit.get());
             try {
-                if (attempt.markSent()) {
+                if (attempt.markSent() != null) {
                     attempt.succeeded(request.apply(
                             RaftServiceGrpc.newBlockingStub(attempt.member().channel())
                                     .withDeadlineAfter(nanos, TimeUnit.NANOSECONDS)));
@@ -261,10 +244,10 @@ public final class RaftClient implements AutoCloseable {
     }
 
     @SuppressWarnings("FutureReturnValueIgnored")
-    private CompletableFuture<String> submit(Invocation call) {
+    private CompletableFuture<String> submit(JsonRequest request) {
         Executor pool = ForkJoinPool.commonPool();
         Failover<Answer> failover = new Failover<>(
-                members, timeout, Context.current().fixedContextExecutor(pool), request(call), RaftClient::raise);
+                members, timeout, Context.current().fixedContextExecutor(pool), request, RaftClient::raise);
         CompletableFuture<String> result = new CompletableFuture<>();
         failover.result()
                 .whenComplete((answer, thrown) -> pool.execute(() -> {
@@ -275,7 +258,7 @@ public final class RaftClient implements AutoCloseable {
                     }
                 }));
         result.whenComplete((value, thrown) -> failover.result().cancel(false));
-        failover.start(call.getSerializedSize());
+        failover.start(request.call().getSerializedSize());
         return result;
     }
 
@@ -284,9 +267,10 @@ public final class RaftClient implements AutoCloseable {
         throw new CallFailedException(failed.fate(), failed.message(), failed.cause());
     }
 
-    /** Ends the connections, and calls that are under way. */
+    /** Gives the calls in flight up to five seconds while a member can be reached, and then ends them and the connections. */
     @Override
     public void close() {
+        members.drain(CLOSE_WAIT);
         members.close();
     }
 }

@@ -120,7 +120,7 @@ class ClusterConnectionTests {
     @Test
     void callThatCrossesAGracefulEndOfItsStreamIsKnownNotToBeApplied() {
         Metadata drained = new Metadata();
-        drained.put(ClusterConnection.DRAINED, "true");
+        drained.put(Protocol.DRAINED, "true");
         first.script = (stream, call) -> stream.end(Status.OK, drained);
         second.failWith(Code.INVALID_ARGUMENT, "UnsupportedArgumentException");
 

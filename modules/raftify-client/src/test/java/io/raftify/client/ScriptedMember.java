@@ -1,12 +1,11 @@
 package io.raftify.client;
 
-import io.grpc.Grpc;
-import io.grpc.InsecureServerCredentials;
 import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
+import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ServerCalls;
 import io.raftify.client.wire.Answer;
 import io.raftify.client.wire.Answers;
@@ -18,6 +17,8 @@ import io.raftify.client.wire.Invocations;
 import io.raftify.client.wire.RaftServiceGrpc;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -42,6 +43,10 @@ final class ScriptedMember implements AutoCloseable {
     volatile boolean leader;
 
     ScriptedMember() {
+        this(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+    }
+
+    ScriptedMember(InetSocketAddress address) {
         ServerServiceDefinition service = ServerServiceDefinition.builder(RaftServiceGrpc.SERVICE_NAME)
                 .addMethod(RaftServiceGrpc.getInvokeMethod(), Stream::new)
                 .addMethod(RaftServiceGrpc.getCallMethod(), ServerCalls.asyncUnaryCall((request, caller) -> {
@@ -53,7 +58,7 @@ final class ScriptedMember implements AutoCloseable {
                 }))
                 .build();
         try {
-            server = Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
+            server = NettyServerBuilder.forAddress(address)
                     .addService(service)
                     .build()
                     .start();

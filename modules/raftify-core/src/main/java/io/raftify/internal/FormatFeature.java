@@ -45,6 +45,8 @@ public enum FormatFeature {
     /** Arguments and results may be object graphs, snapshots name comparators, and rows name constants. */
     EXACT_OBJECTS(4),
 
+    /** A client's command is identified by a session and a sequence number instead of a stored key. */
+    CLIENT_SESSIONS(4),
     /** The proposer of a command can widen or lift the limit of its writes. */
     WIDER_WRITE_LIMIT(4);
 

@@ -13,6 +13,7 @@ import io.raftify.member.running.Listeners;
 import io.raftify.member.running.MemberSetup;
 import io.raftify.member.running.RunningMember;
 import io.raftify.node.CallKey;
+import io.raftify.node.ClientCall;
 import io.raftify.node.ClusterChange;
 import io.raftify.node.CommittedCommand;
 import io.raftify.node.CompactionReport;
@@ -155,6 +156,12 @@ final class Member implements RaftNode {
     public @Nullable String clusterId() {
         RunningMember member = runs.running();
         return member == null ? null : member.clusterId();
+    }
+
+    @Override
+    public @Nullable String recoveredClusterId() {
+        RunningMember member = runs.running();
+        return member == null ? null : member.recoveredClusterId();
     }
 
     @Override
@@ -399,6 +406,15 @@ final class Member implements RaftNode {
     }
 
     /** Of what is longer than any clock here can count, as much as it can. */
+    @Override
+    public CompletableFuture<byte[]> proposeForClient(
+            byte[] command, ClientCall call, @Nullable CallKey key, boolean shortLived, Duration timeout) {
+        Duration patience = bounded(timeout);
+        return serve(
+                member -> member.calls().proposeForClient(command, call, key, shortLived, patience),
+                absent -> new NodeStoppedException("Not applied: " + absent + "."));
+    }
+
     private static Duration bounded(Duration timeout) {
         if (timeout.isZero() || timeout.isNegative()) {
             throw new IllegalArgumentException("The timeout must be greater than zero, but is " + timeout);

@@ -2,6 +2,7 @@ package io.raftify.node;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -259,6 +260,26 @@ public interface RaftNode extends AutoCloseable {
     }
 
     /**
+     * Proposes one attempt of a client's command. It fails with {@link ExpiredCallException} if an earlier one may be forgotten.
+     *
+     * @param key null if the call has a session; the default implementation then derives one
+     * @since 0.1.0
+     */
+    default CompletableFuture<byte[]> proposeForClient(
+            byte[] command, ClientCall call, @Nullable CallKey key, boolean shortLived, Duration timeout) {
+        CallKey given = key != null
+                ? key
+                : new CallKey(
+                        ByteBuffer.allocate(2 * Long.BYTES)
+                                .putLong(call.session())
+                                .putLong(call.sequence())
+                                .array(),
+                        0,
+                        new byte[0]);
+        return shortLived ? proposeWithShortLivedKey(command, given, timeout) : propose(command, given, timeout);
+    }
+
+    /**
      * The cluster's format level at this member's applied index. Inside {@link StateMachine#apply} it is the same on every member.
      * It is 1 before the member starts, and in a new cluster until the first command, which sets the level. Never blocks.
      */
@@ -476,6 +497,16 @@ public interface RaftNode extends AutoCloseable {
      * @since 0.1.0
      */
     default @Nullable String clusterId() {
+        return null;
+    }
+
+    /**
+     * The {@link #clusterId()} that this member had before it {@linkplain #recover() recovered} the cluster.
+     *
+     * @return null on any other member
+     * @since 0.1.0
+     */
+    default @Nullable String recoveredClusterId() {
         return null;
     }
 

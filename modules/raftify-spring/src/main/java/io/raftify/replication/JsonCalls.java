@@ -1,10 +1,13 @@
 package io.raftify.replication;
 
+import io.raftify.client.wire.Retry;
 import io.raftify.replication.call.CallProgress;
 import io.raftify.replication.call.CallRules;
 import io.raftify.replication.remote.JsonValues;
 import io.raftify.replication.remote.RemoteMethod;
 import io.raftify.replication.remote.RemoteMethods;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -58,13 +61,34 @@ public final class JsonCalls {
      */
     public String call(boolean query, String name, String arguments, String key, boolean numbersAsStrings)
             throws Exception {
+        return call(query, name, arguments, key, numbersAsStrings, null, Duration.ZERO);
+    }
+
+    /**
+     * Also takes what a Java client sends for its retries, and how long it still waits. Internal to raftify.
+     *
+     * @since 0.1.0
+     */
+    public String call(
+            boolean query,
+            String name,
+            String arguments,
+            String key,
+            boolean numbersAsStrings,
+            @Nullable Retry retry,
+            Duration timeout)
+            throws Exception {
         RemoteMethod method = methods.find(query, name);
         if (method == null) {
             throw RemoteMethods.rejected(RemoteMethods.unknown(query, name));
         }
-        Object result = method.call(values.arguments(method, arguments), key);
+        Object result = method.call(values.arguments(method, arguments), key, retry, timeout);
         CallProgress.markSucceeded();
         return values.result(method, result, numbersAsStrings);
+    }
+
+    RemoteMethods methods() {
+        return methods;
     }
 
     JsonValues values() {

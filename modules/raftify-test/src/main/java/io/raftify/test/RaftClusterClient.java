@@ -142,6 +142,9 @@ public final class RaftClusterClient {
         all.add("raftify.standalone=false");
         all.add("raftify.client.members=" + relays.stream().map(Relay::address).collect(Collectors.joining(",")));
         all.add("raftify.client.ssl.bundle=");
+        all.add("raftify.client.cluster-name=");
+        // A learned address would bypass the partitions.
+        all.add("raftify.client.discovery=false");
         all.add("raftify.client.allow-insecure=true");
         ApplicationContextInitializer<GenericApplicationContext> role = starting -> {
             starting.getBeanFactory().registerSingleton("raftTestTime", time);

@@ -83,7 +83,8 @@ class SupportedTypesTests {
                 .filteredOn(type -> type.matches("io\\.raftify\\.(annotation|client|leadership|node|test)\\.\\w+"))
                 .isNotEmpty()
                 // Client mode needs these, and they share package-private code with RaftClient.
-                .filteredOn(type -> !type.matches("io\\.raftify\\.client\\.(ClusterConnection|ClusterWatch|RetryKeys)"))
+                .filteredOn(type ->
+                        !type.matches("io\\.raftify\\.client\\.(ClusterConnection|ClusterWatch|Protocol|RetryKeys)"))
                 .filteredOn(type -> !supported.contains(type))
                 .as("Public types that are not listed. " + ADVICE)
                 .isEmpty();

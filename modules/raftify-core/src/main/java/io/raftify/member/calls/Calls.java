@@ -10,11 +10,15 @@ import io.raftify.member.common.MemberCall;
 import io.raftify.member.common.MemberContext;
 import io.raftify.member.consensus.Outcome;
 import io.raftify.member.dedup.CommandId;
+import io.raftify.member.dedup.RetryWindow;
 import io.raftify.member.dedup.StoredKeys;
+import io.raftify.member.wire.ClientStamp;
 import io.raftify.member.wire.Entry;
 import io.raftify.member.wire.Key;
 import io.raftify.node.CallKey;
+import io.raftify.node.ClientCall;
 import io.raftify.node.DiskFullException;
+import io.raftify.node.ExpiredCallException;
 import io.raftify.node.FormatVersion;
 import io.raftify.node.IdempotencyKeyReusedException;
 import io.raftify.node.KeyPolicy;
@@ -139,14 +143,35 @@ public final class Calls {
         return propose(command, key, shortLived, false, timeout);
     }
 
+    public CompletableFuture<byte[]> proposeForClient(
+            byte[] command, ClientCall call, @Nullable CallKey key, boolean shortLived, Duration timeout) {
+        ClientStamp.Builder stamp = ClientStamp.newBuilder()
+                .setSince(call.since())
+                .setSinceMillis(call.sinceMillis())
+                .setSession(call.session())
+                .setSequence(call.sequence())
+                .setAnsweredBelow(call.answeredBelow());
+        return propose(Entry.newBuilder().setClient(stamp), command, key, shortLived, false, timeout);
+    }
+
     /** Returns a {@link Call}, unless the command is rejected at once. */
     CompletableFuture<byte[]> propose(
             byte[] command, @Nullable CallKey key, boolean shortLived, boolean priority, Duration timeout) {
+        return propose(Entry.newBuilder(), command, key, shortLived, priority, timeout);
+    }
+
+    private CompletableFuture<byte[]> propose(
+            Entry.Builder entry,
+            byte[] command,
+            @Nullable CallKey key,
+            boolean shortLived,
+            boolean priority,
+            Duration timeout) {
         if (command.length > maxSize) {
             return CompletableFuture.failedFuture(new ProposalTooLargeException("Not proposed: the command has "
                     + command.length + " bytes, but at most " + maxSize + " are allowed."));
         }
-        Entry.Builder entry = Entry.newBuilder().setCommand(UnsafeByteOperations.unsafeWrap(command));
+        entry.setCommand(UnsafeByteOperations.unsafeWrap(command));
         if (key != null) {
             entry.setKey(Key.newBuilder()
                     .setName(ByteString.copyFrom(key.name()))
@@ -393,6 +418,8 @@ public final class Calls {
                             new OverloadedException(
                                     "Not applied: the budget for idempotency keys is full, and all keys are"
                                             + " younger than the guaranteed minimum. Retry later, or raise it with 'raftify keys --budget'."));
+                case SESSION_EXPIRED -> fail(new ExpiredCallException("Not applied now: " + RetryWindow.EXPIRED + "."));
+                case KEY_EXPIRED -> refusedByLeader(by, reason, ExpiredCallException::new);
                 case FORGOTTEN -> forgotten(by);
                 case UNKNOWN, NOT_TAKEN -> tryAgain(by, reason);
                 case OVERLOADED -> refusedByLeader(by, reason, OverloadedException::new);

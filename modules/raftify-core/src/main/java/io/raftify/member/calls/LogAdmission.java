@@ -1,12 +1,17 @@
 package io.raftify.member.calls;
 
+import io.raftify.internal.FormatFeature;
+import io.raftify.member.apply.AppliedIndex;
 import io.raftify.member.apply.ApplyParts;
 import io.raftify.member.apply.Checkpoints;
 import io.raftify.member.apply.DiskRoom;
 import io.raftify.member.apply.Parking;
 import io.raftify.member.consensus.Consensus;
 import io.raftify.member.consensus.Outcome;
+import io.raftify.member.dedup.ExactlyOnce;
+import io.raftify.member.dedup.RetryWindow;
 import io.raftify.member.peers.ClusterTime;
+import io.raftify.member.wire.Entry;
 import io.raftify.node.Role;
 import io.raftify.node.Standby;
 import io.raftify.node.StateMachine;
@@ -20,6 +25,8 @@ final class LogAdmission implements Calls.Leader {
     private final DiskRoom room;
     private final Checkpoints checkpoints;
     private final StateMachine stateMachine;
+    private final ExactlyOnce state;
+    private final AppliedIndex applied;
     private final Consensus consensus;
     private final ClusterTime time;
     private final FormatUpgrade format;
@@ -30,6 +37,8 @@ final class LogAdmission implements Calls.Leader {
         this.room = apply.room();
         this.checkpoints = apply.applier().checkpoints();
         this.stateMachine = apply.applier().state().stateMachine();
+        this.state = apply.applier().state();
+        this.applied = apply.applied();
         this.consensus = consensus;
         this.time = time;
         this.format = format;
@@ -44,9 +53,10 @@ final class LogAdmission implements Calls.Leader {
         String overlayFull = checkpoints.refusal();
         boolean chosen = (tooFewHaveRoom != null || shortOfRoom != null)
                 && room.reserve().admits(entry, stateMachine);
-        String unverified = NoteStamp.refusal(stateMachine.leaderNotes(), consensus.storedTerm(), entry);
-        String disabled = NoteStamp.rejection(stateMachine.leaderNotes(), entry);
-        Standby.Objection objection = NoteStamp.review(stateMachine.standby(), entry);
+        Entry parsed = NoteStamp.parse(entry);
+        String unverified = NoteStamp.refusal(stateMachine.leaderNotes(), consensus.storedTerm(), parsed);
+        String disabled = NoteStamp.rejection(stateMachine.leaderNotes(), parsed);
+        Standby.Objection objection = NoteStamp.review(stateMachine.standby(), parsed);
         String usedUp = chosen && tooFewHaveRoom != null ? room.refusalOfReserve() : null;
         if (parked != null) {
             ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, parked));
@@ -69,6 +79,8 @@ final class LogAdmission implements Calls.Leader {
         } else if (disabled != null) {
             // Of the outcomes that every release knows, this one ends the call at once as one to retry later.
             ended.accept(Outcome.of(Outcome.Kind.OVERLOADED, disabled));
+        } else if (parsed.hasClient() && !recognizesRetries(parsed)) {
+            ended.accept(Outcome.of(Outcome.Kind.KEY_EXPIRED, RetryWindow.EXPIRED));
         } else if (overlayFull != null && !chosen) {
             ended.accept(Outcome.of(Outcome.Kind.OVERLOADED, overlayFull));
         } else if (overlayFull != null && !checkpoints.hasSpaceInOverlay()) {
@@ -89,5 +101,15 @@ final class LogAdmission implements Calls.Leader {
                 consensus.propose(time.stamp(NoteStamp.add(stateMachine.leaderNotes(), leveled)), ended);
             }
         }
+    }
+
+    private boolean recognizesRetries(Entry entry) {
+        if (entry.getClient().getSequence() != 0) {
+            // The cluster may have been restored at an earlier level since the session began.
+            return FormatFeature.CLIENT_SESSIONS.isOn(state.format().current());
+        }
+        long appliedIndex = applied.known();
+        return RetryWindow.admits(
+                entry, state.keys().usage(), appliedIndex, consensus.state().lastIndex(), time.proposalMillis());
     }
 }

@@ -23,42 +23,33 @@ final class NoteStamp {
 
     private NoteStamp() {}
 
-    /** Entries without a command always pass, because they bring about the comparison that ends a refusal. */
-    static @Nullable String refusal(LeaderNotes notes, long term, byte[] entry) {
-        String refusal = notes.refusal(term);
-        try {
-            return refusal != null && Entry.parseFrom(entry).hasCommand() ? refusal : null;
-        } catch (InvalidProtocolBufferException unreadable) {
-            return refusal;
-        }
-    }
-
-    /** The proposer checks this too, but may not have heard of it yet. */
-    static @Nullable String rejection(LeaderNotes notes, byte[] entry) {
-        try {
-            return notes.hasDisabledCommands()
-                    ? notes.rejection(Entry.parseFrom(entry).getCommand().toByteArray())
-                    : null;
-        } catch (InvalidProtocolBufferException unreadable) {
-            return null;
-        }
-    }
-
-    /** See {@link Standby#review}. */
-    static Standby.@Nullable Objection review(Standby standby, byte[] entry) {
-        if (standby.build() == 0) {
-            return null;
-        }
+    /** An unreadable entry counts as one without a command; no member will apply it. */
+    static Entry parse(byte[] entry) {
         try {
             CodedInputStream input = UnsafeByteOperations.unsafeWrap(entry).newCodedInput();
             input.enableAliasing(true);
-            Entry parsed = Entry.parser().parseFrom(input);
-            return parsed.hasCommand()
-                    ? standby.review(parsed.getProposer(), parsed.getCommand().asReadOnlyByteBuffer())
-                    : null;
+            return Entry.parser().parseFrom(input);
         } catch (InvalidProtocolBufferException unreadable) {
-            return null;
+            return Entry.getDefaultInstance();
         }
+    }
+
+    /** Entries without a command always pass, because they bring about the comparison that ends a refusal. */
+    static @Nullable String refusal(LeaderNotes notes, long term, Entry entry) {
+        String refusal = notes.refusal(term);
+        return entry.hasCommand() ? refusal : null;
+    }
+
+    /** The proposer checks this too, but may not have heard of it yet. */
+    static @Nullable String rejection(LeaderNotes notes, Entry entry) {
+        return notes.hasDisabledCommands() ? notes.rejection(entry.getCommand().toByteArray()) : null;
+    }
+
+    /** See {@link Standby#review}. */
+    static Standby.@Nullable Objection review(Standby standby, Entry entry) {
+        return standby.build() != 0 && entry.hasCommand()
+                ? standby.review(entry.getProposer(), entry.getCommand().asReadOnlyByteBuffer())
+                : null;
     }
 
     static byte[] withCommand(byte[] entry, ByteBuffer command) {

@@ -46,7 +46,11 @@ public record Outcome(Kind kind, byte[] result, String reason) {
         /** Not in the log: the leader's build of the application cannot apply it. */
         UNSUPPORTED,
         /** As {@link #UNSUPPORTED}, but another build is about to take over. */
-        UNSUPPORTED_FOR_NOW;
+        UNSUPPORTED_FOR_NOW,
+        /** Never applied: its client's session was forgotten. */
+        SESSION_EXPIRED,
+        /** Not in the log: the key of its client's earlier attempts may be forgotten by then. */
+        KEY_EXPIRED;
 
         private static final Kind[] ALL = values();
 

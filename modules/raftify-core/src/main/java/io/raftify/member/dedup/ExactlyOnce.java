@@ -6,6 +6,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.raftify.internal.FormatFeature;
 import io.raftify.member.common.FormatLevel;
 import io.raftify.member.consensus.Outcome;
+import io.raftify.member.wire.ClientStamp;
 import io.raftify.member.wire.Entry;
 import io.raftify.node.CommittedCommand;
 import io.raftify.node.FormatVersion;
@@ -31,10 +32,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ExactlyOnce {
 
+    /** Precedes the sessions of clients in a snapshot, where the keys would begin otherwise. */
+    private static final int CLIENTS_MARKER = -2;
+
     private final StateMachine stateMachine;
     private final FormatLevel format;
     private volatile LogTime time = new LogTime();
     private Sessions sessions = new Sessions();
+    private Sessions clients = Sessions.ofClients();
     private volatile KeyStore keyed = new KeyedOutcomes();
     private volatile boolean tablesInHeap = true;
     private StateTables tables = StateTables.inMemory();
@@ -90,6 +95,7 @@ public final class ExactlyOnce {
         long now = time.advance(entry.getProposer(), entry.getProposedAtMillis());
         sessions.expire(time.agreed());
         keyed.expire(time, entry.hasCommand() && FormatFeature.PACED_KEY_EXPIRY.isOn(format.current()));
+        clients.expire(now);
         CommandId id = CommandId.of(entry);
         if (MigratedEntries.isMigrated(entry)) {
             // Migrated entries precede any format upgrade.
@@ -154,7 +160,29 @@ public final class ExactlyOnce {
         return Outcome.of(id.isMigrated() ? Outcome.Kind.FORGOTTEN : Outcome.Kind.RESOLVED);
     }
 
+    private Outcome applyInClientSession(long index, long term, long now, CommandId id, Entry entry) {
+        ClientStamp stamp = entry.getClient();
+        if (stamp.getSince() >= index) {
+            // The session began in another log. If it were forgotten here, it would look new.
+            return Outcome.of(Outcome.Kind.SESSION_EXPIRED);
+        }
+        CommandId call =
+                new CommandId(new CommandId.Session(stamp.getSince(), stamp.getSession()), stamp.getSequence());
+        return switch (clients.standing(call, index, now)) {
+            case OVER -> clients.outcome(call);
+            case FORGOTTEN -> Outcome.of(Outcome.Kind.SESSION_EXPIRED);
+            case NEW -> {
+                Outcome outcome = run(index, term, now, id, entry);
+                clients.keep(call, outcome, stamp.getAnsweredBelow());
+                yield outcome;
+            }
+        };
+    }
+
     private Outcome applyUnlessKeyIsKnown(long index, long term, long now, CommandId id, Entry entry) {
+        if (entry.getClient().getSequence() != 0) {
+            return applyInClientSession(index, term, now, id, entry);
+        }
         Outcome before = entry.hasKey() ? keyed.find(entry.getKey()) : null;
         if (before == null && entry.hasKey()) {
             before = MigratedEntries.findKey(entry, keyed, stateMachine);
@@ -183,6 +211,7 @@ public final class ExactlyOnce {
     /** Drops the results that sessions keep for retries. Members need not agree on that; see {@link Sessions}. */
     public void dropResults() {
         sessions.dropResults();
+        clients.dropResults();
     }
 
     /** Fixes the state between two entries: the state machine's own, and what is known of its commands. */
@@ -191,6 +220,10 @@ public final class ExactlyOnce {
         try (DataOutputStream out = new DataOutputStream(bytes)) {
             time.write(out);
             sessions.write(out);
+            if (clients.wasUsed()) {
+                out.writeInt(CLIENTS_MARKER);
+                clients.write(out);
+            }
             keyed.write(out);
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
@@ -217,8 +250,14 @@ public final class ExactlyOnce {
             int length = in.readInt();
             LogTime readTime = LogTime.read(in);
             Sessions readSessions = Sessions.read(in);
+            Sessions readClients = Sessions.ofClients();
+            int keys = in.readInt();
+            if (keys == CLIENTS_MARKER) {
+                readClients = Sessions.read(in, readClients);
+                keys = in.readInt();
+            }
             // The tables get the rows of a copy only when the state machine restores it.
-            KeyStore readKeyed = ofPeer == null ? readKeys(in, readTables) : null;
+            KeyStore readKeyed = ofPeer == null ? readKeys(keys, in, readTables) : null;
             stateMachine.restore(new StoredSnapshot() {
                 @Override
                 public InputStream open() throws IOException {
@@ -245,16 +284,16 @@ public final class ExactlyOnce {
             tables = readTables;
             time = readTime;
             sessions = readSessions;
+            clients = readClients;
             try {
-                keyed = readKeyed != null ? readKeyed : readKeys(in, readTables);
+                keyed = readKeyed != null ? readKeyed : readKeys(keys, in, readTables);
             } catch (IOException halfway) {
                 throw new UncheckedIOException(halfway);
             }
         }
     }
 
-    private static KeyStore readKeys(DataInputStream in, StateTables tables) throws IOException {
-        int keys = in.readInt();
+    private static KeyStore readKeys(int keys, DataInputStream in, StateTables tables) throws IOException {
         return keys == StoredKeys.MARKER ? StoredKeys.read(in, tables) : KeyedOutcomes.read(in, keys);
     }
 }

@@ -31,6 +31,8 @@ final class Sessions {
     static final int MOST_OUTCOMES = 500_000;
     static final long MOST_BYTES_OF_ONE = 8L << 20;
     static final long MOST_BYTES = 64L << 20;
+    static final int MOST_OUTCOMES_OF_CLIENTS = 200_000;
+    static final long MOST_BYTES_OF_CLIENTS = 32L << 20;
 
     /** Dropped at once, so that sessions are not gone through for every single outcome. */
     private static final long BYTES_TO_DROP = MOST_BYTES / 16;
@@ -46,6 +48,26 @@ final class Sessions {
 
     /** In all sessions. */
     private int outcomes;
+
+    private final int mostOutcomes;
+    private final long mostBytes;
+    private final long mostBytesOfOne;
+
+    /** The sessions of members. */
+    Sessions() {
+        this(MOST_OUTCOMES, MOST_BYTES, MOST_BYTES_OF_ONE);
+    }
+
+    private Sessions(int mostOutcomes, long mostBytes, long mostBytesOfOne) {
+        this.mostOutcomes = mostOutcomes;
+        this.mostBytes = mostBytes;
+        this.mostBytesOfOne = mostBytesOfOne;
+    }
+
+    /** Clients have their own instance, so that they cannot evict the sessions of members. */
+    static Sessions ofClients() {
+        return new Sessions(MOST_OUTCOMES_OF_CLIENTS, MOST_BYTES_OF_CLIENTS, MOST_BYTES_OF_CLIENTS);
+    }
 
     /** What is known of a command that is about to be applied. */
     enum Standing {
@@ -157,14 +179,14 @@ final class Sessions {
             forgetFirst(session);
         }
         session.floor = Math.max(session.floor, answeredBelow);
-        while (outcomes > MOST_OUTCOMES) {
+        while (outcomes > mostOutcomes) {
             forgetEldest();
         }
-        if (session.bytes > MOST_BYTES_OF_ONE) {
-            drop(session, session.bytes - MOST_BYTES_OF_ONE);
+        if (session.bytes > mostBytesOfOne) {
+            drop(session, session.bytes - mostBytesOfOne);
         }
-        if (bytes > MOST_BYTES) {
-            dropOfEldest(bytes - MOST_BYTES + BYTES_TO_DROP);
+        if (bytes > mostBytes) {
+            dropOfEldest(bytes - mostBytes + BYTES_TO_DROP);
         }
     }
 
@@ -228,6 +250,10 @@ final class Sessions {
         bytes += by;
     }
 
+    boolean wasUsed() {
+        return forgottenUpTo > 0 || !sessions.isEmpty();
+    }
+
     int size() {
         return sessions.size();
     }
@@ -256,7 +282,11 @@ final class Sessions {
     }
 
     static Sessions read(DataInputStream in) throws IOException {
-        Sessions read = new Sessions();
+        return read(in, new Sessions());
+    }
+
+    /** Fills an empty instance. */
+    static Sessions read(DataInputStream in, Sessions read) throws IOException {
         read.forgottenUpTo = in.readLong();
         int count = in.readInt();
         for (int i = 0; i < count; i++) {

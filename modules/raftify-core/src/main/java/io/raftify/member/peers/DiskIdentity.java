@@ -165,6 +165,11 @@ public final class DiskIdentity {
         return disks.getCluster();
     }
 
+    /** The cluster from which this member recovered the current one; empty if it did not. */
+    public String recoveredFrom() {
+        return disks.getRecoveredFrom();
+    }
+
     /** False for a disk of an earlier release, whose cluster keeps its format level even if it has no commands yet. */
     public boolean isCreatedWithFormatLevels() {
         return store.diskId() == null || disks.getCreatedWithFormatLevels();

@@ -507,6 +507,11 @@ public final class RunningMember implements Replica, PeerRules {
         return id.isEmpty() ? null : id;
     }
 
+    public @Nullable String recoveredClusterId() {
+        String id = peers.identity().recoveredFrom();
+        return id.isEmpty() ? null : id;
+    }
+
     public void backUp(OutputStream out) throws IOException {
         recovery.backups().backUp(out);
     }

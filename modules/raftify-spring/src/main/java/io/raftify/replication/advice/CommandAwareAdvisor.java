@@ -19,6 +19,15 @@ public final class CommandAwareAdvisor implements PointcutAdvisor {
         this.advice = call -> (inCommand.getAsBoolean() ? inside : outside).invoke(call);
     }
 
+    /** Whether the advice is known to proceed at most once, before it returns, and to let every exception pass. */
+    public static boolean isTransparent(Advisor installed) {
+        Advisor advisor = unwrap(installed);
+        return switch (AdviceKind.of(advisor)) {
+            case SECURITY, VALIDATION, TRANSACTION -> true;
+            default -> AdviceKind.classOf(advisor).getName().startsWith("io.micrometer.");
+        };
+    }
+
     /** The advisor as the application declared it. */
     public static Advisor unwrap(Advisor advisor) {
         return advisor instanceof CommandAwareAdvisor replaced ? replaced.original : advisor;

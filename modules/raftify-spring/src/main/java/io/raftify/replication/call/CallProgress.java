@@ -1,9 +1,12 @@
 package io.raftify.replication.call;
 
+import io.raftify.replication.model.StateGate;
 import io.raftify.replication.wire.CommandOutcome;
 import java.lang.reflect.Array;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** How far a remote call on this thread got, which decides what its exception means. Internal to raftify. */
@@ -11,7 +14,8 @@ public final class CallProgress implements AutoCloseable {
 
     private static final ThreadLocal<@Nullable CallProgress> CURRENT = new ThreadLocal<>();
 
-    private boolean started;
+    private volatile boolean started;
+    private @Nullable AtomicInteger running;
     private boolean succeeded;
 
     private volatile @Nullable CommandOutcome outcome;
@@ -36,8 +40,38 @@ public final class CallProgress implements AutoCloseable {
         return progress;
     }
 
-    static @Nullable CallProgress current() {
+    public static @Nullable CallProgress current() {
         return CURRENT.get();
+    }
+
+    /** Runs a step of this call on another thread. */
+    public <T extends @Nullable Object> T resume(Callable<T> step) throws Exception {
+        CallProgress outer = CURRENT.get();
+        CURRENT.set(this);
+        try {
+            return step.call();
+        } finally {
+            CURRENT.set(outer);
+        }
+    }
+
+    /** The counter includes this call while its query runs. */
+    public void countRunningIn(AtomicInteger counter) {
+        running = counter;
+    }
+
+    StateGate.Reading<Throwable> counted(StateGate.Reading<Throwable> query) {
+        AtomicInteger counter = running;
+        return counter == null
+                ? query
+                : () -> {
+                    counter.incrementAndGet();
+                    try {
+                        return query.run();
+                    } finally {
+                        counter.decrementAndGet();
+                    }
+                };
     }
 
     static @Nullable Executor executorOf(@Nullable CallProgress progress) {

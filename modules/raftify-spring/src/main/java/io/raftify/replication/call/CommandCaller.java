@@ -19,6 +19,7 @@ import io.raftify.replication.observe.ObservedCall;
 import io.raftify.replication.outcome.BusinessExceptions;
 import io.raftify.replication.outcome.OutcomeReader;
 import io.raftify.replication.outcome.ThrownHere;
+import io.raftify.replication.support.CallScope;
 import io.raftify.replication.support.SessionPosition;
 import io.raftify.replication.support.Waiting;
 import io.raftify.replication.timers.TaskProposer;
@@ -190,7 +191,10 @@ public final class CommandCaller implements TaskProposer {
             this.method = method;
             this.observed = ObservedCall.ofCommand(method.command(), observers);
             Duration own = method.timeout();
-            this.timeout = own != null ? own : CommandCaller.this.timeout;
+            Duration usual = own != null ? own : CommandCaller.this.timeout;
+            // Giving up before a client does would make it add the command to the log again.
+            CallScope client = CallScope.current();
+            this.timeout = client != null && client.timeout().compareTo(usual) > 0 ? client.timeout() : usual;
         }
 
         CompletableFuture<byte[]> propose(@Nullable Object[] arguments) {

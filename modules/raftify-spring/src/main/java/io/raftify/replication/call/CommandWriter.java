@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.raftify.internal.FormatFeature;
 import io.raftify.node.CallKey;
+import io.raftify.node.ClientCall;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.CommandCodec;
 import io.raftify.replication.ReplicatedMethod;
@@ -39,8 +40,10 @@ public final class CommandWriter {
         private final byte[] bytes;
         private final List<CallKey> keys;
         private final boolean shortLivedKey;
+        private final @Nullable ClientCall client;
 
-        private Entry(byte[] bytes, List<CallKey> keys, boolean shortLivedKey) {
+        private Entry(byte[] bytes, List<CallKey> keys, boolean shortLivedKey, @Nullable ClientCall client) {
+            this.client = client;
             this.bytes = bytes;
             this.keys = keys;
             this.shortLivedKey = shortLivedKey;
@@ -54,6 +57,9 @@ public final class CommandWriter {
         }
 
         private CompletableFuture<byte[]> propose(RaftNode node, @Nullable CallKey key, Duration timeout) {
+            if (client != null) {
+                return node.proposeForClient(bytes, client, key, shortLivedKey, timeout);
+            }
             return key != null && shortLivedKey
                     ? node.proposeWithShortLivedKey(bytes, key, timeout)
                     : node.propose(bytes, key, timeout);
@@ -92,11 +98,18 @@ public final class CommandWriter {
     /** @throws UnsupportedArgumentException if an argument would not be deserialized as the same value */
     Entry write(ReplicatedMethod method, @Nullable Object[] arguments, ByteString seed, RaftNode node) {
         @Nullable Object[] written = Signatures.written(method, arguments);
+        Object declaredKey = method.keyArgument() < 0 ? null : written[method.keyArgument()];
+        CallScope remote = CallScope.current();
+        String remoteKey = remote == null ? null : remote.key();
+        ClientCall session =
+                remote != null && declaredKey == null && remote.command().equals(method.command())
+                        ? remote.session()
+                        : null;
         byte[] payload;
         List<CallKey> keys;
         try {
             payload = codecs.encodeExactly(method, written, sortedArguments, admission.formatLevelOfNextCommand(node));
-            keys = keys(method, written, payload, node);
+            keys = session != null ? List.of() : keys(method, written, payload, remoteKey, node);
         } catch (IllegalArgumentException unwritable) {
             throw new UnsupportedArgumentException(unwritable);
         }
@@ -110,7 +123,7 @@ public final class CommandWriter {
                 .setSeed(seed)
                 .setAtomic(method.atomic())
                 .setPayload(UnsafeByteOperations.unsafeWrap(payload));
-        Object declaredKey = method.keyArgument() < 0 ? null : written[method.keyArgument()];
+
         if (declaredKey != null) {
             command.setKeyDigest(
                     UnsafeByteOperations.unsafeWrap(keyed.digest(Signatures.keyType(method), declaredKey)));
@@ -128,16 +141,25 @@ public final class CommandWriter {
         command.setKeyOrders(build.keyOrders().recordedBy(method));
         scopes.describe(method, command, node);
         storedWrites.describe(method, command);
-        boolean shortLivedKey = !keys.isEmpty() && declaredKey == null && KeyedCalls.isShortLived(CallScope.key());
-        return new Entry(command.build().toByteArray(), keys, shortLivedKey);
+        boolean shortLivedKey = declaredKey == null && KeyedCalls.isShortLived(remoteKey);
+        return new Entry(
+                command.build().toByteArray(),
+                keys,
+                shortLivedKey,
+                session == null && remote != null ? remote.keyed() : session);
     }
 
     /** The call's key with each digest of the arguments that may be stored; a new key is stored with the first. */
-    private List<CallKey> keys(ReplicatedMethod method, @Nullable Object[] written, byte[] payload, RaftNode node) {
+    private List<CallKey> keys(
+            ReplicatedMethod method,
+            @Nullable Object[] written,
+            byte[] payload,
+            @Nullable String remoteKey,
+            RaftNode node) {
         int at = method.keyArgument();
         byte[] name = at < 0 ? null : keyed.name(method, Signatures.keyType(method), written[at]);
         if (name == null) {
-            name = keyed.name(method, String.class, CallScope.key());
+            name = keyed.name(method, String.class, remoteKey);
         }
         AsyncTask task = AsyncTask.current();
         if (name == null && task != null) {

@@ -143,7 +143,8 @@ public final class QueryCaller {
         private final RaftNode member;
         private final @Nullable SessionPosition position = SessionPosition.current();
         private final @Nullable CallProgress detaching = CallProgress.takeDetaching();
-        private final @Nullable Executor executor = CallProgress.executorOf(CallProgress.current());
+        private final @Nullable CallProgress remote = CallProgress.current();
+        private final @Nullable Executor executor = CallProgress.executorOf(remote);
         private final ObservedCall observed;
 
         /** Null if the query must be answered here. */
@@ -261,7 +262,7 @@ public final class QueryCaller {
             return finish(() -> {
                 try {
                     try {
-                        return runInGate(query);
+                        return runInGate(remote == null ? query : remote.counted(query));
                     } finally {
                         awaitConfirmation();
                     }

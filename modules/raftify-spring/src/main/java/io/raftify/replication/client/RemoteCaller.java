@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Sends a call to the cluster, and returns or throws what the method did there. Thread-safe. */
@@ -98,7 +99,7 @@ final class RemoteCaller {
     private final class Call {
 
         private final RemoteMethod method;
-        private final Map<String, String> headers;
+        private final Function<Duration, CompletableFuture<Answer>> sender;
         private final Duration timeout;
         private final Duration firstTimeout;
         private final @Nullable SessionPosition position = SessionPosition.current();
@@ -108,7 +109,7 @@ final class RemoteCaller {
 
         Call(RemoteMethod method, @Nullable Object[] arguments, Map<String, String> headers) {
             this.method = method;
-            this.headers = headers;
+
             this.timeout = method.timeout(cluster.timeout());
             ProposalOptions options = method.isCommand() ? ProposalOptions.take() : null;
             this.firstTimeout = options != null ? options.limit(timeout) : timeout;
@@ -136,6 +137,9 @@ final class RemoteCaller {
                 call.setMinIndex(Math.max(sessionIndex, cluster.seenIndex()));
             }
             this.request = call.build();
+            // Renewals and releases of leases. Only an acquisition waits for an election.
+            boolean urgent = options != null && !options.outlastsElection();
+            this.sender = cluster.connection().prepare(request, headers, urgent);
             observed.prepared();
         }
 
@@ -163,7 +167,7 @@ final class RemoteCaller {
         }
 
         CompletableFuture<Answer> send() {
-            return cluster.connection().invoke(request, headers, firstTimeout);
+            return sender.apply(firstTimeout);
         }
 
         @Nullable Object await() throws Exception {
@@ -247,8 +251,7 @@ final class RemoteCaller {
                                 + " members may have dropped its key. Read the state, or give the command an @IdempotencyKey.");
             }
             Duration limit = left.compareTo(timeout) < 0 ? left : timeout;
-            Answer answer = Waiting.await(
-                    cluster.connection().invoke(request, headers, limit), limit, OutcomeUnknownException::new);
+            Answer answer = Waiting.await(sender.apply(limit), limit, OutcomeUnknownException::new);
             if (answer.hasFailure()) {
                 throw unresolved(Failures.exception(method, answer.getFailure()));
             }

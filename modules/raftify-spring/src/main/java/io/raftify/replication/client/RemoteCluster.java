@@ -37,6 +37,10 @@ public final class RemoteCluster {
 
     /** The headers of a call on this thread. */
     public Map<String, String> headers() {
+        return headersOf(customizers);
+    }
+
+    public static Map<String, String> headersOf(List<ClientCustomizer> customizers) {
         if (customizers.isEmpty()) {
             return Map.of();
         }

@@ -38,8 +38,8 @@ public record ReactiveResult(ReactiveAdapter adapter) {
      */
     public Object defer(Supplier<CompletableFuture<@Nullable Object>> call) {
         SessionPosition session = SessionPosition.current();
-        String key = CallScope.key();
-        Callable<CompletableFuture<@Nullable Object>> keyed = () -> CallScope.withKey(key, call::get);
+        CallScope scope = CallScope.current();
+        Callable<CompletableFuture<@Nullable Object>> keyed = () -> CallScope.within(scope, call::get);
         return adapter.fromPublisher(Mono.fromCallable(() ->
                         (session != null && SessionPosition.current() == null ? session.wrap(keyed) : keyed).call())
                 .flatMap(future -> Mono.fromFuture(future, true)));

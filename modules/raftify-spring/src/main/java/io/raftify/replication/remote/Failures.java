@@ -2,6 +2,7 @@ package io.raftify.replication.remote;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.raftify.client.Protocol;
 import io.raftify.client.wire.Answer;
 import io.raftify.client.wire.Failure;
 import io.raftify.client.wire.Invocation;
@@ -69,6 +70,14 @@ public final class Failures {
 
     public static Answer answer(long id, RaftException failure) {
         return answer(id, status(failure), failure.getClass().getSimpleName(), String.valueOf(failure.getMessage()));
+    }
+
+    static Answer keyRequired(Invocation call) {
+        return answer(
+                call.getId(),
+                Status.ABORTED,
+                Protocol.KEY_REQUIRED,
+                "The command cannot use a session on this member. Send it with a key alone.");
     }
 
     /** Answers a call that changed nothing, and that this or another member may accept later. */

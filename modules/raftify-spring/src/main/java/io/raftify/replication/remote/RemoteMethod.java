@@ -1,6 +1,8 @@
 package io.raftify.replication.remote;
 
+import io.raftify.client.wire.Retry;
 import io.raftify.replication.ReplicatedMethod;
+import io.raftify.replication.advice.CommandAwareAdvisor;
 import io.raftify.replication.call.CallProgress;
 import io.raftify.replication.kotlin.SuspendFunctions;
 import io.raftify.replication.model.Freshness;
@@ -10,9 +12,12 @@ import io.raftify.replication.scan.ReplicatedMethodAdvisor;
 import io.raftify.replication.support.CallScope;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.PointcutAdvisor;
@@ -31,8 +36,15 @@ public final class RemoteMethod {
     private final Method callable;
     private final ResultForm form;
 
-    /** The number of advisors that the proxy had when none was found to block; otherwise -1. */
-    private final int nonBlockingAdvisors;
+    private final AtomicInteger running = new AtomicInteger();
+    private volatile @Nullable Route route;
+
+    /**
+     * How to call the method while its proxy has so many advisors.
+     *
+     * @param transparent whether all advice is {@linkplain CommandAwareAdvisor#isTransparent transparent}
+     */
+    private record Route(int advisors, boolean blocking, boolean transparent, Object proxy, Method method) {}
 
     RemoteMethod(ReplicatedMethod signature, @Nullable Freshness query, Object bean) {
         this.signature = signature;
@@ -40,14 +52,34 @@ public final class RemoteMethod {
         this.bean = bean;
         this.callable = AopUtils.selectInvocableMethod(signature.method(), bean.getClass());
         this.form = ResultForm.of(signature.method(), signature.beanClass());
-        ReflectionUtils.makeAccessible(callable);
-        Advisor[] advisors = bean instanceof Advised proxy ? proxy.getAdvisors() : new Advisor[0];
+    }
+
+    private Route route() {
+        int count = bean instanceof Advised proxy ? proxy.getAdvisorCount() : 0;
+        Route known = route;
+        if (known != null && known.advisors() == count) {
+            return known;
+        }
+
         Object target = AopProxyUtils.getSingletonTarget(bean);
-        boolean blocking = target == null
-                || AopUtils.isAopProxy(target)
-                || (query != null && query.snapshotTimeout() != null)
-                || Arrays.stream(advisors).anyMatch(this::isOtherAdvice);
-        this.nonBlockingAdvisors = blocking ? -1 : advisors.length;
+        boolean single = target != null && !AopUtils.isAopProxy(target);
+        List<Advisor> others = single
+                ? Arrays.stream(((Advised) bean).getAdvisors())
+                        .filter(this::isOtherAdvice)
+                        .toList()
+                : List.of();
+        boolean transparent = single && others.stream().allMatch(CommandAwareAdvisor::isTransparent);
+        Object proxy = transparent ? bean : AdviceBridge.around(bean);
+        Method method = AopUtils.selectInvocableMethod(signature.method(), proxy.getClass());
+        ReflectionUtils.makeAccessible(method);
+        known = new Route(
+                count,
+                !single || !others.isEmpty() || (query != null && query.snapshotTimeout() != null),
+                transparent,
+                proxy,
+                method);
+        route = known;
+        return known;
     }
 
     private boolean isOtherAdvice(Advisor advisor) {
@@ -71,7 +103,16 @@ public final class RemoteMethod {
 
     /** Whether a call needs a thread of its own: other advice waits for its result, or it reads a snapshot. */
     boolean isBlocking() {
-        return nonBlockingAdvisors < 0 || ((Advised) bean).getAdvisorCount() != nonBlockingAdvisors;
+        return route().blocking();
+    }
+
+    /** Other advice may proceed twice, or after the client has its answer, when the session rejects the command. */
+    boolean allowsSession() {
+        return route().transparent();
+    }
+
+    boolean isRunning() {
+        return running.get() > 0;
     }
 
     /**
@@ -79,17 +120,24 @@ public final class RemoteMethod {
      *
      * @param arguments one for each parameter
      * @param key the idempotency key; empty for none
+     * @param timeout how long the client still waits
      */
-    public @Nullable Object call(@Nullable Object[] arguments, String key) throws Exception {
-        return CallScope.<@Nullable Object>withKey(key.isEmpty() ? null : key, () -> invoke(arguments));
+    public @Nullable Object call(@Nullable Object[] arguments, String key, @Nullable Retry retry, Duration timeout)
+            throws Exception {
+        CallProgress progress = CallProgress.current();
+        if (progress != null && isQuery()) {
+            progress.countRunningIn(running);
+        }
+        CallScope scope = key.isEmpty() ? null : CallScopes.of(signature.command(), key, retry, timeout);
+        return CallScope.<@Nullable Object>within(scope, () -> invoke(route(), arguments));
     }
 
-    private @Nullable Object invoke(@Nullable Object[] arguments) throws Exception {
+    private @Nullable Object invoke(Route via, @Nullable Object[] arguments) throws Exception {
         try {
             boolean suspending = form.suspending() != null;
             Object value = suspending
-                    ? SuspendFunctions.callBlocking(callable, bean, arguments)
-                    : callable.invoke(bean, arguments);
+                    ? SuspendFunctions.callBlocking(via.method(), via.proxy(), arguments)
+                    : via.method().invoke(via.proxy(), arguments);
             CallProgress.markStarted(); // Asynchronous advice may proceed on another thread.
             ReactiveResult reactive = form.reactive();
             if (reactive != null && value != null && !suspending) {

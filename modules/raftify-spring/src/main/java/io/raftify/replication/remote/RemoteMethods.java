@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.core.KotlinDetector;
@@ -42,6 +43,13 @@ public final class RemoteMethods {
         return query ? queries.computeIfAbsent(name, this::query) : commands.computeIfAbsent(name, this::command);
     }
 
+    /** The names of the queries that run for clients now. */
+    Stream<String> running() {
+        return queries.entrySet().stream()
+                .filter(query -> query.getValue().isRunning())
+                .map(Map.Entry::getKey);
+    }
+
     /** The message for a name that {@link #find} does not know. */
     public static String unknown(boolean query, String name) {
         return query
@@ -62,9 +70,9 @@ public final class RemoteMethods {
         ReplicatedMethod command = target.method();
         if (AnnotatedElementUtils.hasAnnotation(command.method(), Async.class)
                 || AnnotatedElementUtils.hasAnnotation(command.beanClass(), Async.class)) {
-            throw rejected(
-                    "The " + command + " is @Async, and its key would not follow it to another thread. Remove @Async:"
-                            + " a command that returns a CompletableFuture does not wait for its result anyway.");
+            throw rejected("The " + command
+                    + " is @Async, so a client could get its answer before it is applied. Remove @Async:"
+                    + " a command that returns a CompletableFuture does not wait for its result anyway.");
         }
         return new RemoteMethod(command, null, beanFactory.getBean(command.beanName()));
     }

@@ -29,6 +29,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.util.function.SingletonSupplier;
@@ -49,11 +50,16 @@ public final class StreamedCalls {
     private final Supplier<Duration> readTimeout;
 
     public StreamedCalls(
-            BeanCatalog catalog, TaskHandlers tasks, BeanFactory beanFactory, JsonValues json, TypedValues typed) {
+            BeanCatalog catalog,
+            TaskHandlers tasks,
+            BeanFactory beanFactory,
+            RemoteMethods jsonMethods,
+            JsonValues json,
+            TypedValues typed) {
         this.tasks = tasks;
         this.json = json;
         this.typed = typed;
-        this.jsonMethods = new RemoteMethods(catalog, beanFactory, CallRules::isRemote);
+        this.jsonMethods = jsonMethods;
         this.typedMethods =
                 new RemoteMethods(catalog, beanFactory, type -> CallRules.isRemote(type) || library(type) != null);
         this.libraries = SingletonSupplier.of(() ->
@@ -70,6 +76,11 @@ public final class StreamedCalls {
             }
         }
         return null;
+    }
+
+    /** The names of the queries that run for clients now, also for unary calls. */
+    public List<String> runningQueries() {
+        return Stream.concat(jsonMethods.running(), typedMethods.running()).toList();
     }
 
     /** Starts a call, from a task of {@link CallOrigin#quick}. The client is given exactly one answer, on any thread. */
@@ -115,6 +126,10 @@ public final class StreamedCalls {
         void prepare() throws Exception {
             RemoteMethod found = find();
             method = found;
+            if (request.getRetry().getSequence() != 0 && (request.getKey().isEmpty() || !found.allowsSession())) {
+                client.accept(Failures.keyRequired(request));
+                return;
+            }
             @Nullable Object[] arguments = request.hasTyped()
                     ? typed.arguments(found, request.getTyped())
                     : json.arguments(found, request.getJson());
@@ -212,7 +227,11 @@ public final class StreamedCalls {
             Object value = null;
             Throwable failure = null;
             try (tracked) {
-                value = found.call(arguments, request.getQuery() ? "" : request.getKey());
+                value = found.call(
+                        arguments,
+                        request.getQuery() ? "" : request.getKey(),
+                        request.hasRetry() ? request.getRetry() : null,
+                        Duration.ofMillis(request.getTimeoutMillis()).minusNanos(System.nanoTime() - arrived));
             } catch (Throwable thrown) {
                 failure = thrown;
             } finally {

@@ -1,0 +1,72 @@
+package io.raftify.coordination;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import io.raftify.node.OutcomeUnknownException;
+import io.raftify.test.RaftCluster;
+import io.raftify.test.RaftClusterClient;
+import io.raftify.test.RaftClusterTest;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A command that the cluster has forgotten stays unknown, and new commands still work. */
+@NullMarked
+@Tag("slow")
+@RaftClusterTest(
+        nodes = 1,
+        classes = {Tally.class, TestApplication.class},
+        timeout = "120s",
+        properties = {"raftify.determinism.check=off", "raftify.client.timeout=60s"})
+class ClientExpiryTests {
+
+    private static void assertStaysUnknown(RaftCluster cluster, Consumer<Tally> forget) {
+        RaftClusterClient client = cluster.client();
+        Tally tally = client.bean(Tally.class);
+        Tally other = cluster.client().bean(Tally.class);
+        tally.add(null).join();
+        other.add(null).join();
+        client.loseResponses(1, 0);
+        OutcomeUnknownException unknown = catchThrowableOfType(OutcomeUnknownException.class, tally::addSoon);
+        cluster.heal();
+        assertThat(tally.count()).isEqualTo(3);
+
+        forget.accept(other);
+        long count = other.add(null).join();
+
+        assertThatThrownBy(unknown::resolve)
+                .isInstanceOf(OutcomeUnknownException.class)
+                .hasStackTraceContaining("no longer knows");
+        assertThat(tally.add(null).join()).isEqualTo(count + 1);
+    }
+
+    @Test
+    void afterItsSessionHasExpired(RaftCluster cluster) {
+        assertStaysUnknown(cluster, other -> cluster.advance(Duration.ofDays(2)));
+    }
+
+    @Nested
+    @RaftClusterTest(
+            nodes = 1,
+            classes = {Tally.class, TestApplication.class},
+            timeout = "120s",
+            properties = {"raftify.determinism.check=off", "raftify.client.timeout=60s", "raftify.format.max-level=1"})
+    class AtLevelOne {
+
+        @Test
+        void after101000OtherCommands(RaftCluster cluster) {
+            assertStaysUnknown(cluster, other -> {
+                for (int batch = 0; batch < 101; batch++) {
+                    Stream.generate(() -> other.add(null)).limit(1_000).toList().forEach(CompletableFuture::join);
+                }
+            });
+        }
+    }
+}

@@ -1,0 +1,49 @@
+package io.raftify.replication.remote;
+
+import io.raftify.client.wire.Retry;
+import io.raftify.node.ClientCall;
+import io.raftify.replication.encoding.Sha256;
+import io.raftify.replication.support.CallScope;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Converts what a client sends for the retries of a command. */
+final class CallScopes {
+
+    private static final int SECRET_BYTES = 16;
+    private static final long MAX_WAIT_MILLIS = TimeUnit.MINUTES.toMillis(2);
+
+    /** Lets a rejection reach the client before its deadline. */
+    private static final long ANSWER_MILLIS = 250;
+
+    private CallScopes() {}
+
+    static CallScope of(String command, String key, @Nullable Retry retry, Duration timeout) {
+        if (retry == null) {
+            return new CallScope(key, null, null, command, Duration.ZERO);
+        }
+        long millis = Math.min(timeout.toMillis(), MAX_WAIT_MILLIS);
+        return new CallScope(
+                key,
+                ClientCall.keyed(retry.getIndex(), retry.getTimeMillis()),
+                retry.getSequence() == 0 ? null : session(retry),
+                command,
+                Duration.ofMillis(millis - ANSWER_MILLIS));
+    }
+
+    /** The log has only a hash of the secret, so nobody who reads it can use the session. */
+    private static ClientCall session(Retry retry) {
+        if (retry.getSessionSecret().size() != SECRET_BYTES
+                || retry.getSequence() < 0
+                || retry.getAnsweredBelow() > retry.getSequence()) {
+            throw RemoteMethods.rejected(
+                    "The call has an invalid session. Fill in Retry as raft_service.proto describes, or omit it.");
+        }
+        long name = ByteBuffer.wrap(
+                        Sha256.begin().digest(retry.getSessionSecret().toByteArray()))
+                .getLong();
+        return new ClientCall(retry.getSessionIndex(), 0, name, retry.getSequence(), retry.getAnsweredBelow());
+    }
+}
