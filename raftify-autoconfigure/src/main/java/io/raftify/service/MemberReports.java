@@ -1,8 +1,5 @@
 package io.raftify.service;
 
-import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.util.unit.DataSize;
-import org.springframework.core.env.Environment;
 import io.raftify.client.wire.MemberInfo;
 import io.raftify.internal.FormatFeature;
 import io.raftify.node.NodeStatus;
@@ -16,6 +13,9 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.Environment;
+import org.springframework.util.unit.DataSize;
 
 /** Tells clients which cluster this member belongs to and whether it can serve them. Thread-safe. */
 final class MemberReports {
@@ -31,7 +31,7 @@ final class MemberReports {
 
     private final @Nullable RaftNode node;
     private final ServiceAddresses addresses;
-private final long maxRequestBytes;
+    private final long maxRequestBytes;
     private final Supplier<List<String>> runningQueries;
     private MemberInfo last = MemberInfo.getDefaultInstance();
     private long lastAt = System.nanoTime() - CACHE_NANOS;
@@ -41,8 +41,15 @@ private final long maxRequestBytes;
 
     private long goalAt;
 
-    MemberReports(@Nullable RaftNode node, ServiceAddresses addresses, Supplier<List<String>> runningQueries, Environment environment) {
-this.maxRequestBytes = Binder.get(environment).bind("spring.grpc.server.inbound.message.max-size", DataSize.class).map(DataSize::toBytes).orElse(0L);
+    MemberReports(
+            @Nullable RaftNode node,
+            ServiceAddresses addresses,
+            Supplier<List<String>> runningQueries,
+            Environment environment) {
+        this.maxRequestBytes = Binder.get(environment)
+                .bind("spring.grpc.server.inbound.message.max-size", DataSize.class)
+                .map(DataSize::toBytes)
+                .orElse(0L);
         this.node = node;
         this.addresses = addresses;
         this.runningQueries = runningQueries;
@@ -79,7 +86,8 @@ this.maxRequestBytes = Binder.get(environment).bind("spring.grpc.server.inbound.
                 .setTimeMillis(timeOf(member))
                 .setSessions(FormatFeature.CLIENT_SESSIONS.isOn(member.formatLevel()))
                 .setLeader(status.role() == Role.LEADER)
-                .setMaxRequestBytes(maxRequestBytes).setProblem(problem(status))
+                .setMaxRequestBytes(maxRequestBytes)
+                .setProblem(problem(status))
                 .setBehind(!status.caughtUp() || now - goalAt > BEHIND_NANOS)
                 .addAllRunningQueries(
                         runningQueries.get().stream().limit(MAX_NAMES).toList())

@@ -26,11 +26,11 @@ final class WatchConfiguration {
             List.of("io.micrometer.", "org.springframework.boot.", "org.springframework.grpc.server.exception.");
 
     @Bean
-    WatchService raftifyWatchService(EventFeed feed, UnaryRules rules, ApplicationContext context) {
+    WatchService raftifyWatchService(EventFeed feed, UnaryRules rules, CallStreams calls, ApplicationContext context) {
         Boolean configured = context.getEnvironment().getProperty(EVENTS, Boolean.class);
         // Decided at the first stream, when all beans exist.
         Supplier<String> withheld = SingletonSupplier.of(() -> withheld(configured, context));
-        return new WatchService(context, rules, feed, withheld, WatchService.Limits.DEFAULT);
+        return new WatchService(context, rules, calls.reports, feed, withheld, WatchService.Limits.DEFAULT);
     }
 
     /** Rules for commands and queries do not cover events, so an application that may have such rules must opt in. */

@@ -63,7 +63,7 @@ final class WatchService extends StreamingService implements BindableService, Au
             Changes.newBuilder().setEventsWithheld("reset").build();
 
     private final UnaryRules rules;
-    private final Supplier<ClusterCheck> clusterCheck;
+    private final ClusterCheck clusterCheck;
     private final SingletonSupplier<RaftNode> node;
     private final EventFeed feed;
     private final Supplier<String> withheld;
@@ -81,10 +81,15 @@ final class WatchService extends StreamingService implements BindableService, Au
 
     /** @param withheld why clients receive no events; empty if they do */
     WatchService(
-            ApplicationContext context, UnaryRules rules, EventFeed feed, Supplier<String> withheld, Limits limits) {
+            ApplicationContext context,
+            UnaryRules rules,
+            MemberReports reports,
+            EventFeed feed,
+            Supplier<String> withheld,
+            Limits limits) {
         super(context);
         this.rules = rules;
-        this.clusterCheck = () -> new ClusterCheck(context.getBean(CallStreams.class).reports);
+        this.clusterCheck = new ClusterCheck(reports);
         this.node = SingletonSupplier.of(context.getBeanProvider(RaftNode.class)::getIfAvailable);
         this.feed = feed;
         this.withheld = withheld;
@@ -103,7 +108,7 @@ final class WatchService extends StreamingService implements BindableService, Au
                                 .build())
                 .addMethod(method, (call, headers) -> new Stream(call, headers))
                 .build();
-        return ServerInterceptors.intercept(service, clusterCheck.get());
+        return ServerInterceptors.intercept(service, clusterCheck);
     }
 
     @Override

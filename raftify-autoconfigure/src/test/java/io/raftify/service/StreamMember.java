@@ -28,7 +28,8 @@ record StreamMember(ConfigurableApplicationContext context) implements AutoClose
                         "--spring.grpc.server.port=${test.port:0}",
                         "--spring.grpc.server.shutdown.grace-period=10m",
                         "--raftify.node-id=n1",
-"--raftify.cluster.peers.n1=127.0.0.1:" + FreePorts.find(1).get(0),
+                        "--raftify.cluster.peers.n1=127.0.0.1:"
+                                + FreePorts.find(1).get(0),
                         "--raftify.determinism.check=off",
                         "--raftify.proposal.timeout=60s",
                         "--raftify.read.timeout=60s",

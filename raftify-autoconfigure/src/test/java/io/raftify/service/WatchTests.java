@@ -260,8 +260,17 @@ class WatchTests {
     /** Serves only Watch, with other limits, and counts its calls. */
     private int serve(ConfigurableApplicationContext member, WatchService.Limits limits, AtomicInteger calls)
             throws IOException {
-        WatchService service =
-                new WatchService(member, new UnaryRules(member), member.getBean(EventFeed.class), () -> "", limits);
+        WatchService service = new WatchService(
+                member,
+                new UnaryRules(member),
+                new MemberReports(
+                        member.getBean(RaftNode.class),
+                        new ServiceAddresses(null, member),
+                        List::of,
+                        member.getEnvironment()),
+                member.getBean(EventFeed.class),
+                () -> "",
+                limits);
         Server server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .addService(ServerInterceptors.intercept(service, new ServerInterceptor() {
                     @Override

@@ -1,7 +1,5 @@
 package io.raftify.client;
 
-import io.raftify.client.wire.MemberInfo;
-import java.util.Objects;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ClientStreamTracer;
@@ -15,6 +13,7 @@ import io.raftify.client.wire.Answers;
 import io.raftify.client.wire.Failure;
 import io.raftify.client.wire.Invocation;
 import io.raftify.client.wire.Invocations;
+import io.raftify.client.wire.MemberInfo;
 import io.raftify.client.wire.RaftServiceGrpc;
 import io.raftify.client.wire.Retry;
 import java.util.ArrayList;
@@ -23,6 +22,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -37,9 +37,9 @@ import org.jspecify.annotations.Nullable;
 final class CallStream extends ClientCall.Listener<Answers> {
 
     /** What a frame adds to a call, at most. */
-static final int ENVELOPE_BYTES = 96;
+    static final int ENVELOPE_BYTES = 96;
 
-/** Larger calls are sent alone, so that a member's message limit fails no other call. */
+    /** Larger calls are sent alone, so that a member's message limit fails no other call. */
     private static final int FRAME_BYTES = 64 << 10;
 
     private static final long MAX_AGE_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -79,7 +79,7 @@ static final int ENVELOPE_BYTES = 96;
 
     private volatile long lastAnswer = opened;
     private volatile long probedAt;
-    
+
     private volatile boolean accepted;
     private volatile boolean retired;
     private volatile boolean overdue;
@@ -266,21 +266,24 @@ static final int ENVELOPE_BYTES = 96;
     @Override
     public void onHeaders(Metadata responseHeaders) {
         pulse.beat(responseHeaders.get(Protocol.MEMBER));
-        rejectOversized(Objects.requireNonNullElse(pulse.info(), MemberInfo.getDefaultInstance()).getMaxRequestBytes());
-accepted = true;
+        rejectOversized(Objects.requireNonNullElse(pulse.info(), MemberInfo.getDefaultInstance())
+                .getMaxRequestBytes());
+        accepted = true;
         write();
     }
 
     private void rejectOversized(long limit) {
-List<Waiting> oversized;
-synchronized (this) {
-oversized = unsent.values().stream().filter(waiting -> limit > 0 && waiting.call().getSerializedSize() > limit - ENVELOPE_BYTES).toList();
-unsent.values().removeAll(oversized);
-}
-oversized.forEach(waiting -> waiting.attempt().tooLarge("its gRPC server accepts " + limit + " bytes"));
-}
+        List<Waiting> oversized;
+        synchronized (this) {
+            oversized = unsent.values().stream()
+                    .filter(waiting -> limit > 0 && waiting.call().getSerializedSize() > limit - ENVELOPE_BYTES)
+                    .toList();
+            unsent.values().removeAll(oversized);
+        }
+        oversized.forEach(waiting -> waiting.attempt().tooLarge("its gRPC server accepts " + limit + " bytes"));
+    }
 
-@Override
+    @Override
     public void onReady() {
         write();
     }
@@ -339,7 +342,7 @@ oversized.forEach(waiting -> waiting.attempt().tooLarge("its gRPC server accepts
                 attempt.sendAlone(refused);
             } else if (code == Code.OK && trailers.containsKey(Protocol.DRAINED)) {
                 attempt.unread();
-            
+
             } else {
                 attempt.failed(ofCall(status, refused).asRuntimeException(trailers), "");
             }
@@ -373,8 +376,6 @@ oversized.forEach(waiting -> waiting.attempt().tooLarge("its gRPC server accepts
                         pulse.beat(null);
                     }
                 }
-
-                
             };
         }
     }

@@ -392,11 +392,11 @@ final class Failover<T> {
         }
 
         void tooLarge(String limit) {
-String message = "The call is too large for the member (" + limit + "). Split it into smaller calls";
-failed(Status.INVALID_ARGUMENT.withDescription(message).asRuntimeException(), Protocol.TOO_LARGE);
-}
+            String message = "The call is too large for the member (" + limit + "). Split it into smaller calls";
+            failed(Status.INVALID_ARGUMENT.withDescription(message).asRuntimeException(), Protocol.TOO_LARGE);
+        }
 
-/** The member has ended the stream before it read the request. */
+        /** The member has ended the stream before it read the request. */
         void unread() {
             synchronized (Failover.this) {
                 if (!ended) {

@@ -79,8 +79,9 @@ record JsonRequest(Invocation call, @Nullable CallIdentity identity, boolean str
                     @Override
                     public void onFailure(Throwable failed) {
                         if (isRejectedForItsSize(failed)) {
-attempt.tooLarge(String.valueOf(Status.fromThrowable(failed).getDescription()));
-} else {
+                            attempt.tooLarge(
+                                    String.valueOf(Status.fromThrowable(failed).getDescription()));
+                        } else {
                             attempt.failed(failed, "");
                         }
                     }
@@ -89,11 +90,13 @@ attempt.tooLarge(String.valueOf(Status.fromThrowable(failed).getDescription()));
         return () -> response.cancel(true);
     }
 
-
-/** A response that is too large has the same status, but follows headers, so that its trailers have no content type. */
-private static boolean isRejectedForItsSize(Throwable failure) {
-Metadata trailers = Status.trailersFromThrowable(failure);
-Status status = Status.fromThrowable(failure);
-return trailers != null && trailers.containsKey(CONTENT_TYPE) && status.getCode() == Status.Code.RESOURCE_EXHAUSTED && String.valueOf(status.getDescription()).contains("gRPC message exceeds maximum size");
-}
+    /** A response that is too large has the same status, but follows headers, so that its trailers have no content type. */
+    private static boolean isRejectedForItsSize(Throwable failure) {
+        Metadata trailers = Status.trailersFromThrowable(failure);
+        Status status = Status.fromThrowable(failure);
+        return trailers != null
+                && trailers.containsKey(CONTENT_TYPE)
+                && status.getCode() == Status.Code.RESOURCE_EXHAUSTED
+                && String.valueOf(status.getDescription()).contains("gRPC message exceeds maximum size");
+    }
 }

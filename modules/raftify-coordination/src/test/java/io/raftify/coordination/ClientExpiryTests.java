@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.raftify.node.KeyPolicy;
 import io.raftify.node.OutcomeUnknownException;
+import io.raftify.node.RaftNode;
 import io.raftify.test.RaftCluster;
 import io.raftify.test.RaftClusterClient;
 import io.raftify.test.RaftClusterTest;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
@@ -57,14 +57,19 @@ class ClientExpiryTests {
             nodes = 1,
             classes = {Tally.class, TestApplication.class},
             timeout = "120s",
-            properties = {"raftify.determinism.check=off", "raftify.client.timeout=60s", "raftify.format.max-level=1"})
-    class AtLevelOne {
+            properties = {"raftify.determinism.check=off", "raftify.client.timeout=60s", "raftify.format.max-level=3"})
+    class WithoutSessions {
 
         @Test
-        void after101000OtherCommands(RaftCluster cluster) {
+        void afterItsKeyWasEvicted(RaftCluster cluster) {
+            KeyPolicy small = new KeyPolicy(Duration.ofDays(1), Duration.ZERO, 64 << 10);
             assertStaysUnknown(cluster, other -> {
-                for (int batch = 0; batch < 101; batch++) {
-                    Stream.generate(() -> other.add(null)).limit(1_000).toList().forEach(CompletableFuture::join);
+                cluster.leader()
+                        .bean(RaftNode.class)
+                        .setKeyPolicy(small, TestApplication.MINUTE)
+                        .join();
+                for (int i = 0; i <= small.capacity(); i++) {
+                    other.add(null).join();
                 }
             });
         }

@@ -32,15 +32,15 @@ public final class RetryWindow {
         long age = first.getSinceMillis() == 0 ? 0 : Math.max(0, nowMillis - first.getSinceMillis());
         long capacity = keys.budget().capacity();
         boolean displaced = isNear(entries, capacity);
-long mostKeys = keys.keys() + lastIndex - appliedIndex;
+        long mostKeys = keys.keys() + lastIndex - appliedIndex;
 
-KeyPolicy policy = keys.budget().policy();
+        KeyPolicy policy = keys.budget().policy();
         if (policy == null) {
             return !(displaced && isNear(mostKeys, capacity)) && !isNear(age, KeyedOutcomes.KEPT.toMillis());
         }
         // The store may have been full in between, although keys have expired since.
-boolean wasFull = isNear(mostKeys + entries * StoredKeys.STEPS_PER_ENTRY, capacity);
-if (entry.getKey().getShortLived()
+        boolean wasFull = isNear(mostKeys + entries * StoredKeys.STEPS_PER_ENTRY, capacity);
+        if (entry.getKey().getShortLived()
                 && isNear(age, StoredKeys.SHORT_RETENTION.toMillis())
                 && (wasFull || isNear(entries, StoredKeys.SHORT_LIVED_RESERVE))) {
             return false;
