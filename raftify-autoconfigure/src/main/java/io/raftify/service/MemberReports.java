@@ -2,6 +2,7 @@ package io.raftify.service;
 
 import io.raftify.client.wire.MemberInfo;
 import io.raftify.internal.FormatFeature;
+import io.raftify.node.Impairment;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.PeerStatus;
 import io.raftify.node.RaftNode;
@@ -87,12 +88,19 @@ final class MemberReports {
                 .setSessions(FormatFeature.CLIENT_SESSIONS.isOn(member.formatLevel()))
                 .setLeader(status.role() == Role.LEADER)
                 .setMaxRequestBytes(maxRequestBytes)
+                .setClusterProblem(isDiskFull(member, status) ? "the leader is low on disk space" : "")
                 .setProblem(problem(status))
                 .setBehind(!status.caughtUp() || now - goalAt > BEHIND_NANOS)
                 .addAllRunningQueries(
                         runningQueries.get().stream().limit(MAX_NAMES).toList())
                 .addAllMembers(addresses.of(status).limit(MAX_NAMES).toList())
                 .build();
+    }
+
+    /** Such a leader has found no successor with room. */
+    private static boolean isDiskFull(RaftNode member, NodeStatus status) {
+        String leader = status.leaderId();
+        return leader != null && member.impairedMembers().get(leader) == Impairment.LOW_DISK_SPACE;
     }
 
     private static long timeOf(RaftNode member) {

@@ -182,6 +182,9 @@ class ClientGuaranteeTests {
         try (StreamMember own = StreamMember.start(directory.resolve("before"), Beans.class);
                 ClusterConnection connection = connect(own)) {
             int port = own.port();
+            var earlier = connection.prepare(
+                    RawStream.command("bulkhead", name).setKey(name).build(), Map.of(), false);
+            get(earlier.apply(MINUTE));
             for (int i = 0; i < 20; i++) {
                 add(connection, MINUTE);
             }
@@ -189,6 +192,7 @@ class ClientGuaranteeTests {
             try (StreamMember replaced =
                     StreamMember.start(directory.resolve("after"), Beans.class, "test.port=" + port)) {
                 assertThat(add(connection, MINUTE).getJson()).isEqualTo("1");
+                assertThat(get(earlier.apply(SHORT)).hasFailure()).isTrue();
                 assertThat(countOn(replaced)).isOne();
             }
         }
@@ -253,5 +257,17 @@ class ClientGuaranteeTests {
                     .toList();
         }
         assertThat(calls).map(RawStream::get).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void cancelledCommandIsAppliedOnceHoweverOftenItIsResolved() {
+        try (ClusterConnection connection = connect(shop)) {
+            var send = connection.prepare(
+                    RawStream.command("add", name).setKey(name).build(), Map.of(), false);
+            send.apply(MINUTE).cancel(true);
+
+            assertThat(get(send.apply(MINUTE)).getJson()).isEqualTo("1");
+            assertThat(get(send.apply(MINUTE)).getJson()).isEqualTo("1");
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.raftify.client;
 
 import io.raftify.client.wire.MemberInfo;
 import io.raftify.client.wire.Retry;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,12 +11,19 @@ import org.jspecify.annotations.Nullable;
  */
 final class CallIdentity {
 
+    /** Too short for a cluster to evict a key, unless its budget is tiny. */
+    private static final long YOUNG_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private final Members members;
     private final ClientSessions sessions;
     private final String command;
     private final boolean ownKey;
     private final boolean resolvable;
     private @Nullable Retry retry;
     private boolean unknown;
+    private boolean requested;
+    private int replacements;
+    private long youngUntil;
 
     /**
      * Creates the identity of a command that was not sent yet.
@@ -23,38 +31,55 @@ final class CallIdentity {
      * @param ownKey whether the client generated the key, so that no other call has it
      * @param resolvable whether the command may be sent again after it has ended with an unknown outcome
      */
-    CallIdentity(ClientSessions sessions, String command, boolean ownKey, boolean resolvable) {
-        this.sessions = sessions;
+    CallIdentity(Members members, String command, boolean ownKey, boolean resolvable) {
+        this.members = members;
+        this.sessions = members.sessions();
         this.command = command;
         this.ownKey = ownKey;
         this.resolvable = resolvable;
     }
 
     /**
-     * Returns what the next attempt must carry; null if that member, or a unary call, would ignore it.
+     * Returns what the next attempt must carry; null if it would not be recognized there.
      *
      * @param maybeApplied whether another attempt of this request may have been applied
      */
     synchronized @Nullable Retry stamp(Pulse member, boolean streamed, boolean maybeApplied) {
         MemberInfo info = streamed ? member.info() : null;
         if (retry != null && (maybeApplied || unknown)) {
-            return hasSession() && info == null ? null : retry;
+            return (hasSession() && info == null)
+                            || replacements != members.cluster().replacements()
+                    ? null
+                    : aged(retry);
         }
         if (retry != null) {
             sessions.settle(retry);
         }
+        long now = System.nanoTime();
+        Pulse source = info != null ? member : members.lastReporter();
+        // By an old position or none, even the first retry would look too late.
+        youngUntil = info != null || source.reportedSince(now - YOUNG_NANOS) ? now : now + YOUNG_NANOS;
+        replacements = members.cluster().replacements();
         retry = ownKey && info != null && info.getSessions() && !sessions.needsKey(command)
-                ? sessions.begin(member.position())
-                : member.position().build();
-        return retry;
+                ? sessions.begin(source.position())
+                : source.position().build();
+        return aged(retry);
+    }
+
+    private Retry aged(Retry fixed) {
+        return System.nanoTime() - youngUntil < 0
+                ? fixed.toBuilder().setYoung(true).build()
+                : fixed;
     }
 
     synchronized boolean hasSession() {
         return retry != null && retry.getSequence() != 0;
     }
 
-    /** Whether an earlier request of this command ended with an unknown outcome. */
-    synchronized boolean isUnknown() {
+    /** Returns whether the command was requested before. Its caller was then told that it may have been applied. */
+    synchronized boolean beginRequest() {
+        unknown |= requested;
+        requested = true;
         return unknown;
     }
 

@@ -3,6 +3,8 @@ package io.raftify.client;
 import io.raftify.client.wire.ClientInfo;
 import io.raftify.client.wire.MemberInfo;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -11,8 +13,21 @@ final class ClusterBinding {
 
     private static final System.Logger log = System.getLogger(ClusterBinding.class.getName());
 
+    /** A balancer may have a stray member among the right ones, so a replacement must answer on several connections in a row. */
+    private static final long REPLACEMENT_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private static final int REPLACEMENT_ANSWERS = 4;
+
     private volatile ClientInfo expected;
     private volatile boolean bound;
+    private volatile boolean sessions;
+    private final AtomicInteger replacements = new AtomicInteger();
+
+    /** The other cluster of the same name that has given every answer since then, and how many. */
+    private String candidate = "";
+
+    private long candidateSince;
+    private int candidateAnswers;
 
     /** The name is empty for any. */
     ClusterBinding(String name) {
@@ -21,6 +36,16 @@ final class ClusterBinding {
 
     ClientInfo expected() {
         return expected;
+    }
+
+    /** If so, a member that sends no report runs too old a release to belong to the cluster. */
+    boolean hasSessions() {
+        return sessions;
+    }
+
+    /** How often the client has followed its cluster to one that may not have its log. */
+    int replacements() {
+        return replacements.get();
     }
 
     /** Whether a member of the cluster has sent a report. */
@@ -43,6 +68,12 @@ final class ClusterBinding {
                     + "'. Correct the client's addresses";
         }
         if (bound && id.equals(member.getClusterId())) {
+            if (member.getSessions()) {
+                sessions = true;
+            }
+            if (member.getProblem().isEmpty()) {
+                candidate = "";
+            }
             return null;
         }
         if (!id.isEmpty()) {
@@ -52,6 +83,9 @@ final class ClusterBinding {
             if (!isSuccessor(member, isListed, others.get(), listed)) {
                 return "it belongs to another cluster named '" + name
                         + "'. Correct the client's addresses, or restart the client if that cluster has replaced its own";
+            }
+            if (!member.getRecoveredClusterId().equals(id)) {
+                replacements.incrementAndGet();
             }
             log.log(
                     System.Logger.Level.WARNING,
@@ -63,12 +97,20 @@ final class ClusterBinding {
                 .setClusterName(member.getClusterName())
                 .setClusterId(member.getClusterId())
                 .build();
+        sessions = member.getSessions();
         bound = true;
         return null;
     }
 
     /** One reassigned address must not be mistaken for a restore, even while the client's cluster is down. */
     private boolean isSuccessor(MemberInfo member, boolean isListed, List<Connection> others, int listed) {
+        if (!candidate.equals(member.getClusterId())) {
+            candidate = member.getClusterId();
+            candidateSince = System.nanoTime();
+            candidateAnswers = 0;
+        }
+        boolean steady =
+                ++candidateAnswers >= REPLACEMENT_ANSWERS && System.nanoTime() - candidateSince >= REPLACEMENT_NANOS;
         if (others.stream().anyMatch(Connection::isHealthy)) {
             return false;
         }
@@ -76,6 +118,6 @@ final class ClusterBinding {
                 .filter(other -> other.isListed() && other.clusterId().equals(member.getClusterId()))
                 .count();
         return member.getRecoveredClusterId().equals(expected.getClusterId())
-                || (isListed && agreeing + 1 > listed / 2);
+                || (steady && isListed && agreeing + 1 > listed / 2);
     }
 }

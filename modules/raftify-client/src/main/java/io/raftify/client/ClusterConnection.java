@@ -111,7 +111,7 @@ public final class ClusterConnection implements AutoCloseable {
         Call(Invocation call, Map<String, String> headers, boolean ownKey) {
             this.call = call;
             this.headers = Map.copyOf(headers);
-            this.identity = call.getQuery() ? null : new CallIdentity(members.sessions(), call.getName(), ownKey, true);
+            this.identity = call.getQuery() ? null : new CallIdentity(members, call.getName(), ownKey, true);
         }
 
         CompletableFuture<Answer> send(Duration timeout) {
@@ -222,7 +222,7 @@ public final class ClusterConnection implements AutoCloseable {
         long asked = System.nanoTime();
         Set<Connection> probed = new HashSet<>();
         BooleanSupplier serving = () -> members.usable().stream()
-                .anyMatch(member -> member.isHealthy() && member.link().heardSince(asked));
+                .anyMatch(member -> problemOf(member) == null && member.link().heardSince(asked));
         Members.await(HEALTH_WAIT, () -> {
             for (Connection member : members.usable()) {
                 if (probed.add(member)) {
@@ -238,9 +238,17 @@ public final class ClusterConnection implements AutoCloseable {
 
         Map<String, String> problems = new LinkedHashMap<>();
         for (Connection member : members.usable()) {
-            problems.compute(member.address(), (address, before) -> member.problem());
+            problems.compute(member.address(), (address, before) -> problemOf(member));
         }
-        return new Health(serving.getAsBoolean(), members.usable().stream().noneMatch(Connection::isHealthy), problems);
+        return new Health(
+                serving.getAsBoolean(),
+                members.usable().stream().allMatch(member -> problemOf(member) != null),
+                problems);
+    }
+
+    private static @Nullable String problemOf(Connection member) {
+        String ofCluster = member.lastReport().getClusterProblem();
+        return member.isHealthy() && !ofCluster.isEmpty() ? ofCluster : member.problem();
     }
 
     /** Waits for the calls that are in flight now, while a member can be reached. */

@@ -191,8 +191,9 @@ final class Connection {
 
     /** Takes the start of a response, and returns why it must be discarded; null if it comes from the client's cluster. */
     @Nullable String greeted(Pulse on, @Nullable MemberInfo report) {
-        String refusal =
-                report != null ? members.refusal(this, report) : listed ? null : "it does not name its cluster";
+        String refusal = report != null
+                ? members.refusal(this, report)
+                : listed && !members.cluster().hasSessions() ? null : "it does not name its cluster";
         if (refusal == null) {
             heard(on, report);
         } else if (on.equals(link)) {
@@ -212,6 +213,7 @@ final class Connection {
             connectingSince = 0;
             connectLimit = MIN_CONNECT_NANOS;
             if (report != null && isHealthy()) {
+                members.reported(on);
                 members.learn(report.getMembersList());
             }
         }
@@ -266,7 +268,7 @@ final class Connection {
         if ((overdue || state == ConnectivityState.TRANSIENT_FAILURE) && replacement.isDue(now)) {
             if (overdue) {
                 unreachable(link, "connecting took too long");
-                connectLimit = Math.min(MAX_CONNECT_NANOS, connectLimit / 4 * 5);
+                connectLimit = Math.min(MAX_CONNECT_NANOS, connectLimit / 2 * 3);
             }
             connectingSince = now | 1;
             channel.enterIdle();
@@ -286,6 +288,9 @@ final class Connection {
         if (used.equals(link)
                 && channel.getState(false) == ConnectivityState.READY
                 && replacement.isDue(System.nanoTime())) {
+            if (isHealthy()) {
+                used.mute();
+            }
             channel.enterIdle();
             List<CallStream> open;
             synchronized (streams) {

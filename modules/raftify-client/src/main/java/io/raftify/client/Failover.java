@@ -112,7 +112,7 @@ final class Failover<T> {
                 + NANOS_PER_BYTE * request.call().getSerializedSize();
         this.last = members.first(request.call().getQuery());
         CallIdentity identity = request.identity();
-        this.maybeApplied = identity != null && identity.isUnknown();
+        this.maybeApplied = identity != null && identity.beginRequest();
         this.end = nextStart + timeout.toNanos();
     }
 
@@ -242,7 +242,7 @@ final class Failover<T> {
         members.release(this, bytes);
         CallIdentity identity = request.identity();
         if (identity != null) {
-            identity.ended(answered || fate() == Fate.NOT_DONE);
+            identity.ended(!result.isCancelled() && (answered || fate() == Fate.NOT_DONE));
         }
         for (Attempt attempt : inFlight) {
             attempt.cancel.run();
@@ -305,18 +305,30 @@ final class Failover<T> {
         }
 
         private boolean isStalled(long now) {
-            return expectsReports() ? silence(now) >= patience : now - begun >= share;
+            return expectsReports()
+                    ? silence(now) >= patience
+                    : now - begun >= (sent ? share : Math.min(share, (end - begun) / 3));
         }
 
         private void check(long now) {
-            if (!expectsReports()) {
+            if (sent && !expectsReports()) {
                 return;
             }
             if (isStalled(now)) {
                 member.replaceIfSilent(link, now - patience);
-                member.replace(link);
-            } else if (pulse.equals(link) && silence(now) >= patience / 4) {
+                leave();
+            } else if (pulse.equals(link)
+                    && link.equals(member.link())
+                    && expectsReports()
+                    && silence(now) >= patience / 4) {
                 member.ping();
+            }
+        }
+
+        /** Behind a balancer, only another connection reaches another member. */
+        private void leave() {
+            if (!member.isHealthy() || members.listed().size() == 1) {
+                member.replace(link);
             }
         }
 
@@ -489,8 +501,7 @@ final class Failover<T> {
             if (status.getCode() == Code.DEADLINE_EXCEEDED) {
                 member.replaceIfSilent(link, begun);
             } else if (retry && expectsReports() && !ANY_MEMBER.contains(type)) {
-                // Behind a balancer, only another connection reaches another member.
-                member.replace(link);
+                leave();
             }
             if (status.getCode() == Code.FAILED_PRECONDITION) {
                 if (end()) {

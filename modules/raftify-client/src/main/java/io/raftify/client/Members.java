@@ -1,5 +1,6 @@
 package io.raftify.client;
 
+import java.util.Objects;
 import io.grpc.ChannelCredentials;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannelBuilder;
@@ -69,6 +70,7 @@ final class Members {
     private volatile List<Connection> all;
 
     private volatile @Nullable Consumer<Connection> idleProbe;
+    private volatile Pulse lastReporter = new Pulse();
     private volatile boolean closed;
 
     Members(
@@ -104,7 +106,7 @@ final class Members {
 
     /** Learned addresses are a last resort, because the listed ones may lead through a proxy on purpose. */
     List<Connection> usable() {
-        return preferred.get().isListed() && listed.stream().anyMatch(Connection::isHealthy) ? listed : all;
+        return preferred().isListed() && listed.stream().anyMatch(Connection::isHealthy) ? listed : all;
     }
 
     ClusterBinding cluster() {
@@ -130,7 +132,7 @@ final class Members {
 
     /** A client keeps to one follower, so that its slow queries hold up only one. */
     Connection first(boolean query) {
-        Connection usual = preferred.get();
+        Connection usual = preferred();
         if (!query || !(options.queriesOnFollowers || usual.lastReport().getBehind())) {
             return usual;
         }
@@ -140,6 +142,12 @@ final class Members {
                         && !member.lastReport().getLeader()
                         && !member.lastReport().getBehind())
                 .toList();
+        if (followers.stream().anyMatch(member -> member.link().info() != null)) {
+            // One that has not reported may be the leader.
+            followers = followers.stream()
+                    .filter(member -> member.link().info() != null)
+                    .toList();
+        }
         return followers.isEmpty() ? usual : followers.get(followerChoice % followers.size());
     }
 
@@ -159,7 +167,11 @@ final class Members {
         return member.isListed() || (member.isHealthy() && member.link().info() != null);
     }
 
-    void prefer(Connection member) {
+    private Connection preferred() {
+return Objects.requireNonNull(preferred.get());
+}
+
+void prefer(Connection member) {
         preferred.set(member);
     }
 
@@ -169,13 +181,13 @@ final class Members {
 
     /** Asks the other members, with a frame that has no calls, because this one is a follower or is silent. */
     void findLeader(Connection current, Map<String, String> headers) {
-        if (current.equals(preferred.get()) && leaderSearch.isDue(System.nanoTime())) {
+        if (current.equals(preferred()) && leaderSearch.isDue(System.nanoTime())) {
             usable().stream().filter(member -> !member.equals(current)).forEach(member -> member.probe(headers));
         }
     }
 
     void foundLeader(Connection leader) {
-        Connection current = preferred.get();
+        Connection current = preferred();
         if (leader.isListed() || !current.isListed() || !current.isHealthy()) {
             prefer(leader);
         }
@@ -186,13 +198,21 @@ final class Members {
         for (Connection member : all) {
             member.reconnectIfDown(now);
         }
-        Connection usual = preferred.get();
+        Connection usual = preferred();
         boolean searching = options.queriesOnFollowers
                 || !usual.isListed()
                 || (!usual.isHealthy() && usable().size() > listed.size());
         if (searching && cluster.isBound() && search.isDue(now)) {
             usable().forEach(probe);
         }
+    }
+
+    void reported(Pulse healthy) {
+        lastReporter = healthy;
+    }
+
+    Pulse lastReporter() {
+        return lastReporter;
     }
 
     /** Takes the addresses that a member of the cluster advertises. */
@@ -248,7 +268,7 @@ final class Members {
 
     private void refresh() {
         Consumer<Connection> probe = idleProbe;
-        Connection usual = preferred.get();
+        Connection usual = preferred();
         if (probe != null && !closed) {
             (usual.isHealthy() && usual.channel().getState(false) == ConnectivityState.READY
                             ? List.of(usual)

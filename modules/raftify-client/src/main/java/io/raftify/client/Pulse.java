@@ -11,6 +11,7 @@ final class Pulse {
 
     private volatile @Nullable MemberInfo info;
     private volatile boolean heard;
+    private volatile boolean muted;
     private volatile long reportedAt = System.nanoTime();
     private volatile long heardAt = reportedAt;
     private volatile long healthyAt = reportedAt;
@@ -38,9 +39,14 @@ final class Pulse {
         return info;
     }
 
-    /** Whether the member runs a release that sends no reports, so that its silence means nothing. */
+    /** The member was well, but nobody will ask it again. */
+    void mute() {
+        muted = true;
+    }
+
+    /** Whether silence means nothing, as with a release that sends no reports. */
     boolean isMute() {
-        return heard && info == null;
+        return muted || (heard && info == null);
     }
 
     boolean heardSince(long time) {
@@ -54,6 +60,10 @@ final class Pulse {
             return healthyAt;
         }
         return last != null && last.getRunningQueriesList().contains(query) ? heardAt : currentAt;
+    }
+
+    boolean reportedSince(long time) {
+        return info != null && reportedAt - time >= 0;
     }
 
     /** A point in the log that precedes whatever is sent from now on. */

@@ -167,7 +167,7 @@ public final class RaftClient implements AutoCloseable {
     private JsonRequest command(String name, String arguments, String key) {
         return request(
                 invocation(name, arguments).setKey(key.isEmpty() ? RetryKeys.next(timeout) : key),
-                new CallIdentity(members.sessions(), name, key.isEmpty(), false));
+                new CallIdentity(members, name, key.isEmpty(), false));
     }
 
     private static Invocation.Builder invocation(String name, String arguments) {

@@ -27,7 +27,7 @@ final class CallScopes {
         long millis = Math.min(timeout.toMillis(), MAX_WAIT_MILLIS);
         return new CallScope(
                 key,
-                ClientCall.keyed(retry.getIndex(), retry.getTimeMillis()),
+                retry.getYoung() ? null : ClientCall.keyed(retry.getIndex(), retry.getTimeMillis()),
                 retry.getSequence() == 0 ? null : session(retry),
                 command,
                 Duration.ofMillis(millis - ANSWER_MILLIS));

@@ -68,7 +68,10 @@ public final class RemoteMethod {
                         .filter(this::isOtherAdvice)
                         .toList()
                 : List.of();
-        boolean transparent = single && others.stream().allMatch(CommandAwareAdvisor::isTransparent);
+        // Reactive advice proceeds only at the subscription, on any thread.
+        boolean transparent = single
+                && (others.isEmpty() || form.reactive() == null)
+                && others.stream().allMatch(CommandAwareAdvisor::isTransparent);
         Object proxy = transparent ? bean : AdviceBridge.around(bean);
         Method method = AopUtils.selectInvocableMethod(signature.method(), proxy.getClass());
         ReflectionUtils.makeAccessible(method);
