@@ -32,14 +32,16 @@ final class Clients {
         this.clients = clients;
     }
 
-    void start(List<Path> released, List<Path> current) throws IOException {
-        clients.get(0).startClient(released, members, InvoiceDesk.OPTION);
-        clients.get(1).startClient(current, members, InvoiceDesk.OPTION);
+    /** The members must run one of the two versions. */
+    void start(List<Path> released, List<Path> current, String... options) throws IOException {
+        String[] all =
+                Stream.concat(Stream.of(InvoiceDesk.OPTION), Stream.of(options)).toArray(String[]::new);
+        clients.get(0).startClient(released, members, all);
+        clients.get(1).startClient(current, members, all);
         clients.forEach(MemberProcess::awaitReady);
-        assertThat(clients.get(0).call("GET", "/library"))
-                .isEqualTo(members.get(0).call("GET", "/library"));
-        assertThat(clients.get(1).call("GET", "/library"))
-                .isNotEqualTo(members.get(0).call("GET", "/library"));
+        assertThat(clients)
+                .map(client -> client.call("GET", "/library"))
+                .containsOnlyOnce(members.get(0).call("GET", "/library"));
     }
 
     /** Calls through each client, and compares what all processes see. */

@@ -4,6 +4,7 @@ import io.grpc.InsecureChannelCredentials;
 import io.raftify.autoconfigure.ConditionalOnClient;
 import io.raftify.client.CallFailedException;
 import io.raftify.client.RaftClient;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.List;
 import org.springframework.core.env.Environment;
@@ -15,7 +16,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Calls the {@link Invoices} with JSON, through the {@link RaftClient} of a release or of this version. */
+/** Calls the {@link Invoices} and the {@link Ledger} with JSON, through the {@link RaftClient} of a release or of this version. */
 @RestController
 @ConditionalOnClient
 class RemoteInvoices implements AutoCloseable {
@@ -23,8 +24,10 @@ class RemoteInvoices implements AutoCloseable {
     static final String CARD = "{\"@type\":\"Card\",\"number\":\"4111\",\"limit\":7}";
 
     private final RaftClient client;
+    private final Ledger ledger;
 
-    RemoteInvoices(Environment environment) {
+    RemoteInvoices(Environment environment, Ledger ledger) {
+        this.ledger = ledger;
         client = new RaftClient(
                 List.of(environment.getRequiredProperty("raftify.client.members", String[].class)),
                 InsecureChannelCredentials.create(),
@@ -36,6 +39,17 @@ class RemoteInvoices implements AutoCloseable {
         return client.call(
                 "invoices.pay",
                 "[\"%s\", \"%s\", {\"buyer\": \"eve\", \"amount\": 2.50, \"payment\": %s}]".formatted(id, key, CARD));
+    }
+
+    /** Without a key, only the client keeps its own retries from being applied twice. */
+    @PostMapping("/unkeyed/bean/{amount}")
+    Ledger.Receipt postThroughBean(@PathVariable int amount) {
+        return ledger.post(null, BigDecimal.valueOf(amount), null);
+    }
+
+    @PostMapping(path = "/unkeyed/json/{amount}", produces = MediaType.APPLICATION_JSON_VALUE)
+    String postAsJson(@PathVariable int amount) {
+        return client.call("ledger.post", "[null, " + amount + "]");
     }
 
     @ExceptionHandler

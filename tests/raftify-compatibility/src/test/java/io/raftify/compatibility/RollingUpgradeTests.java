@@ -147,7 +147,7 @@ class RollingUpgradeTests {
     }
 
     /** Without Mockito, whose agent would slow down every start. */
-    private static List<Path> current() {
+    static List<Path> current() {
         return Jvm.classPath().stream()
                 .filter(entry -> !entry.getFileName().toString().startsWith("mockito"))
                 .toList();
