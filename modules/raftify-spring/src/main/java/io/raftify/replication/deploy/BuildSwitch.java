@@ -117,7 +117,9 @@ final class BuildSwitch {
             electedAt = System.nanoTime();
         }
         if (!decides(term)) {
-            List<String> successors = able(status, rightfulBuild());
+            // With its own build, this member has only not yet recorded that it leads.
+            long rightful = builds.allCanStandBy() ? rightfulBuild() : builds.own();
+            List<String> successors = rightful == builds.own() ? List.of() : able(status, rightful);
             long waited = System.nanoTime() - electedAt;
             if (!successors.isEmpty() && waited < HAND_BACK_NANOS) {
                 return successors.stream().noneMatch(host.get()::handOverTo);
