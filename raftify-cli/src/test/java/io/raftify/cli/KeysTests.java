@@ -25,8 +25,12 @@ class KeysTests {
     @Test
     void policyIsShownChangedAndValidated(@TempDir Path directory) {
         try (WebMember member = WebMember.start(directory, List.of(), EXPOSED, WRITABLE);
+                // With a customizer, calls are unary and have no session.
                 RaftClient client = new RaftClient(
-                        List.of(member.service()), InsecureChannelCredentials.create(), Duration.ofMinutes(1))) {
+                        List.of(member.service()),
+                        InsecureChannelCredentials.create(),
+                        Duration.ofMinutes(1),
+                        channel -> {})) {
             RaftNode node = member.context().getBean(RaftNode.class);
             client.call("names.add", "[\"generated\"]");
             assertThat(member.succeeds("keys").out())

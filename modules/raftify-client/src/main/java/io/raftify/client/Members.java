@@ -1,6 +1,5 @@
 package io.raftify.client;
 
-import java.util.Objects;
 import io.grpc.ChannelCredentials;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannelBuilder;
@@ -11,6 +10,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ForkJoinPool;
@@ -168,10 +168,10 @@ final class Members {
     }
 
     private Connection preferred() {
-return Objects.requireNonNull(preferred.get());
-}
+        return Objects.requireNonNull(preferred.get());
+    }
 
-void prefer(Connection member) {
+    void prefer(Connection member) {
         preferred.set(member);
     }
 
