@@ -11,7 +11,7 @@ COPY --from=jar /jar/layers/spring-boot-loader/ ./
 COPY --from=jar /jar/layers/snapshot-dependencies/ ./
 COPY --from=jar /jar/layers/application/ ./
 # The training run exits before its member starts. See docs/startup.md.
-RUN java -XX:AOTCacheOutput=application.aot -Dspring.context.exit=onRefresh -jar application.jar \
+RUN java -XX:AOTCacheOutput=application.aot -Xlog:aot=error -Dspring.context.exit=onRefresh -jar application.jar \
       --raftify.standalone=true --raftify.data-dir=/tmp/training \
     && rm -rf /tmp/training
 RUN mkdir /data && chown 10001:10001 /data

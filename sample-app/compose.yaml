@@ -3,7 +3,7 @@ name: box-office
 
 x-member: &member
   image: box-office:1
-  build: .
+  pull_policy: never
   environment:
     RAFTIFY_NODE_ID: $${HOSTNAME}
     RAFTIFY_DATA_DIR: /data/member
@@ -17,6 +17,8 @@ x-member: &member
 services:
   n1:
     <<: *member
+    # Builds the image for all three.
+    build: .
     hostname: n1
     ports: ["127.0.0.1:8081:8080"]
     volumes: ["n1:/data"]

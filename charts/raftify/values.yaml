@@ -3,6 +3,10 @@
 # The application's image. Required.
 image: ""
 
+# The members' raftify.cluster.name, and the only cluster that the clients call. An existing cluster must keep its name.
+# If empty, the application names the cluster, and a client stays with the one that answers first.
+clusterName: ""
+
 # Spring properties of members and clients. The chart's own settings override them. For example:
 #   raftify.determinism.check: strict
 config: {}
@@ -18,13 +22,17 @@ members:
   replicas: 3
   # The first pods create the cluster, and must be a majority at the installation. The others join it.
   founders: 3
+  # Leave a pod pending rather than put two members on one node.
+  requireSeparateNodes: false
+  # How long the Services still route to a member that cannot serve. Keep it at about four election timeouts.
+  unreadySeconds: 4
   # Kubernetes does not let these two change after the installation.
   storage: 30Gi
   storageClass: ""
   # Spring properties of members only.
   config: {}
   # A larger heap for the state, and a short DNS cache to find replaced pods.
-  javaOptions: -XX:MaxRAMPercentage=60 -Dsun.net.inetaddr.ttl=2
+  javaOptions: -XX:MaxRAMPercentage=60 -Dsun.net.inetaddr.ttl=2 -Djava.security.properties=/etc/raftify/config/dns.security
   # Set no CPU limit: a throttled member misses heartbeats.
   resources:
     requests: {cpu: 500m, memory: 1Gi}
@@ -36,19 +44,25 @@ grpc:
   enabled: false
   # Also serve locks, ShedLock, Spring Integration and Bucket4j.
   coordination: false
+  # Add the Service <release>-grpc, one address for all ready members.
+  service: false
 
 # Stateless instances, autoscaled by CPU.
 clients:
   enabled: false
   # Defaults to the members' image.
   image: ""
+  # Call grpc.service instead of each member. Scaling the members then restarts no client, but most calls take one more hop.
+  useService: false
   minReplicas: 2
   maxReplicas: 10
   # The autoscaler's target, in percent of the CPU request.
   cpuUtilization: 70
   # Spring properties of clients only.
   config: {}
-  javaOptions: -XX:MaxRAMPercentage=60 -Dsun.net.inetaddr.ttl=2
+  javaOptions: >-
+    -XX:MaxRAMPercentage=60 -Dsun.net.inetaddr.ttl=2 -Dnetworkaddress.cache.ttl=2
+    -Djava.security.properties=/etc/raftify/config/dns.security
   resources:
     requests: {cpu: 500m, memory: 512Mi}
     limits: {memory: 512Mi}
@@ -104,8 +118,8 @@ podAnnotations: {}
 # Further fields of the pod, such as imagePullSecrets, serviceAccountName, nodeSelector and tolerations.
 podSpec:
   automountServiceAccountToken: false
-  # Covers preStop, running effects, Spring Boot's 30 s graceful shutdown and the shutdown snapshot.
-  terminationGracePeriodSeconds: 85
+  # Covers preStop (5 s), the web server (30 s), ShedLock (40 s), effects (10 s) and the shutdown snapshot (20 s).
+  terminationGracePeriodSeconds: 120
   securityContext:
     runAsNonRoot: true
     runAsUser: 10001

@@ -23,6 +23,11 @@ members{{ if .Values.clients.enabled }} clients{{ end }}
 {{ .Release.Name }}-members.{{ .Release.Namespace }}.svc
 {{- end }}
 
+{{/* The host name of the Service in front of the members' gRPC ports. */}}
+{{- define "raftify.grpcHost" -}}
+{{ .Release.Name }}-grpc.{{ .Release.Namespace }}.svc
+{{- end }}
+
 {{/* Every member's address, separated by commas. Takes the root and the port. */}}
 {{- define "raftify.addresses" -}}
 {{- $root := first . }}

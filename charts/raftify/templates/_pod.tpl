@@ -15,22 +15,15 @@
 metadata:
   labels: {{ include "raftify.labels" . }}
   annotations:
-    checksum/settings: {{ include "raftify.settings" . | sha256sum | quote }}
+    # In the pod, not in the ConfigMap, so that a pod keeps its settings until the rollout replaces it.
+    raftify/settings: |
+      {{- include "raftify.settings" . | nindent 6 }}
     {{- with $values.podAnnotations }}{{ toYaml . | nindent 4 }}{{ end }}
 spec:
-  {{- with $values.podSpec }}{{ toYaml . | nindent 2 }}{{ end }}
+  {{- with omit $values.podSpec "affinity" }}{{ toYaml . | nindent 2 }}{{ end }}
   # Spring would read a variable such as SERVER_PORT as a property.
   enableServiceLinks: false
-  {{- if not (hasKey $values.podSpec "topologySpreadConstraints") }}
-  topologySpreadConstraints:
-    {{- range list "kubernetes.io/hostname" "topology.kubernetes.io/zone" }}
-    - topologyKey: {{ . }}
-      maxSkew: 1
-      whenUnsatisfiable: ScheduleAnyway
-      labelSelector:
-        matchLabels: {{ include "raftify.labels" $ }}
-    {{- end }}
-  {{- end }}
+  affinity: {{ include "raftify.affinity" . }}
   containers:
     - name: application
       image: {{ $own.image | default $values.image | quote }}
@@ -43,7 +36,7 @@ spec:
         - name: POD_NAME
           valueFrom: {fieldRef: {fieldPath: metadata.name}}
         - name: SPRING_CONFIG_ADDITIONAL_LOCATION
-          value: file:/etc/raftify/config/{{ $role }}.yml{{ if $member }},file:/etc/raftify/config/$(POD_NAME).yml{{ end }}
+          value: file:/etc/raftify/settings/{{ $role }}.yml{{ if $member }},file:/etc/raftify/config/$(POD_NAME).yml{{ end }}
         - name: JAVA_TOOL_OPTIONS
           value: {{ $own.javaOptions | default "" | quote }}
         {{- with $values.env }}{{ toYaml . | nindent 8 }}{{ end }}
@@ -77,8 +70,13 @@ spec:
       readinessProbe:
         httpGet: {path: {{ $values.http.actuatorPath }}/health/readiness, port: {{ $actuator }}}
         timeoutSeconds: 5
+        {{- if $member }}
+        periodSeconds: 1
+        failureThreshold: {{ int ($own.unreadySeconds | default 4) }}
+        {{- end }}
       volumeMounts:
         - {name: config, mountPath: /etc/raftify/config}
+        - {name: raftify-settings, mountPath: /etc/raftify/settings}
         # For native libraries, the web server and `raftify backup`.
         - {name: tmp, mountPath: /tmp}
         {{- if $member }}
@@ -94,6 +92,11 @@ spec:
   volumes:
     - name: config
       configMap: {name: {{ quote $root.Release.Name }}}
+    - name: raftify-settings
+      downwardAPI:
+        items:
+          - path: {{ $role }}.yml
+            fieldRef: {fieldPath: "metadata.annotations['raftify/settings']"}
     - name: tmp
       emptyDir: {}
     {{- if and $member $values.backup.claim }}
@@ -132,7 +135,7 @@ csi:
     csi.cert-manager.io/duration: 87600h
     {{- end }}
     {{- if eq $purpose "server" }}
-    csi.cert-manager.io/dns-names: ${POD_NAME}.{{ include "raftify.domain" $root }}
+    csi.cert-manager.io/dns-names: ${POD_NAME}.{{ include "raftify.domain" $root }}{{ if $root.Values.grpc.service }},{{ include "raftify.grpcHost" $root }}{{ end }}
     {{- end }}
 {{- end }}
 {{- end }}

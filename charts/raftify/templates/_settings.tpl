@@ -13,6 +13,9 @@ management.server.port: {{ int ($values.http.managementPort | default $values.ht
 
 {{- define "raftify.settings.members" -}}
 raftify.standalone: false
+{{- with .Values.clusterName }}
+raftify.cluster.name: {{ quote . }}
+{{- end }}
 # The volume's top directory is owned by root.
 raftify.data-dir: /data/member
 {{- with .Values.monitoring.runbookUrl }}
@@ -57,7 +60,10 @@ raftify.backup:
 {{- end }}
 
 {{- define "raftify.settings.clients" -}}
-raftify.client.members: {{ include "raftify.addresses" (list . 9101) }}
+raftify.client.members: {{ if .Values.clients.useService }}{{ include "raftify.grpcHost" . }}:9101{{ else }}{{ include "raftify.addresses" (list . 9101) }}{{ end }}
+{{- with .Values.clusterName }}
+raftify.client.cluster-name: {{ quote . }}
+{{- end }}
 {{- if eq .Values.tls "none" }}
 raftify.client.allow-insecure: true
 {{- else }}

@@ -18,6 +18,12 @@
 {{- if and .grpc.coordination (not (include "raftify.grpc" $)) }}
   {{- fail "grpc.coordination needs the gRPC service. Set grpc.enabled or clients.enabled." }}
 {{- end }}
+{{- if and .grpc.service (not (include "raftify.grpc" $)) }}
+  {{- fail "grpc.service needs the members to serve gRPC. Set grpc.enabled or clients.enabled." }}
+{{- end }}
+{{- if and .clients.useService (not .grpc.service) }}
+  {{- fail "clients.useService needs the Service. Set grpc.service." }}
+{{- end }}
 {{- if and .backup.restore (not .backup.location) }}
   {{- fail "backup.restore names a backup, but backup.location is empty. Set it to where the backup is." }}
 {{- end }}

@@ -228,7 +228,8 @@ final class Member {
                         + ") and open it (management.endpoint." + endpointId + ".access=" + access + ")"
                         + (endpointId.equals("raftlocks")
                                 ? ". It also needs the dependency io.raftify:raftify-coordination"
-                                : "");
+                                : "")
+                        + ". If the actuator has its own port (management.server.port), use that one";
             default -> answered + detail;
         };
     }

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.security.KeyPairGenerator;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -31,7 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** A real API server on loopback validates the chart's objects. It has no controllers or nodes, so no pod runs. */
+/** A real API server on loopback validates the chart's objects. A real scheduler places pods, but no kubelet runs them. */
 @Tag("slow")
 class ApiServerTests {
 
@@ -42,7 +43,7 @@ class ApiServerTests {
 
     @BeforeAll
     static void startWithANamespaceThatEnforcesRestricted() throws Exception {
-        Stream.of("helm", "kubectl", "etcd", "kube-apiserver").forEach(LocalTool::findOrSkip);
+        Stream.of("helm", "kubectl", "etcd", "kube-apiserver", "kube-scheduler").forEach(LocalTool::findOrSkip);
         List<Integer> ports = FreePorts.find(3);
         String etcd = "http://127.0.0.1:" + ports.get(0);
         String etcdPeer = "http://127.0.0.1:" + ports.get(1);
@@ -77,6 +78,7 @@ class ApiServerTests {
                 "--bind-address=127.0.0.1",
                 "--advertise-address=127.0.0.1",
                 "--endpoint-reconciler-type=none",
+                "--disable-admission-plugins=TaintNodesByCondition",
                 "--secure-port=" + ports.get(2),
                 "--cert-dir=" + work,
                 "--token-auth-file=" + Files.writeString(work.resolve("tokens"), token + ",test,1,system:masters\n"),
@@ -91,6 +93,11 @@ class ApiServerTests {
         kubectl("label", "namespace", NAMESPACE, "pod-security.kubernetes.io/enforce=restricted")
                 .successfully();
         kubectl("create", "serviceaccount", "default").successfully();
+        servers.add(new LocalTool(
+                "kube-scheduler",
+                "--kubeconfig=" + work.resolve("kubeconfig"),
+                "--leader-elect=false",
+                "--secure-port=0"));
     }
 
     @AfterAll
@@ -106,7 +113,7 @@ class ApiServerTests {
         return Stream.concat(documented, Stream.of("{tls: none, clients: {enabled: true}}", """
                 tls: secret
                 clients: {enabled: true, image: "box-office:0"}
-                grpc: {coordination: true}
+                grpc: {coordination: true, service: true}
                 members: {replicas: 1, founders: 1, storageClass: fast}
                 networkPolicy: {grpcFrom: [{podSelector: {}}]}
                 env: [{name: A, value: b}]
@@ -157,6 +164,98 @@ class ApiServerTests {
                 .isEqualTo("5");
     }
 
+    @Test
+    void upgradesAnInstallationOfPreview4WhosePodsStillFindTheirFiles() throws Exception {
+        Path archive = work.resolve("preview-4.tgz");
+        Processes.run(
+                        new ProcessBuilder(
+                                "git",
+                                "-C",
+                                "../..",
+                                "archive",
+                                "--prefix=raftify/",
+                                "--output=" + archive,
+                                "85fef847:charts/raftify"),
+                        TIMEOUT)
+                .successfully();
+        ProcessBuilder install = Release.helm(List.of("install", "earlier"), "--set=tls=secret,clients.enabled=true");
+        Collections.replaceAll(install.command(), Release.CHART.toString(), archive.toString());
+        helm(install);
+        JsonNode files = get("configmap/earlier").path("data");
+
+        helm(Release.helm(List.of("upgrade", "earlier"), "--reuse-values"));
+
+        assertThat(get("configmap/earlier").path("data").properties()).containsAll(files.properties());
+        JsonNode template = get("statefulset/earlier").at("/spec/template");
+        assertThat(Release.settings(template))
+                .isEqualTo(files.path("members.yml").asString());
+        assertThat(template.at("/spec/containers/0/readinessProbe/failureThreshold")
+                        .asInt())
+                .isEqualTo(4);
+    }
+
+    @Test
+    void spreadsMembersOverNodesWithoutZones() throws Exception {
+        assertThat(schedule("bare", List.of("", "", ""))).containsExactlyInAnyOrder("bare-0", "bare-1", "bare-2");
+    }
+
+    @Test
+    void spreadsMembersOverZones() throws Exception {
+        assertThat(schedule("zoned", List.of("a", "a", "b", "c")))
+                .containsExactlyInAnyOrder("zoned-0", "zoned-2", "zoned-3");
+    }
+
+    @Test
+    void membersShareTheOnlyNodeUnlessThatIsForbidden() throws Exception {
+        assertThat(schedule("single", List.of(""))).containsExactly("single-0", "single-0", "single-0");
+        assertThat(schedule("strict", List.of(""), "--set=members.requireSeparateNodes=true"))
+                .containsExactlyInAnyOrder("strict-0", "", "");
+    }
+
+    /**
+     * Returns the nodes of three members, with an empty name for a rejected pod. There is a node for each of the zones, and each is a
+     * quarter of the size of the one before, so that free resources alone would favor the first.
+     */
+    private static List<String> schedule(String release, List<String> zones, String... options) throws Exception {
+        List<JsonNode> objects = new ArrayList<>();
+        for (int i = 0; i < zones.size(); i++) {
+            objects.addAll(Release.parse("""
+                    apiVersion: v1
+                    kind: Node
+                    metadata: {name: %1$s-%2$d, labels: {pool: %1$s, kubernetes.io/hostname: %1$s-%2$d, %3$s}}
+                    status: {capacity: {pods: 10, cpu: %4$d, memory: %4$dGi}}
+                    """.formatted(
+                            release,
+                            i,
+                            zones.get(i).isEmpty() ? "" : "topology.kubernetes.io/zone: " + zones.get(i),
+                            256 >> (2 * i))));
+        }
+        kubectl("create", "--filename=" + write(objects)).successfully();
+        JsonNode template = new Release(
+                        Release.parse(Release.template(release, options).successfully()))
+                .get("StatefulSet", release)
+                .at("/spec/template");
+        List<String> nodes = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            String name = release + "-member-" + i;
+            ObjectNode pod = pod(name, template);
+            pod.withObject("/spec/nodeSelector").put("pool", release);
+            pod.withArray("/spec/volumes").addPOJO(Map.of("name", "data", "emptyDir", Map.of()));
+            kubectl("create", "--filename=" + write(List.of(pod))).successfully();
+            nodes.add(await().atMost(TIMEOUT)
+                    .until(
+                            () -> get("pod/" + name),
+                            placed -> placed.path("status").has("conditions"))
+                    .at("/spec/nodeName")
+                    .asString(""));
+        }
+        return nodes;
+    }
+
+    private static JsonNode get(String object) throws IOException, InterruptedException {
+        return JSON.readTree(kubectl("get", object, "--output=json").successfully());
+    }
+
     /** Pod Security rejects pods, but not the workloads that would create them. */
     private static ObjectNode pod(String name, JsonNode template) {
         ObjectNode pod = template.deepCopy().asObject().put("apiVersion", "v1").put("kind", "Pod");
@@ -169,9 +268,13 @@ class ApiServerTests {
     }
 
     private static Processes.Exited dryRun(List<JsonNode> objects) throws IOException, InterruptedException {
+        return kubectl("apply", "--dry-run=server", "--validate=strict", "--filename=" + write(objects));
+    }
+
+    private static Path write(List<JsonNode> objects) {
         Path file = work.resolve("objects.json");
         JSON.writeValue(file, Map.of("apiVersion", "v1", "kind", "List", "items", objects));
-        return kubectl("apply", "--dry-run=server", "--validate=strict", "--filename=" + file);
+        return file;
     }
 
     private static void helm(ProcessBuilder helm) throws IOException, InterruptedException {

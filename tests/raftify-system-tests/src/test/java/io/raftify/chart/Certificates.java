@@ -35,7 +35,9 @@ final class Certificates {
                         .at("/spec/ca/secretName")
                         .asString(),
                 request.getOrDefault("common-name", ""),
-                Stream.ofNullable(request.get("dns-names")).toList(),
+                Stream.ofNullable(request.get("dns-names"))
+                        .flatMap(names -> Stream.of(names.split(",", -1)))
+                        .toList(),
                 Stream.of("server", "client")
                         .filter(side -> usages.contains(side + " auth"))
                         .map(side -> side + "Auth")
@@ -52,7 +54,7 @@ final class Certificates {
                 issue(
                         "grpc",
                         secret,
-                        List.of("*.box-office-members." + namespace + ".svc"),
+                        List.of("*.box-office-members." + namespace + ".svc", "box-office-grpc." + namespace + ".svc"),
                         List.of("serverAuth"),
                         directory);
             case "box-office-client-tls" -> issue("grpc", secret, List.of(), List.of("clientAuth"), directory);

@@ -137,6 +137,35 @@ class ChartTests {
                 .successfully();
     }
 
+    @Test
+    @Tag("slow")
+    void clientsGetTheClusterNameAndAServiceThatTheCertificatesName() throws Exception {
+        Release release =
+                Release.render("--set=clusterName=shop,grpc.service=true,clients.enabled=true,clients.useService=true");
+
+        assertThat(Release.settings(release.memberTemplate())).contains("raftify.cluster.name: \"shop\"");
+        assertThat(Release.settings(release.clientTemplate()).lines())
+                .contains(
+                        "raftify.client.cluster-name: \"shop\"",
+                        "raftify.client.members: box-office-grpc.shop.svc:9101");
+        assertThat(release.memberTemplate().findValuesAsString("csi.cert-manager.io/dns-names"))
+                .containsExactly("${POD_NAME}.box-office-members.shop.svc,box-office-grpc.shop.svc");
+    }
+
+    @Test
+    @Tag("slow")
+    void keepsTheAffinityOfTheUser() throws Exception {
+        Release release = Release.render("--set=clients.enabled=true", """
+                --set-json=podSpec.affinity={"nodeAffinity": {}, "podAntiAffinity": {
+                  "preferredDuringSchedulingIgnoredDuringExecution": [{"weight": 1, "podAffinityTerm": {"topologyKey": "rack"}}]}}""");
+
+        assertThat(List.of(release.memberTemplate(), release.clientTemplate())).allSatisfy(pod -> {
+            assertThat(pod.at("/spec/affinity").propertyNames()).contains("nodeAffinity");
+            assertThat(pod.findValuesAsString("topologyKey"))
+                    .containsExactly("rack", "kubernetes.io/hostname", "topology.kubernetes.io/zone");
+        });
+    }
+
     @ParameterizedTest
     @Tag("slow")
     @CsvSource(delimiter = '|', textBlock = """
@@ -149,6 +178,10 @@ class ChartTests {
             tls=false                               | cert-manager
             clients.minReplicas=11                  | clients.minReplicas exceeds
             grpc.coordination=true                  | Set grpc.enabled or clients.enabled
+            grpc.service=true                       | Set grpc.enabled or clients.enabled
+            clients.useService=true                 | Set grpc.service
+            clusterName=a.b                         | clusterName
+            members.unreadySeconds=0                | unreadySeconds
             backup.location=gs://backups            | location
             backup.location=/backups                | backup.claim
             backup.claim=backups                    | backup.claim

@@ -34,13 +34,26 @@ final class Installation implements AutoCloseable {
         kubectl("label", "namespace", namespace, "pod-security.kubernetes.io/enforce=restricted");
         Certificates certificates = new Certificates(work, namespace);
         List<String> members =
-                IntStream.range(0, 4).mapToObj(Installation::member).toList();
+                IntStream.range(0, 5).mapToObj(Installation::member).toList();
         for (String purpose : List.of("peer", "server", "client")) {
             String secret = NAME + "-" + purpose + "-tls";
             Path files = Files.createDirectory(work.resolve(secret));
             certificates.fromSecret(secret, members, files);
             kubectl("create", "secret", "generic", secret, "--from-file=" + files);
         }
+        // All pods of one node can share such a claim, and test clusters rarely offer ReadWriteMany.
+        kubectl("create", "--filename=" + Files.writeString(work.resolve("claim.yaml"), """
+                apiVersion: v1
+                kind: PersistentVolumeClaim
+                metadata: {name: backups}
+                spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+                """));
+        set("backup.claim", "backups");
+        set("backup.location", "/backups");
+        set("backup.interval", "10s");
+        set("clusterName", "shop");
+        set("grpc.enabled", "true");
+        set("grpc.service", "true");
         set("tls", "secret");
         set("members.resources.requests.cpu", "200m");
         set("clients.resources.requests.cpu", "200m");
@@ -55,10 +68,11 @@ final class Installation implements AutoCloseable {
         values.put(name, value);
     }
 
-    /** Installs or upgrades the release, and does not wait for its pods. */
-    void apply() throws IOException, InterruptedException {
+    /** Installs or upgrades the release, with options of Helm that last until the next call, and does not wait for its pods. */
+    void apply(String... options) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of("upgrade", "--install", NAME, Release.CHART.toString()));
         values.forEach((name, value) -> command.add("--set=" + name + "=" + value));
+        command.addAll(List.of(options));
         helm(command.toArray(String[]::new));
     }
 
@@ -94,6 +108,22 @@ final class Installation implements AutoCloseable {
         System.out.println(Instant.now() + " " + what);
     }
 
+    boolean isRoutedTo(int member) throws IOException, InterruptedException {
+        return JSON
+                .readTree(kubectl(
+                        "get", "endpointslices", "--selector=kubernetes.io/service-name=" + NAME, "--output=json"))
+                .findParents("targetRef")
+                .stream()
+                .anyMatch(endpoint -> endpoint.at("/targetRef/name").asString().equals(member(member))
+                        && endpoint.at("/conditions/ready").asBoolean());
+    }
+
+    int restarts(int member) throws IOException, InterruptedException {
+        return get("pod/" + member(member))
+                .at("/status/containerStatuses/0/restartCount")
+                .asInt(0);
+    }
+
     URI service(String name) throws IOException, InterruptedException {
         return URI.create(
                 "http://" + get("service/" + name).at("/spec/clusterIP").asString());
@@ -112,8 +142,8 @@ final class Installation implements AutoCloseable {
         return run("kubectl", arguments).successfully();
     }
 
-    void helm(String... arguments) throws IOException, InterruptedException {
-        run("helm", arguments).successfully();
+    String helm(String... arguments) throws IOException, InterruptedException {
+        return run("helm", arguments).successfully();
     }
 
     private Processes.Exited run(String program, String... arguments) throws IOException, InterruptedException {
@@ -125,11 +155,21 @@ final class Installation implements AutoCloseable {
         return Processes.run(command, TIMEOUT);
     }
 
+    /** The pods, events and logs, to diagnose a failure. */
+    String describe() throws IOException, InterruptedException {
+        return run("kubectl", "get", "pods,events").output()
+                + run(
+                                "kubectl",
+                                "logs",
+                                "--selector=app.kubernetes.io/instance",
+                                "--prefix",
+                                "--ignore-errors",
+                                "--tail=1000")
+                        .output();
+    }
+
     @Override
     public void close() throws IOException, InterruptedException {
-        System.out.println(run("kubectl", "get", "pods,events").output());
-        System.out.println(run("kubectl", "logs", "--selector=app.kubernetes.io/instance", "--prefix", "--tail=200")
-                .output());
         kubectl("delete", "namespace", namespace, "--wait=false");
     }
 }

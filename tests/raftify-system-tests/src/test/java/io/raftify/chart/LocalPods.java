@@ -169,6 +169,10 @@ final class LocalPods implements AutoCloseable {
             certificates.fromDriver(release, volume.at("/csi/volumeAttributes"), pod, directory);
         } else if (volume.has("secret")) {
             certificates.fromSecret(volume.at("/secret/secretName").asString(), members(), directory);
+        } else if (volume.has("downwardAPI")) {
+            Files.writeString(
+                    directory.resolve(volume.at("/downwardAPI/items/0/path").asString()),
+                    localize(Release.settings(template), pod, template, root));
         } else if (volume.has("configMap")) {
             JsonNode files =
                     release.get("ConfigMap", volume.at("/configMap/name").asString());
@@ -183,7 +187,7 @@ final class LocalPods implements AutoCloseable {
     private String localize(String text, String pod, JsonNode template, Path root) {
         String mounts = String.join("|", template.findValuesAsString("mountPath"));
         return PORT.matcher(text.replaceAll(
-                        "(?<=[ :\"])(?:" + mounts + ")\\b", Matcher.quoteReplacement(root.toString()) + "$0"))
+                        "(?<=[ =:\"])(?:" + mounts + ")\\b", Matcher.quoteReplacement(root.toString()) + "$0"))
                 .replaceAll(found -> found.group().replaceFirst("\\d{4}$", "")
                         + port(Objects.requireNonNullElse(found.group(1), pod), Integer.parseInt(found.group(2))));
     }

@@ -56,6 +56,8 @@ class OperationsTests {
         assertVoters(4);
         sell("box-office-3");
 
+        pods.apply(Release.render());
+
         Processes.run(
                         new ProcessBuilder(
                                 "../../raftify-cli/raftify",
@@ -64,7 +66,6 @@ class OperationsTests {
                                 "--at=127.0.0.1:" + pods.port(FIRST, 8080)),
                         TIMEOUT)
                 .successfully();
-        pods.apply(Release.render());
         pods.deleteClaim("data-box-office-3");
         assertVoters(3);
         sell(FIRST);

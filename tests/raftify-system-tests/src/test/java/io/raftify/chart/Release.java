@@ -73,4 +73,9 @@ record Release(List<JsonNode> objects) {
     JsonNode clientTemplate() {
         return get("Deployment", CLIENTS).at("/spec/template");
     }
+
+    /** The Spring properties that a pod template carries. */
+    static String settings(JsonNode template) {
+        return template.at("/metadata/annotations").path("raftify/settings").asString();
+    }
 }

@@ -77,6 +77,15 @@ final class Sales {
                 .toList();
     }
 
+    int count() {
+        return acknowledged.size();
+    }
+
+    /** Expects only the first sales from now on, as after a restore. */
+    void forgetAllBut(int first) {
+        acknowledged.subList(first, acknowledged.size()).clear();
+    }
+
     void assertAllKeptBy(URI member) throws IOException {
         List<JsonNode> kept = new ArrayList<>();
         for (int show = 1; show <= 1 + orders.get() / SEATS; show++) {
