@@ -8,7 +8,8 @@ import java.lang.annotation.Target;
 import org.springframework.context.annotation.Conditional;
 
 /**
- * Matches if the application runs in client mode, that is, if {@code raftify.client.members} is not empty. With
+ * Matches if the application runs in client mode, that is, if {@code raftify.client.members} is not empty or it has
+ * {@link io.raftify.connection.RaftConnectionDetails}. With
  * {@code raftify.compatibility=preview-3}, an application that has a node id or is standalone stays a member.
  *
  * @since 0.1.0

@@ -1,11 +1,18 @@
 package io.raftify.autoconfigure;
 
+import io.raftify.connection.RaftConnectionDetails;
 import io.raftify.internal.DataLayout;
 import io.raftify.replication.support.Compatibility;
 import java.io.File;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.autoconfigure.condition.ConditionEvaluationReport;
+import org.springframework.boot.autoconfigure.condition.ConditionEvaluationReport.ConditionAndOutcome;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
 import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
 import org.springframework.boot.context.properties.bind.Bindable;
@@ -19,6 +26,46 @@ final class OnClientCondition extends SpringBootCondition {
 
     private static final String NODE_ID = "raftify.node-id";
     private static final String STANDALONE = "raftify.standalone";
+    private static final String CLIENT = "raftify.client.members is set, or there are RaftConnectionDetails";
+    private static final String NO_CLIENT = "raftify.client.members is not set, or ignored";
+
+    static boolean isClient(Environment environment, @Nullable ListableBeanFactory beans) {
+        return isClient(environment) || (beans != null && hasDetails(beans));
+    }
+
+    private static boolean hasDetails(ListableBeanFactory beans) {
+        return beans.getBeanNamesForType(RaftConnectionDetails.class, true, false).length > 0;
+    }
+
+    /** Spring evaluates the conditions of the application before it registers the connection details of a bean method. */
+    static void rejectEarlyDecisions(ConfigurableListableBeanFactory beans) {
+        if (!hasDetails(beans)) {
+            return;
+        }
+        List<String> early = ConditionEvaluationReport.get(beans).getConditionAndOutcomesBySource().entrySet().stream()
+                .filter(source -> decidedAsMember(source.getValue()))
+                .map(Map.Entry::getKey)
+                .toList();
+        if (!early.isEmpty()) {
+            throw new ConfigurationException(
+                    "@ConditionalOnClient on " + early
+                            + " was evaluated before RaftConnectionDetails made this application a client.",
+                    "Also set 'raftify.client.members', to any value. In a test, a static @ServiceConnection field needs no property.");
+        }
+    }
+
+    private static boolean decidedAsMember(Iterable<ConditionAndOutcome> evaluations) {
+        boolean asMember = false;
+        for (ConditionAndOutcome evaluation : evaluations) {
+            ConditionOutcome outcome = evaluation.getOutcome();
+            if (NO_CLIENT.equals(outcome.getMessage())) {
+                asMember = true;
+            } else if (CLIENT.equals(outcome.getMessage()) || !outcome.isMatch()) {
+                return false;
+            }
+        }
+        return asMember;
+    }
 
     static boolean isClient(Environment environment) {
         return hasMembers(environment)
@@ -71,12 +118,12 @@ final class OnClientCondition extends SpringBootCondition {
 
     @Override
     public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
-        boolean client = isClient(context.getEnvironment());
+        boolean client = isClient(context.getEnvironment(), context.getBeanFactory());
         return new ConditionOutcome(
                 client
                         == metadata.getAnnotations()
                                 .get(ConditionalOnClient.class)
                                 .getBoolean("value"),
-                "raftify.client.members is " + (client ? "set" : "not set, or ignored"));
+                client ? CLIENT : NO_CLIENT);
     }
 }

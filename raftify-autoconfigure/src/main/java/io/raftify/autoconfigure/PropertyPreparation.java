@@ -33,6 +33,7 @@ final class PropertyPreparation implements BeanFactoryPostProcessor {
 
     @Override
     public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
+        OnClientCondition.rejectEarlyDecisions(beans);
         beans.addBeanPostProcessor(new InstantiationAwareBeanPostProcessor() {
             @Override
             public @Nullable Object postProcessBeforeInstantiation(Class<?> type, String name) {

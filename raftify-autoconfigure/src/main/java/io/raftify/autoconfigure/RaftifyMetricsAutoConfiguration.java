@@ -119,7 +119,7 @@ public final class RaftifyMetricsAutoConfiguration {
             }
             BeanStatistics statistics = context.getBean(BeanStatistics.class);
             BeanMetrics beanMetrics = new BeanMetrics(registry);
-            if (OnClientCondition.isClient(context.getEnvironment())) {
+            if (OnClientCondition.isClient(context.getEnvironment(), context)) {
                 beanMetrics.register(statistics.queries(), Map::of);
             } else {
                 beanMetrics.register(statistics.queries(), statistics::stateSizes);

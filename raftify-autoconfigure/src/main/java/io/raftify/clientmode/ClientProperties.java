@@ -1,6 +1,7 @@
 package io.raftify.clientmode;
 
 import io.raftify.client.ClientOptions;
+import io.raftify.connection.RaftConnectionDetails;
 import io.raftify.node.InvalidSettingException;
 import io.raftify.node.PeerAddress;
 import java.time.Duration;
@@ -36,6 +37,19 @@ record ClientProperties(
 
     /** @param bundle The SSL bundle with the CA of the members and, for mutual TLS, the client's certificate. */
     record Ssl(@Nullable String bundle) {}
+
+    ClientProperties overriddenBy(RaftConnectionDetails details) {
+        String name = details.getClusterName();
+        boolean plaintext = details.isPlaintext();
+        return new ClientProperties(
+                details.getMembers(),
+                timeout,
+                plaintext ? new Ssl(null) : ssl,
+                plaintext || allowInsecure,
+                name == null ? clusterName : name,
+                false,
+                queriesOnFollowers);
+    }
 
     /** Null for plain text. */
     @Nullable String bundle() {

@@ -5,6 +5,7 @@ import io.grpc.InsecureChannelCredentials;
 import io.raftify.autoconfigure.ConditionalOnClient;
 import io.raftify.autoconfigure.RaftifyAutoConfiguration;
 import io.raftify.client.ClusterConnection;
+import io.raftify.connection.RaftConnectionDetails;
 import io.raftify.replication.ClientCustomizer;
 import io.raftify.replication.EventDelivery;
 import io.raftify.replication.client.RemoteCluster;
@@ -12,6 +13,7 @@ import java.util.List;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.AllNestedConditions;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -20,6 +22,7 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 
 /**
@@ -28,7 +31,7 @@ import org.springframework.context.annotation.Configuration;
  * @since 0.1.0
  */
 @AutoConfiguration(after = RaftifyAutoConfiguration.class)
-@ConditionalOnClient
+@Conditional(RaftifyClientAutoConfiguration.OnClient.class)
 @ConditionalOnMissingBean(RemoteCluster.class)
 @EnableConfigurationProperties(ClientProperties.class)
 public final class RaftifyClientAutoConfiguration {
@@ -36,9 +39,12 @@ public final class RaftifyClientAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
     ClusterConnection raftClusterConnection(
-            ClientProperties properties,
+            ClientProperties configured,
+            ObjectProvider<RaftConnectionDetails> connectionDetails,
             ObjectProvider<SslBundles> bundles,
             ObjectProvider<ClientCustomizer> customizers) {
+        RaftConnectionDetails details = connectionDetails.getIfAvailable();
+        ClientProperties properties = details == null ? configured : configured.overriddenBy(details);
         List<String> members = properties.checkedMembers();
         String bundle = properties.bundle();
         ChannelCredentials credentials = bundle == null
@@ -78,5 +84,16 @@ public final class RaftifyClientAutoConfiguration {
         HealthIndicator raftClientHealthIndicator(RemoteCluster cluster, EventDelivery events) {
             return new ClientHealthIndicator(cluster, events);
         }
+    }
+
+    /** Defers the decision until the connection details of a bean method are known. */
+    static final class OnClient extends AllNestedConditions {
+
+        OnClient() {
+            super(ConfigurationPhase.REGISTER_BEAN);
+        }
+
+        @ConditionalOnClient
+        static class Client {}
     }
 }

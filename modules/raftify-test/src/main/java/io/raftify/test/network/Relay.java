@@ -29,6 +29,7 @@ public final class Relay implements AutoCloseable {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private final String name;
+    private final String targetHost;
     private final IntSupplier target;
     private final BooleanSupplier passable;
     private final ServerSocket listener;
@@ -37,6 +38,12 @@ public final class Relay implements AutoCloseable {
 
     /** @param target the member's port, or 0 while it is down */
     public Relay(String name, IntSupplier target, BooleanSupplier passable) {
+        this(name, HOST.getHostAddress(), target, passable);
+    }
+
+    /** For a member on another host, such as that of a container engine. */
+    public Relay(String name, String targetHost, IntSupplier target, BooleanSupplier passable) {
+        this.targetHost = targetHost;
         this.name = name;
         this.target = target;
         this.passable = passable;
@@ -66,7 +73,7 @@ public final class Relay implements AutoCloseable {
             sockets.add(client);
             int port = awaitPassage() ? target.getAsInt() : 0;
             if (port != 0) {
-                member.connect(new InetSocketAddress(HOST, port));
+                member.connect(new InetSocketAddress(targetHost, port));
                 spawn(() -> {
                     try (client) {
                         copy(member, client);

@@ -1,30 +1,24 @@
 package io.raftify.sample.drill;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.github.dockerjava.api.model.ContainerNetwork;
-import com.github.dockerjava.api.model.ExposedPort;
-import com.github.dockerjava.api.model.PortBinding;
-import com.github.dockerjava.api.model.Ports;
-import io.raftify.member.FreePorts;
-import java.nio.file.Path;
+import io.raftify.docs.containers.SampleImage;
+import io.raftify.test.containers.RaftClusterContainer;
+import io.raftify.test.containers.RaftContainerNode;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.testcontainers.DockerClientFactory;
-import org.testcontainers.containers.GenericContainer;
-import org.testcontainers.containers.Network;
-import org.testcontainers.images.builder.ImageFromDockerfile;
+import org.testcontainers.containers.ContainerLaunchException;
+import org.testcontainers.containers.wait.strategy.Wait;
+import org.testcontainers.junit.jupiter.Container;
 import org.testcontainers.junit.jupiter.Testcontainers;
 
 /**
@@ -37,156 +31,108 @@ import org.testcontainers.junit.jupiter.Testcontainers;
 class ContainersIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(300);
-    private static final List<String> IDS = List.of("n1", "n2", "n3");
 
-    private final ImageFromDockerfile image = new ImageFromDockerfile()
-            .withFileFromPath("Dockerfile", Path.of("../../sample-app/Dockerfile"))
-            .withFileFromPath("target/sample-app.jar", Path.of(System.getProperty("sample.jar")));
+    @Container
+    private static final RaftClusterContainer cluster = new RaftClusterContainer(SampleImage.IMAGE)
+            .withExposedPorts(8080)
+            .withEnv("JAVA_TOOL_OPTIONS", "-Xmx512m -XX:+UseSerialGC")
+            .withStartupTimeout(PATIENCE)
+            .withLogConsumer(line -> System.out.print(line.getUtf8String()));
 
-    private final Network outside = Network.newNetwork();
-    private final Network inside = Network.builder()
-            .createNetworkCmdModifier(network -> network.withInternal(true))
-            .build();
-    private final Map<String, Member> members = new LinkedHashMap<>();
+    private final Map<Integer, BoxOfficeClient> clients = new ConcurrentHashMap<>();
     private final List<String> sold = new ArrayList<>();
-
-    @BeforeAll
-    void startThreeContainers() {
-        List<Integer> ports = FreePorts.find(IDS.size());
-        for (int i = 0; i < IDS.size(); i++) {
-            members.put(IDS.get(i), new Member(IDS.get(i), ports.get(i)));
-        }
-        members.values().forEach(Member::start);
-    }
-
-    @AfterAll
-    void removeThem() {
-        members.values().forEach(Member::stop);
-        DockerClientFactory.lazyClient().removeImageCmd(image.get()).exec();
-        inside.close();
-        outside.close();
-    }
 
     @Test
     void aLeaderThatIsKilledComesBackWithItsDisk() {
-        whileTheOthersSell(
-                leader -> leader.getDockerClient()
-                        .killContainerCmd(leader.getContainerId())
-                        .exec(),
-                leader -> leader.getDockerClient()
-                        .startContainerCmd(leader.getContainerId())
-                        .exec());
+        whileTheOthersSell(cluster::kill, cluster::restart);
     }
 
     @Test
     void aLeaderThatIsPausedFollowsTheNextOne() {
-        whileTheOthersSell(
-                leader -> leader.getDockerClient()
-                        .pauseContainerCmd(leader.getContainerId())
-                        .exec(),
-                leader -> leader.getDockerClient()
-                        .unpauseContainerCmd(leader.getContainerId())
-                        .exec());
+        whileTheOthersSell(cluster::pause, cluster::resume);
     }
 
     @Test
     void aLeaderThatIsCutOffSellsNothing() {
         whileTheOthersSell(
                 leader -> {
-                    leader.disconnect();
+                    cluster.cut(leader);
                     await().atMost(PATIENCE).until(() -> leaderKnownTo(leader) == null);
-                    assertThat(leader.client.sell(new Seat(2, 1), "nobodys", "nobodys"))
+                    assertThat(client(leader).sell(new Seat(2, 1), "nobodys", "nobodys"))
                             .isInstanceOf(Answer.NothingDone.class);
                 },
-                Member::connect);
+                leader -> cluster.heal());
     }
 
     @Test
     void aLeaderReplacedByANewContainerIsFilledByTheOthers() {
-        whileTheOthersSell(Member::stop, Member::start);
+        whileTheOthersSell(cluster::kill, cluster::replace);
     }
 
-    private void whileTheOthersSell(Consumer<Member> fault, Consumer<Member> end) {
+    @Test
+    void failedStartShowsTheLogOfTheMember() {
+        try (RaftClusterContainer broken = new RaftClusterContainer(SampleImage.IMAGE)
+                .withNodes(1)
+                .withEnv("RAFTIFY_DETERMINISM_CHECK", "mistyped")) {
+            assertThatThrownBy(broken::start)
+                    .isInstanceOf(ContainerLaunchException.class)
+                    .hasMessageContainingAll("n1 exited", "mistyped");
+            assertThat(broken.isRunning()).isFalse();
+        }
+    }
+
+    @Test
+    void startsWithoutGrpcByAWaitStrategy() {
+        try (RaftClusterContainer plain = new RaftClusterContainer(SampleImage.IMAGE)
+                .withNodes(1)
+                .withEnv("RAFTIFY_SERVICE_ENABLED", "false")
+                .withExposedPorts(8080)
+                .waitingFor(Wait.forHttp("/actuator/health/readiness").forPort(8080))
+                .withStartupTimeout(PATIENCE)) {
+            plain.start();
+
+            assertThat(client(plain.nodes().get(0)).ready()).isTrue();
+        }
+    }
+
+    private void whileTheOthersSell(Consumer<RaftContainerNode> fault, Consumer<RaftContainerNode> end) {
         awaitAllSales();
-        Member leader =
-                members.get(await().atMost(PATIENCE).until(() -> leaderKnownTo(members.get("n1")), Objects::nonNull));
+        RaftContainerNode leader = cluster.leader();
         fault.accept(leader);
-        members.values().stream().filter(member -> member != leader).forEach(this::sell);
+        assertThat(cluster.leader()).isNotSameAs(leader);
+        cluster.nodes().stream().filter(member -> member != leader).forEach(this::sell);
         end.accept(leader);
         awaitAllSales();
         sell(leader);
     }
 
-    private static String leaderKnownTo(Member member) {
-        return member.client.get("/actuator/raft").path("leaderId").stringValue(null);
+    private String leaderKnownTo(RaftContainerNode member) {
+        return client(member).get("/actuator/raft").path("leaderId").stringValue(null);
     }
 
-    private void sell(Member member) {
+    private void sell(RaftContainerNode member) {
         String order = "order-" + (sold.size() + 1);
         Seat seat = new Seat(1, sold.size() + 1);
         // To ask again is harmless: the order has one id.
-        await().atMost(PATIENCE).until(() -> member.client.sell(seat, order, order) instanceof Answer.Sold);
+        await().atMost(PATIENCE).until(() -> client(member).sell(seat, order, order) instanceof Answer.Sold);
         sold.add(order);
     }
 
     private void awaitAllSales() {
         await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> {
-            for (Member member : members.values()) {
-                assertThat(member.client.ready()).as(member.id).isTrue();
-                assertThat(Holdings.of(member.client, "linearizable")
+            for (RaftContainerNode member : cluster.nodes()) {
+                assertThat(client(member).ready()).as(member.id()).isTrue();
+                assertThat(Holdings.of(client(member), "linearizable")
                                 .byShowAndSeat()
                                 .values())
-                        .as(member.id)
+                        .as(member.id())
                         .extracting(Holdings.Sale::orderId)
                         .containsExactlyInAnyOrderElementsOf(sold);
             }
         });
     }
 
-    /** It is asked through one network and talks to the others in another, so that it can still be asked when it is cut off. */
-    private final class Member extends GenericContainer<Member> {
-
-        private final String id;
-        private final BoxOfficeClient client;
-
-        Member(String id, int port) {
-            super(image);
-            this.id = id;
-            this.client = new BoxOfficeClient(port);
-            IDS.forEach(peer -> withEnv("RAFTIFY_CLUSTER_PEERS_" + peer.toUpperCase(), peer + ":9090"));
-            withEnv("RAFTIFY_NODE_ID", id);
-            withEnv("RAFTIFY_DATA_DIR", "/data/member");
-            withEnv("RAFTIFY_TRANSPORT_ALLOW_INSECURE", "true");
-            withEnv("JAVA_TOOL_OPTIONS", "-Xmx512m -XX:TieredStopAtLevel=1");
-            withNetwork(outside);
-            // A port that the engine chooses would be another one after a restart.
-            PortBinding published =
-                    new PortBinding(Ports.Binding.bindIpAndPort("127.0.0.1", port), ExposedPort.tcp(8080));
-            withCreateContainerCmdModifier(
-                    container -> container.getHostConfig().withPortBindings(published));
-            withLogConsumer(line -> System.out.print(id + "  " + line.getUtf8String()));
-        }
-
-        @Override
-        protected void containerIsCreated(String containerId) {
-            connect();
-        }
-
-        void connect() {
-            getDockerClient()
-                    .connectToNetworkCmd()
-                    .withContainerId(getContainerId())
-                    .withNetworkId(inside.getId())
-                    .withContainerNetwork(new ContainerNetwork().withAliases(id))
-                    .exec();
-        }
-
-        void disconnect() {
-            getDockerClient()
-                    .disconnectFromNetworkCmd()
-                    .withContainerId(getContainerId())
-                    .withNetworkId(inside.getId())
-                    .exec();
-        }
+    private BoxOfficeClient client(RaftContainerNode member) {
+        return clients.computeIfAbsent(member.getMappedPort(8080), BoxOfficeClient::new);
     }
 }
