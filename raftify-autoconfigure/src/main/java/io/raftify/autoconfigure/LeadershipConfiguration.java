@@ -4,12 +4,14 @@ import io.raftify.leadership.LeaderOnlyAdvisor;
 import io.raftify.leadership.Leadership;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.scan.LeaderOnlyCheck;
+import io.raftify.replication.support.RestoreRehearsal;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Role;
+import org.springframework.core.env.Environment;
 
 /** For work that the leader alone does. */
 @Configuration(proxyBeanMethods = false)
@@ -22,8 +24,8 @@ class LeadershipConfiguration {
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static LeaderOnlyAdvisor raftLeaderOnlyAdvisor(ObjectProvider<Leadership> leadership) {
-        return new LeaderOnlyAdvisor(leadership::getObject);
+    static LeaderOnlyAdvisor raftLeaderOnlyAdvisor(ObjectProvider<Leadership> leadership, Environment environment) {
+        return new LeaderOnlyAdvisor(leadership::getObject, !RestoreRehearsal.isOn(environment));
     }
 
     @Bean

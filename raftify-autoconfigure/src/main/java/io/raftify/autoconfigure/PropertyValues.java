@@ -1,5 +1,6 @@
 package io.raftify.autoconfigure;
 
+import io.raftify.internal.DirectoryPath;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
@@ -77,6 +78,6 @@ final class PropertyValues {
 
     /** Removes the surrounding spaces and quotes that properties files and environment files leave in a value. */
     static String unquote(String value) {
-        return value.replaceAll("^[\\h\\v]+|[\\h\\v]+$", "").replaceFirst("(?s)^([\"'])(.*)\\1$", "$2");
+        return DirectoryPath.unquote(value);
     }
 }

@@ -10,6 +10,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -27,30 +29,37 @@ final class BackupJob {
     private static final Duration QUORUM_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration SNAPSHOT_TIMEOUT = Duration.ofHours(1);
 
-    /** A restore or recovery raises the term to the time in milliseconds. Elections alone never reach this. */
-    private static final long LOWEST_RESTORED_TERM = 1_000_000_000_000L;
-
     private final RaftNode node;
     private final BackupStore store;
     private final Duration interval;
     private final Retention retention;
     private final Clock clock;
+    private final OriginWatch origins;
+    private final LineageCheck lineage;
 
     /** Replaces an interrupt, which would close file channels of the member. */
     private final CompletableFuture<Long> cancelled = new CompletableFuture<>();
 
     private volatile @Nullable Instant newest;
-    private volatile @Nullable String notRestored;
+    private volatile @Nullable String beyondLog;
 
     /** The backup that was written last, until pruning has succeeded after it. */
     private @Nullable String unpruned;
 
-    BackupJob(RaftNode node, BackupStore store, Duration interval, Retention retention, Clock clock) {
+    BackupJob(
+            RaftNode node,
+            BackupStore store,
+            Duration interval,
+            Retention retention,
+            Clock clock,
+            Set<String> abandoned) {
         this.node = node;
         this.store = store;
         this.interval = interval;
         this.retention = retention;
         this.clock = clock;
+        this.origins = new OriginWatch(node);
+        this.lineage = new LineageCheck(node, store, abandoned);
     }
 
     /** Of the newest verified backup of this cluster; null if none is known. */
@@ -59,9 +68,17 @@ final class BackupJob {
         return time == null ? null : Duration.ofMillis(Math.max(0, clock.millis() - time.toEpochMilli()));
     }
 
-    /** A warning if this member found that the cluster began empty although an earlier one left backups; otherwise null. */
-    @Nullable String notRestored() {
-        return notRestored;
+    OriginWatch origins() {
+        return origins;
+    }
+
+    LineageCheck lineage() {
+        return lineage;
+    }
+
+    /** On the leader, a warning if the cluster is behind its own newest backup; otherwise null. */
+    @Nullable String beyondLog() {
+        return beyondLog;
     }
 
     boolean isDue() {
@@ -76,10 +93,11 @@ final class BackupJob {
     void run(String clusterId) throws IOException {
         ClusterBackups backups = new ClusterBackups(store, node.status().clusterName(), clusterId);
         List<StoredBackup> listed = refresh(backups);
+        Optional<StoredBackup> first =
+                listed.stream().filter(StoredBackup::verified).findFirst();
+        lineage.run(clusterId, origins.originOf(clusterId), first.isPresent());
+        beyondLog = first.map(backup -> checkAgainstLog(backup, clusterId)).orElse(null);
         if (isDue() && stillLeads(clusterId)) {
-            if (listed.stream().noneMatch(StoredBackup::verified)) {
-                warnOfEarlierCluster();
-            }
             try {
                 // First, since leftovers may be what fills the store.
                 backups.removeLeftovers(listed);
@@ -108,23 +126,16 @@ final class BackupJob {
         return listed;
     }
 
-    private void warnOfEarlierCluster() {
-        NodeStatus status = node.status();
-        if (notRestored != null || status.term() >= LOWEST_RESTORED_TERM) {
-            return;
+    private @Nullable String checkAgainstLog(StoredBackup backup, String clusterId) {
+        // Confirming the leadership applies all that is committed.
+        if (backup.index() <= node.status().appliedIndex()
+                || !stillLeads(clusterId)
+                || backup.index() <= node.status().appliedIndex()) {
+            return null;
         }
-        try {
-            List<StoredBackup> earlier = StoredBackup.ofAllClusters(store, status.clusterName());
-            if (!earlier.isEmpty()) {
-                notRestored = "Cluster '" + status.clusterName() + "' began on empty disks, but " + store
-                        + " has backups of an earlier cluster of that name. If its disks were lost, stop all members, move"
-                        + " their data directories aside and set raftify.backup.restore="
-                        + earlier.get(0).name() + ". Otherwise, this warning ends when this member restarts.";
-                log.warn("{}", notRestored);
-            }
-        } catch (IOException failed) {
-            log.warn("Backups of earlier clusters in {} cannot be listed: {}", store, failed.toString());
-        }
+        return "The backup " + backup.name()
+                + " is ahead of the cluster's log, as after a return to copies of the disks."
+                + " Restore it, or move the backups of the discarded history out of " + store + ".";
     }
 
     /** False also if a recovery has replaced the cluster. */
@@ -160,8 +171,7 @@ final class BackupJob {
             unpruned = null;
             throw new IOException("the store does not list the new backup " + written);
         }
-        for (StoredBackup backup :
-                retention.expired(verified, clock.instant(), node.status().appliedIndex())) {
+        for (StoredBackup backup : retention.expired(verified, node.status().appliedIndex())) {
             if (!backup.name().equals(written) && !cancelled.isDone()) {
                 backups.delete(backup.name());
                 log.info("Backup {} has expired and was deleted", backup.name());

@@ -2,6 +2,7 @@ package io.raftify.backup;
 
 import io.raftify.node.InvalidSettingException;
 import java.time.Duration;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -14,6 +15,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param keep Number of newest backups to keep.
  * @param keepDaily Number of days (UTC) whose last backup is also kept. Days without a backup do not count.
  * @param restore Name of the backup from which a new cluster begins if no member has data.
+ * @param rehearse Name of a backup that a single member restores as a rehearsal: it writes no backups and runs no effects.
+ * @param abandoned Ids of clusters whose backups are no longer advised or warned of.
  * @param s3 The S3 client.
  */
 @ConfigurationProperties("raftify.backup")
@@ -23,6 +26,8 @@ record BackupProperties(
         @DefaultValue("48") int keep,
         @DefaultValue("14") int keepDaily,
         String restore,
+        String rehearse,
+        @DefaultValue Set<String> abandoned,
         @DefaultValue S3 s3) {
 
     /**
@@ -46,6 +51,7 @@ record BackupProperties(
     BackupProperties {
         location = text(location);
         restore = text(restore);
+        rehearse = text(rehearse);
     }
 
     /** An unset property is empty. */
@@ -54,15 +60,8 @@ record BackupProperties(
     }
 
     void check() {
-        require(
-                restore.isEmpty() || !location.isEmpty(),
-                "location",
-                "It must be set, because raftify.backup.restore names a backup in it.");
-        require(
-                !restore.matches("/.*|.*(://|\\\\).*|(.*/)?\\.\\.(/.*)?"),
-                "restore",
-                "The name must be relative to raftify.backup.location, as 'raftify backups' shows it, but is '"
-                        + restore + "'.");
+        checkName("restore", restore);
+        checkName("rehearse", rehearse);
         if (!location.isEmpty()) {
             require(
                     interval.compareTo(Duration.ofSeconds(1)) >= 0,
@@ -72,6 +71,18 @@ record BackupProperties(
             require(keep >= 1, "keep", "At least 1 backup must be kept, but the value is " + keep + ".");
             require(keepDaily >= 0, "keep-daily", "The number must not be negative, but is " + keepDaily + ".");
         }
+    }
+
+    private void checkName(String property, String name) {
+        require(
+                name.isEmpty() || !location.isEmpty(),
+                "location",
+                "It must be set, because raftify.backup." + property + " names a backup in it.");
+        require(
+                !name.matches("/.*|.*(://|\\\\).*|(.*/)?\\.\\.(/.*)?"),
+                property,
+                "The name must be relative to raftify.backup.location, as 'raftify backups' shows it, but is '" + name
+                        + "'.");
     }
 
     private static void require(boolean valid, String property, String message) {

@@ -74,8 +74,8 @@ final class BackupSchedule implements AutoCloseable {
 
     private void tick() throws IOException {
         boolean led = leading;
-        leading = node.status().leading();
-        String clusterId = node.clusterId();
+        String clusterId = job.origins().observe();
+        leading = clusterId != null && node.status().leading();
         boolean due = leading && (!led || (backoff.isZero() && job.isDue()));
         if (clusterId == null || !(due || System.nanoTime() - nextRun >= 0)) {
             return;

@@ -21,7 +21,22 @@ final class BackupsEndpoint {
             @Nullable String error)
             implements OperationResponseBody {}
 
-    record BackupDescriptor(String name, String clusterId, Instant time, long index, long bytes) {}
+    /**
+     * A verified backup.
+     *
+     * @param newest whether it ends a lineage; several such backups compete
+     * @param parentClusterId the cluster from which its own was restored or recovered, if that is known
+     * @param parentIndex the parent's last log entry that its cluster is known to have
+     */
+    record BackupDescriptor(
+            String name,
+            String clusterId,
+            Instant time,
+            long index,
+            long bytes,
+            boolean newest,
+            @Nullable String parentClusterId,
+            @Nullable Long parentIndex) {}
 
     private final RaftNode node;
     private final @Nullable ConfiguredBackups configured;
@@ -38,9 +53,10 @@ final class BackupsEndpoint {
                     null, node.clusterId(), List.of(), "No backups are scheduled. Set raftify.backup.location.");
         }
         try {
-            List<BackupDescriptor> backups = configured.list().stream()
-                    .map(backup -> new BackupDescriptor(
-                            backup.name(), backup.clusterId(), backup.time(), backup.index(), backup.bytes()))
+            Lineages lineages = configured.lineages();
+            List<StoredBackup> newest = lineages.newest();
+            List<BackupDescriptor> backups = lineages.all(node.clusterId()).stream()
+                    .map(backup -> describe(backup, newest.contains(backup), lineages.origin(backup.clusterId())))
                     .toList();
             return new Descriptor(configured.location(), node.clusterId(), backups, null);
         } catch (IOException failed) {
@@ -51,5 +67,17 @@ final class BackupsEndpoint {
                     configured.location() + " cannot be listed (" + failed
                             + "). Check the store and this member's access.");
         }
+    }
+
+    private static BackupDescriptor describe(StoredBackup backup, boolean newest, @Nullable Origin origin) {
+        return new BackupDescriptor(
+                backup.name(),
+                backup.clusterId(),
+                backup.time(),
+                backup.index(),
+                backup.bytes(),
+                newest,
+                origin == null ? null : origin.parent(),
+                origin == null ? null : origin.index());
     }
 }

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -20,7 +21,6 @@ final class ConfiguredBackups implements BackupMetrics.Source, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ConfiguredBackups.class);
 
     private static final String WARNING = "backupFailing";
-    private static final int SUGGESTED = 3;
 
     private final RaftNode node;
     private final RaftNodeSettings settings;
@@ -35,37 +35,58 @@ final class ConfiguredBackups implements BackupMetrics.Source, AutoCloseable {
         this.properties = properties;
         this.store = store;
         Retention retention = new Retention(properties.keep(), properties.keepDaily());
-        this.job = new BackupJob(node, store, properties.interval(), retention, Clock.systemUTC());
+        this.job =
+                new BackupJob(node, store, properties.interval(), retention, Clock.systemUTC(), properties.abandoned());
         this.schedule = new BackupSchedule(node, job, store.toString(), properties.interval());
     }
 
     /** Call before the member starts. The schedule waits until the member knows its cluster. */
-    void start() {
-        if (!properties.restore().isEmpty()) {
-            node.restoreIfEmpty(properties.restore(), this::download);
+    void start() throws IOException {
+        String rehearsed = properties.rehearse();
+        if (!rehearsed.isEmpty()) {
+            Rehearsal.prepare(node, settings, rehearsed, out -> download(rehearsed, out));
+            warn(
+                    node,
+                    "rehearsal",
+                    "This member rehearses the restore of " + rehearsed
+                            + ". It writes no backups, and runs no effects or @LeaderOnly methods. Delete its data directory afterwards.");
+            return;
         }
-        if (settings.dataDir() == null) {
-            String warning =
-                    "No backups are written, because raftify.storage.type is 'memory'. Give the member a data directory.";
-            log.warn("{}", warning);
-            node.addWarning(WARNING, () -> warning);
+        if (!properties.restore().isEmpty()) {
+            node.restoreIfEmpty(properties.restore(), out -> download(properties.restore(), out));
+        }
+        Path dataDir = settings.dataDir();
+        if (dataDir == null) {
+            warn(
+                    node,
+                    WARNING,
+                    "No backups are written, because raftify.storage.type is 'memory'. Give the member a data directory.");
         } else {
+            job.origins().inspect(dataDir);
             node.addWarning(WARNING, schedule::warning);
-            node.addWarning("notRestored", job::notRestored);
+            node.addWarning("notRestored", job.lineage()::notRestored);
+            node.addWarning("backupsCompete", job.lineage()::competing);
+            node.addWarning("backupsCompete", job::beyondLog);
             schedule.start();
         }
     }
 
-    private void download(OutputStream out) {
+    /** Logs a warning that follows from the settings, and shows it in the status. */
+    static void warn(RaftNode node, String name, String warning) {
+        log.warn("{}", warning);
+        node.addWarning(name, () -> warning);
+    }
+
+    private void download(String name, OutputStream out) {
         try {
             try {
-                store.read(properties.restore(), out);
+                store.read(name, out);
             } catch (NoSuchFileException missing) {
                 List<String> latest =
-                        list().stream().limit(SUGGESTED).map(StoredBackup::name).toList();
+                        lineages().newest().stream().map(StoredBackup::name).toList();
                 throw new IOException(
                         "it does not exist in " + store + ". The latest backups of cluster '" + settings.clusterName()
-                                + "' there are " + latest,
+                                + "' there, one for each lineage, are " + latest,
                         missing);
             }
         } catch (IOException failed) {
@@ -73,8 +94,8 @@ final class ConfiguredBackups implements BackupMetrics.Source, AutoCloseable {
         }
     }
 
-    List<StoredBackup> list() throws IOException {
-        return StoredBackup.ofAllClusters(store, settings.clusterName());
+    Lineages lineages() throws IOException {
+        return new Lineages(store.list(settings.clusterName()), properties.abandoned());
     }
 
     String location() {

@@ -61,7 +61,7 @@ final class DirectoryBackupStore implements BackupStore {
     }
 
     /** Windows cannot open a directory. */
-    private static void sync(Path directory) throws IOException {
+    static void sync(Path directory) throws IOException {
         if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
             try (FileChannel channel = FileChannel.open(directory)) {
                 channel.force(true);

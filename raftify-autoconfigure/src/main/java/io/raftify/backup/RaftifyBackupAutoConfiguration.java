@@ -4,6 +4,9 @@ import io.raftify.actuate.BackupMetrics;
 import io.raftify.autoconfigure.RaftifyAutoConfiguration;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeSettings;
+import io.raftify.replication.support.RestoreRehearsal;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
@@ -35,7 +38,12 @@ public final class RaftifyBackupAutoConfiguration {
         @Override
         public void afterSingletonsInstantiated() {
             if (configured != null) {
-                configured.start();
+                try {
+                    configured.start();
+                } catch (IOException failed) {
+                    throw new UncheckedIOException(
+                            "The data directory is not accessible. Check its permissions", failed);
+                }
             }
         }
 
@@ -49,8 +57,15 @@ public final class RaftifyBackupAutoConfiguration {
 
     @Bean
     Backups raftScheduledBackups(
-            RaftNode node, RaftNodeSettings settings, BackupProperties properties, ApplicationContext context) {
+            RaftNode node, RaftNodeSettings settings, BackupProperties properties, ApplicationContext context)
+            throws IOException {
         properties.check();
+        if (!properties.rehearse().isEmpty() && !RestoreRehearsal.isOn(context.getEnvironment())) {
+            throw BackupProperties.invalid(
+                    "rehearse",
+                    "It is not in the application's Environment, so effects would run. Set it on the command line.");
+        }
+        Rehearsal.checkDirectory(settings.dataDir(), properties.rehearse());
         return new Backups(
                 properties.location().isEmpty()
                         ? null
@@ -58,7 +73,11 @@ public final class RaftifyBackupAutoConfiguration {
                                 node,
                                 settings,
                                 properties,
-                                BackupLocation.open(properties, settings.dataDir(), context)));
+                                BackupLocation.open(
+                                        properties,
+                                        settings.dataDir(),
+                                        context,
+                                        warning -> ConfiguredBackups.warn(node, "backupLocation", warning))));
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -1,6 +1,5 @@
 package io.raftify.backup;
 
-import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -13,13 +12,13 @@ import java.util.stream.Collectors;
 record Retention(int keep, int keepDaily) {
 
     /**
-     * Backups from the future are counted separately. They must not displace the others, and are good ones if this clock is behind.
+     * Backups beyond the log, as after a return to copies of the disks, are counted separately. They must not displace the others.
      *
      * @param backups the verified backups of one cluster, newest first
      */
-    List<StoredBackup> expired(List<StoredBackup> backups, Instant now, long appliedIndex) {
+    List<StoredBackup> expired(List<StoredBackup> backups, long appliedIndex) {
         return backups.stream()
-                .collect(Collectors.partitioningBy(backup -> backup.isFromTheFuture(now, appliedIndex)))
+                .collect(Collectors.partitioningBy(backup -> backup.index() > appliedIndex))
                 .values()
                 .stream()
                 .flatMap(group -> expired(group).stream())

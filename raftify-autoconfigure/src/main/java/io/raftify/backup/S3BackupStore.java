@@ -4,14 +4,19 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.NoSuchFileException;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
 import software.amazon.awssdk.core.SdkServiceClientConfiguration;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
@@ -30,6 +35,8 @@ import software.amazon.awssdk.services.s3.model.S3Object;
  * client. Objects are deleted singly, because some servers reject the checksums of a batch.
  */
 final class S3BackupStore implements BackupStore {
+
+    private static final Logger log = LoggerFactory.getLogger(S3BackupStore.class);
 
     static final int PART_BYTES = 16 << 20;
     static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(5);
@@ -108,13 +115,29 @@ final class S3BackupStore implements BackupStore {
     @Override
     public void discardIncomplete(String directory) throws IOException {
         String start = prefix + directory + "/";
-        for (MultipartUpload upload : call(() -> s3.listMultipartUploads(
-                        request -> request.bucket(bucket).prefix(start).overrideConfiguration(timeout)))
-                .uploads()) {
+        List<MultipartUpload> uploads = uploads(start);
+        if (uploads.isEmpty()) {
+            try {
+                // MinIO takes a prefix for a whole key.
+                uploads = uploads(null);
+            } catch (IOException failed) {
+                log.debug(
+                        "The uploads of the whole bucket cannot be listed; access may be limited to the prefix",
+                        failed);
+            }
+        }
+        for (MultipartUpload upload : uploads) {
             if (upload.key().startsWith(start)) {
                 abort(upload.key(), upload.uploadId());
             }
         }
+    }
+
+    /** The first page, of up to 1,000. */
+    private List<MultipartUpload> uploads(@Nullable String start) throws IOException {
+        return call(() -> s3.listMultipartUploads(
+                        request -> request.bucket(bucket).prefix(start).overrideConfiguration(timeout)))
+                .uploads();
     }
 
     private void abort(String key, String id) throws IOException {
@@ -191,11 +214,23 @@ final class S3BackupStore implements BackupStore {
                                     .key(key)
                                     .uploadId(id)
                                     .partNumber(number)
+                                    .contentMD5(md5())
                                     .overrideConfiguration(timeout),
                             body()))
                     .eTag();
             parts.add(CompletedPart.builder().partNumber(number).eTag(tag).build());
             length = 0;
+        }
+
+        /** A bucket with Object Lock demands it. Null on a JVM that forbids MD5, where other buckets still work. */
+        private @Nullable String md5() {
+            try {
+                MessageDigest md5 = MessageDigest.getInstance("MD5");
+                md5.update(buffer, 0, length);
+                return Base64.getEncoder().encodeToString(md5.digest());
+            } catch (NoSuchAlgorithmException forbidden) {
+                return null;
+            }
         }
 
         /** Unlike {@link RequestBody#fromBytes}, makes no copy. */
@@ -207,7 +242,11 @@ final class S3BackupStore implements BackupStore {
         void complete() throws IOException {
             if (id == null) {
                 call(() -> s3.putObject(
-                        request -> request.bucket(bucket).key(key).overrideConfiguration(timeout), body()));
+                        request -> request.bucket(bucket)
+                                .key(key)
+                                .contentMD5(md5())
+                                .overrideConfiguration(timeout),
+                        body()));
                 return;
             }
             sendPart();

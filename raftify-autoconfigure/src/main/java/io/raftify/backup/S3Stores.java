@@ -4,9 +4,17 @@ import static io.raftify.backup.BackupProperties.invalid;
 
 import java.net.URI;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.util.ClassUtils;
 import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.core.interceptor.Context;
+import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
+import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
+import software.amazon.awssdk.http.SdkHttpRequest;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -15,13 +23,13 @@ import software.amazon.awssdk.services.s3.S3ClientBuilder;
 /** Finds or creates the client of an {@link S3BackupStore}. Loaded only if the AWS SDK is present. */
 final class S3Stores {
 
+    private static final Logger log = LoggerFactory.getLogger(S3Stores.class);
+
     private S3Stores() {}
 
     static BackupStore open(String bucket, String prefix, BackupProperties.S3 properties, BeanFactory beans) {
         // The application's client would ignore the endpoint, and send the backups to another server.
-        S3Client shared = properties.endpoint().isEmpty()
-                ? beans.getBeanProvider(S3Client.class).getIfAvailable()
-                : null;
+        S3Client shared = properties.endpoint().isEmpty() ? applicationClient(properties, beans) : null;
         if (shared != null) {
             return new S3BackupStore(shared, () -> {}, bucket, prefix, S3BackupStore.REQUEST_TIMEOUT);
         }
@@ -35,6 +43,30 @@ final class S3Stores {
         return new S3BackupStore(own, own::close, bucket, prefix, S3BackupStore.REQUEST_TIMEOUT);
     }
 
+    private static @Nullable S3Client applicationClient(BackupProperties.S3 properties, BeanFactory beans) {
+        ObjectProvider<S3Client> clients = beans.getBeanProvider(S3Client.class);
+        S3Client unique = clients.getIfUnique();
+        if (unique == null && clients.stream().findAny().isPresent()) {
+            log.warn(
+                    "Backups use a client with the AWS SDK's defaults, because there are several S3Client beans. To use one, mark it @Primary.");
+        } else if (unique != null && (!properties.region().isEmpty() || properties.pathStyle())) {
+            // Another client would lack the bean's endpoint and credentials, with which backups may work today.
+            log.warn(
+                    "raftify.backup.s3.region and path-style are ignored, because backups use the application's S3Client bean."
+                            + " Remove them, or also set raftify.backup.s3.endpoint.");
+        }
+        return unique;
+    }
+
+    /** With this header, {@code HttpURLConnection} drops the body of a rejection, and so the server's reason. */
+    private static final class WithoutExpectHeader implements ExecutionInterceptor {
+
+        @Override
+        public SdkHttpRequest modifyHttpRequest(Context.ModifyHttpRequest context, ExecutionAttributes attributes) {
+            return context.httpRequest().toBuilder().removeHeader("Expect").build();
+        }
+    }
+
     /** Separate, because an application with its own client may lack this HTTP client. */
     private static final class OwnClient {
 
@@ -43,6 +75,8 @@ final class S3Stores {
                     .httpClientBuilder(UrlConnectionHttpClient.builder()
                             .connectionTimeout(Duration.ofSeconds(10))
                             .socketTimeout(Duration.ofMinutes(1)))
+                    .overrideConfiguration(
+                            configuration -> configuration.addExecutionInterceptor(new WithoutExpectHeader()))
                     .forcePathStyle(properties.pathStyle())
                     // Some servers reject chunked signatures.
                     .serviceConfiguration(service -> service.chunkedEncodingEnabled(false));

@@ -1,6 +1,5 @@
 package io.raftify.backup;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -24,7 +23,7 @@ record StoredBackup(String name, String clusterId, Instant time, long index, lon
 
     static final String CHECKSUM_SUFFIX = ".sha256";
 
-    /** Within one cluster. The index comes first, because it depends on no clock. */
+    /** Within one cluster. The time orders only backups of one index, which hold the same commands. */
     static final Comparator<StoredBackup> NEWEST_FIRST = Comparator.comparingLong(StoredBackup::index)
             .thenComparing(StoredBackup::time)
             .reversed();
@@ -46,7 +45,7 @@ record StoredBackup(String name, String clusterId, Instant time, long index, lon
                 .toList();
     }
 
-    private static Optional<StoredBackup> parse(String name, Map<String, Long> files) {
+    static Optional<StoredBackup> parse(String name, Map<String, Long> files) {
         Matcher parts = NAME.matcher(name);
         if (!parts.matches()) {
             return Optional.empty();
@@ -62,14 +61,6 @@ record StoredBackup(String name, String clusterId, Instant time, long index, lon
         } catch (DateTimeParseException unknownFile) {
             return Optional.empty();
         }
-    }
-
-    /** The verified backups of all clusters of a name, latest first. */
-    static List<StoredBackup> ofAllClusters(BackupStore store, String clusterName) throws IOException {
-        return among(store.list(clusterName)).stream()
-                .filter(StoredBackup::verified)
-                .sorted(Comparator.comparing(StoredBackup::time).reversed())
-                .toList();
     }
 
     /** True after a wrong clock, or after all members returned to copies of their disks. */

@@ -6,10 +6,16 @@ import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.raftify.actuate.Readiness;
+import io.raftify.annotation.Attempt;
+import io.raftify.annotation.LeaderEffect;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.engine.BackupArchive;
+import io.raftify.leadership.LeaderOnly;
+import io.raftify.member.LoggedWarnings;
+import io.raftify.member.peers.DiskIdentity;
+import io.raftify.member.peers.PeerWatch;
 import io.raftify.node.PeerStatus;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.StoredMap;
@@ -21,11 +27,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -86,6 +96,28 @@ class ScheduledBackupsTests {
     @EnableAutoConfiguration
     @Import(Documents.class)
     static class Application {}
+
+    static class Reports {
+
+        private final Map<String, String> ids = new ConcurrentHashMap<>();
+
+        @LeaderEffect(value = "report", cron = "* * * * * *", catchUp = true)
+        public void send(String time, Attempt attempt) {
+            ids.put(time, attempt.id());
+        }
+
+        @LeaderOnly
+        public void poll() {
+            ids.put("poll", "");
+        }
+
+        public Map<String, String> sent() {
+            return Map.copyOf(ids);
+        }
+    }
+
+    @Import({Application.class, Reports.class})
+    static class ReportingApplication {}
 
     /** Its client loses the server for good in the middle of the first large upload, as if the process were killed. */
     @Import(Application.class)
@@ -195,8 +227,13 @@ class ScheduledBackupsTests {
             loseDisks(members, ALL);
 
             restore(members, name);
-            members.start();
-            awaitComplete(members, expected);
+            try (LoggedWarnings peers = new LoggedWarnings(PeerWatch.class);
+                    LoggedWarnings disks = new LoggedWarnings(DiskIdentity.class)) {
+                members.start();
+                awaitComplete(members, expected);
+                assertThat(peers.lines() + " " + disks.lines())
+                        .doesNotContain("raftify recover", "empty data directory", "join=true");
+            }
             String clusterId = members.bean("n1", RaftNode.class).clusterId();
             assertThat(name).doesNotContain(clusterId);
 
@@ -324,6 +361,151 @@ class ScheduledBackupsTests {
             members.start();
             awaitComplete(members, expected);
         }
+    }
+
+    @Test
+    @Tag("slow")
+    void noClockDecidesTheAdviceAndCompetingLineagesAreNotChosenBetween() throws IOException {
+        plant("test/lost/20990101T000000Z-1.zip");
+        plant("test/lost/20260101T000000Z-1000.zip");
+        try (Members members = members(1)) {
+            members.start();
+            assertThat(awaitWarning(members, "notRestored")).contains("restore=test/lost/20260101T000000Z-1000.zip");
+
+            plant("test/copy/20260102T000000Z-2000.zip");
+            patiently()
+                    .untilAsserted(() -> assertThat(awaitWarning(members, "notRestored"))
+                            .contains("-1000.zip", "-2000.zip")
+                            .doesNotContain("restore="));
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aRepeatedRestoreWarnsOfNewerBackupsUntilTheyAreAbandoned() throws IOException {
+        try (Members members = members(1)) {
+            members.start();
+            add(members, "n1", 1, 10);
+            awaitBackup(members);
+            loseDisks(members, ALL);
+            restore(members, newest(files().stream(), 0).orElseThrow());
+            members.start();
+            add(members, "n1", 5, 10);
+            String lost = awaitBackup(members).split("/", -1)[1];
+            assertThat(warnings(members)).doesNotContainKeys("backupsCompete", "notRestored");
+
+            loseDisks(members, ALL);
+            members.start();
+            awaitBackup(members);
+            assertThat(warnings(members).get("backupsCompete")).contains("abandoned=" + lost + " ");
+
+            restart(members);
+            assertThat(awaitWarning(members, "backupsCompete")).contains("test/" + lost);
+
+            restart(members, "raftify.backup.abandoned=" + lost);
+            add(members, "n1", 1, 10);
+            awaitBackup(members);
+            assertThat(warnings(members)).doesNotContainKeys("backupsCompete", "notRestored");
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aRecoveryAndARestoreByHandRecordTheirOrigins() throws IOException {
+        String name;
+        try (Members members = members(2)) {
+            members.start();
+            add(members, "n1", 1, 10);
+            String first = awaitBackup(members).split("/", -1)[1];
+            members.stop("n2");
+            patiently()
+                    .ignoreExceptions()
+                    .untilAsserted(
+                            () -> members.bean("n1", RaftNode.class).recover().join());
+            name = awaitBackupWithOrigin(members, first);
+            loseDisks(members, ALL);
+        }
+        new BackupArchive(location().resolve(name)).restore(directory.resolve("n1"));
+        try (Members members = members(1)) {
+            members.start().bean("n1", RaftNode.class).recover().join();
+            awaitBackupWithOrigin(members, name.split("/", -1)[1]);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aRehearsalOnlyReadsAndNeverMixesWithARealMember() throws IOException {
+        try (Members members = members(1).runs("n1", ReportingApplication.class)) {
+            members.start();
+            List<Integer> expected = add(members, "n1", 3, 10);
+            String rehearse = "raftify.backup.rehearse=" + awaitBackup(members);
+            assertThatThrownBy(() -> restart(members, rehearse)).hasMessageContaining("has data");
+            loseDisks(members, ALL);
+            List<String> before = files();
+
+            for (int start = 0; start < 2; start++) {
+                restart(members, rehearse);
+                assertThat(members.bean("n1", Documents.class).hashes()).isEqualTo(expected);
+                assertThat(warnings(members)).containsKey("rehearsal");
+                Reports reports = members.bean("n1", Reports.class);
+                reports.poll();
+                patiently()
+                        .during(Duration.ofSeconds(2))
+                        .until(() -> reports.sent().isEmpty());
+            }
+
+            assertThatThrownBy(() -> restart(members)).hasStackTraceContaining("holds a rehearsal");
+            assertThat(files()).containsExactlyInAnyOrderElementsOf(before);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aRunThatARestoreRepeatsKeepsItsId() throws IOException {
+        try (Members members = members(1).runs("n1", ReportingApplication.class)) {
+            Reports first = members.start().bean("n1", Reports.class);
+            patiently().until(() -> !first.sent().isEmpty());
+            String name = awaitBackup(members);
+            add(members, "n1", 20, 10);
+            int runs = first.sent().size();
+            patiently().until(() -> first.sent().size() > runs + 1);
+            loseDisks(members, ALL);
+            String last = Collections.max(first.sent().keySet());
+
+            restore(members, name);
+            Reports second = members.start().bean("n1", Reports.class);
+
+            patiently().until(() -> second.sent().containsKey(last));
+            assertThat(second.sent().get(last)).isEqualTo(first.sent().get(last));
+            assertThat(first.sent().values()).doesNotHaveDuplicates();
+        }
+    }
+
+    private String awaitBackupWithOrigin(Members members, String parent) throws IOException {
+        add(members, "n1", 1, 10);
+        String name = awaitBackup(members);
+        assertThat(location().resolve(name).getParent()).isDirectoryContaining("glob:**/from-" + parent + "-*.origin");
+        return name;
+    }
+
+    private void plant(String name) throws IOException {
+        Files.createDirectories(location().resolve(name).getParent());
+        Files.createFile(location().resolve(name));
+        Files.createFile(location().resolve(name + ".sha256"));
+    }
+
+    private static void restart(Members members, String... properties) {
+        members.stop("n1");
+        members.with("n1", List.of(properties));
+        members.start("n1");
+    }
+
+    private static Map<String, String> warnings(Members members) {
+        return members.bean("n1", RaftNode.class).warnings();
+    }
+
+    private static String awaitWarning(Members members, String name) {
+        return patiently().until(() -> warnings(members).get(name), Objects::nonNull);
     }
 
     private static S3ClientBuilder client(String endpoint) {

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -138,16 +139,18 @@ class BackupJobTests {
         plant("shop/lost-cluster", at(-1), true);
         plant("shop/lost-cluster", at(0), false);
 
-        assertThat(run(at(0)).notRestored())
+        assertThat(run(at(0)).lineage().notRestored())
                 .contains("raftify.backup.restore=" + StoredBackup.name("shop/lost-cluster", at(-1), 1));
-        assertThat(run(at(1)).notRestored()).as("after a restart").isNull();
+        assertThat(run(at(1)).lineage().notRestored())
+                .as("after a restart")
+                .contains("raftify.backup.abandoned=lost-cluster");
     }
 
     @Test
     void theFirstClusterOfANameHasNothingToRestore() throws IOException {
         plant("other/cluster", at(-1), true);
 
-        assertThat(run(at(0)).notRestored()).isNull();
+        assertThat(run(at(0)).lineage().notRestored()).isNull();
     }
 
     @Test
@@ -202,22 +205,26 @@ class BackupJobTests {
         store.write(laterIndex, out -> {});
         store.write(laterIndex + StoredBackup.CHECKSUM_SUFFIX, out -> {});
 
+        context.getBean(Counter.class).increment();
         run(at(0).plusSeconds(1));
-        assertThat(run(at(2)).age()).isZero();
+        BackupJob job = run(at(2));
 
-        assertThat(times()).containsExactly(future.plus(HOUR), at(2), at(0).plusSeconds(1), at(0));
+        assertThat(job.age()).isZero();
+        assertThat(job.beyondLog()).contains(laterIndex);
+        assertThat(times()).containsExactly(at(0), at(2), at(0).plusSeconds(1));
     }
 
     @Test
-    void aClockThatIsBehindDeletesNoGoodBackup() throws IOException {
+    void aClockThatIsBehindKeepsTheBackupsWithTheMostCommands() throws IOException {
         run(at(0));
         run(at(1));
 
         for (int hour = 0; hour < 3; hour++) {
+            context.getBean(Counter.class).increment();
             run(Instant.EPOCH.plus(HOUR.multipliedBy(hour)));
         }
 
-        assertThat(times()).hasSize(4).startsWith(at(1), at(0));
+        assertThat(times()).containsExactly(Instant.EPOCH.plusSeconds(7200), Instant.EPOCH.plus(HOUR));
     }
 
     @Test
@@ -265,7 +272,11 @@ class BackupJobTests {
             store.stall.countDown();
 
             await().atMost(TIMEOUT).until(() -> !times().isEmpty());
-            assertThat(StoredBackup.ofAllClusters(store, "shop").get(0).index()).isLessThan(later);
+            assertThat(new Lineages(store.list("shop"), Set.of())
+                            .all(null)
+                            .get(0)
+                            .index())
+                    .isLessThan(later);
             assertThat(schedule.failures()).isZero();
         }
     }
@@ -275,7 +286,7 @@ class BackupJobTests {
     }
 
     private BackupJob job(Instant now) {
-        return new BackupJob(node, store, HOUR, retention, Clock.fixed(now, ZoneOffset.UTC));
+        return new BackupJob(node, store, HOUR, retention, Clock.fixed(now, ZoneOffset.UTC), Set.of());
     }
 
     /** With a new job each time, as after a change of leader. */
@@ -294,9 +305,8 @@ class BackupJobTests {
     }
 
     private List<Instant> times() throws IOException {
-        return StoredBackup.ofAllClusters(store, "shop").stream()
-                .map(StoredBackup::time)
-                .toList();
+        return new Lineages(store.list("shop"), Set.of())
+                .all(null).stream().map(StoredBackup::time).toList();
     }
 
     private final class FaultyStore implements BackupStore {

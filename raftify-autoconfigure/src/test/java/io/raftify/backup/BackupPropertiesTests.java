@@ -6,6 +6,8 @@ import io.raftify.autoconfigure.RaftifyAutoConfiguration;
 import io.raftify.member.FreePorts;
 import io.raftify.node.InvalidSettingException;
 import io.raftify.node.RaftNode;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,6 +30,7 @@ class BackupPropertiesTests {
                         AutoConfigurations.of(RaftifyAutoConfiguration.class, RaftifyBackupAutoConfiguration.class))
                 .withPropertyValues(
                         "raftify.node-id=n1",
+                        "raftify.cluster.name=shop",
                         "raftify.data-dir=" + directory.resolve("data"),
                         "raftify.cluster.peers.n1=127.0.0.1:" + FreePorts.one(),
                         "raftify.backup.location=" + directory.resolve("backups"));
@@ -40,6 +43,9 @@ class BackupPropertiesTests {
         "keep-daily, -1, negative",
         "restore, ../other/a.zip, relative",
         "restore, s3://bucket/a.zip, relative",
+        "location, $BACKUPS/shop, $BACKUPS was not expanded",
+        "location, ~nobody/backups, cannot be resolved",
+        "rehearse, ../other/a.zip, relative",
         "location, gs://bucket, s3://bucket/prefix",
         "location, s3:/bucket, s3://bucket/prefix",
         "location, ${raftify.data-dir}/backups, would be lost",
@@ -96,5 +102,48 @@ class BackupPropertiesTests {
                         "raftify.backup.keep=0")
                 .run(context -> assertThat(context).hasNotFailed().doesNotHaveBean(BackupProperties.class));
         assertThat(directory).isEmptyDirectory();
+    }
+
+    @Test
+    void aTildeIsTheHomeDirectory() {
+        member().withPropertyValues("user.home=" + directory, "raftify.backup.location=~/backups")
+                .run(context -> assertThat(context.getBean(RaftifyBackupAutoConfiguration.Backups.class)
+                                .configured()
+                                .location())
+                        .isEqualTo(directory.resolve("backups").toString()));
+    }
+
+    @Test
+    void aBucketNeedsItsScheme() {
+        member().withPropertyValues(
+                        "raftify.backup.location=bucket/shop",
+                        "raftify.backup.s3.endpoint=http://127.0.0.1:" + FreePorts.one())
+                .run(context -> assertThat(context).getFailure().rootCause().hasMessageContaining("s3://bucket/shop"));
+    }
+
+    @Test
+    void aLiteralDirectoryWithBackupsStaysInUseWithAWarning() throws IOException {
+        Path literal = directory.resolve("$BACKUPS");
+        Files.createDirectories(literal.resolve("shop"));
+
+        member().withPropertyValues("raftify.backup.location=" + literal)
+                .run(context -> assertThat(
+                                context.getBean(RaftNode.class).warnings().get("backupLocation"))
+                        .contains("literally"));
+    }
+
+    @Test
+    void anOldSdkFailsTheStart() {
+        member().withClassLoader(
+                        new FilteredClassLoader("software.amazon.awssdk.services.s3.S3ServiceClientConfiguration"))
+                .withPropertyValues("raftify.backup.location=s3://bucket", "raftify.backup.s3.endpoint=invalid")
+                .run(context -> assertThat(context).getFailure().rootCause().hasMessageContaining("2.32"));
+    }
+
+    @Test
+    void aRehearsalCannotJoinACluster() {
+        member().withPropertyValues(
+                        "raftify.backup.rehearse=a.zip", "raftify.cluster.peers.n2=127.0.0.1:" + FreePorts.one())
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("runs alone"));
     }
 }

@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 import tools.jackson.databind.JsonNode;
 
 /** The {@code backups} subcommand. */
-@Command(name = "backups", description = "Lists the scheduled backups, latest first.")
+@Command(name = "backups", description = "Lists the scheduled backups by cluster, newest first.")
 @NullMarked
 final class Backups extends Subcommand {
 
@@ -25,10 +25,18 @@ final class Backups extends Subcommand {
             cli.out().println("There are no backups in " + text(answer, "location") + " yet.");
             return;
         }
-        Table table = new Table("NAME", "TIME", "BYTES", "CLUSTER");
+        Table table = new Table("NAME", "TIME", "BYTES", "CLUSTER", "NEWEST", "FROM");
         for (JsonNode backup : answer.path("backups")) {
             boolean own = backup.path("clusterId").equals(answer.path("clusterId"));
-            table.row(text(backup, "name"), text(backup, "time"), text(backup, "bytes"), own ? "this" : "other");
+            table.row(
+                    text(backup, "name"),
+                    text(backup, "time"),
+                    text(backup, "bytes"),
+                    own ? "this" : "other",
+                    backup.path("newest").asBoolean(false) ? "yes" : "-",
+                    backup.hasNonNull("parentClusterId")
+                            ? text(backup, "parentClusterId") + "@" + text(backup, "parentIndex")
+                            : "-");
         }
         table.print(cli.out());
     }

@@ -28,8 +28,8 @@ class BackupsCommandTests {
                 WebMember.start(directory.resolve("n1"), List.of(), EXPOSED, "--raftify.backup.location=" + location)) {
             await().atMost(Duration.ofMinutes(1))
                     .pollInSameThread()
-                    .untilAsserted(
-                            () -> assertThat(member.succeeds("backups").out()).contains("NAME", ".zip", "this"));
+                    .untilAsserted(() -> assertThat(member.succeeds("backups").out())
+                            .contains("NAME", ".zip", "this", "NEWEST", "yes"));
 
             String name = JsonMapper.shared()
                     .readTree(member.succeeds("backups", "--json").out())

@@ -62,7 +62,7 @@ class DataLayoutTests {
 
     private static final String DATA = anyOf(
             named(DataLayout.IDENTITY) + optional(DataLayout.NEW_SUFFIX),
-            named(DataLayout.LOCK, DataLayout.RESTORED_NOTE),
+            named(DataLayout.LOCK, DataLayout.RESTORED_NOTE, DataLayout.REHEARSAL_NOTE),
             directory(named(DataLayout.LOG), LOG_FILES),
             directory(named(DataLayout.SNAPSHOTS), SNAPSHOT),
             directory(

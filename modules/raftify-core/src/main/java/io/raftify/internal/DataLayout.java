@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
  * only {@link #RESTORED_NOTE} and one snapshot. Small records, such as the vote and the leader's promise, are inside the log's files.
  *
  * <pre>
- * member.id, member.lock, restored.txt
+ * member.id, member.lock, restored.txt, rehearsal.txt
  * log/                       the files of one log store
  * snapshots/snapshot_INDEX/  state, tables, raftify_seal, __raft_snapshot_meta
  * snapshots/temp/            a snapshot that is being written or received
@@ -41,6 +41,9 @@ public final class DataLayout {
 
     /** Marks the directory as coming from a backup. */
     public static final String RESTORED_NOTE = "restored.txt";
+
+    /** Marks the directory as a rehearsal of a restore, and names the backup. */
+    public static final String REHEARSAL_NOTE = "rehearsal.txt";
 
     /** Where a backup is unpacked and verified before it is moved into place. */
     public static final String PARTIAL_RESTORE = "restore.partial";

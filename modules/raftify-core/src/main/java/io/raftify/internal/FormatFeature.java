@@ -47,6 +47,10 @@ public enum FormatFeature {
 
     /** A client's command is identified by a session and a sequence number instead of a stored key. */
     CLIENT_SESSIONS(4),
+
+    /** The id of a recurring task's run does not depend on its log entry, and so is the same after a restore. */
+    STABLE_RUN_IDS(4),
+
     /** The proposer of a command can widen or lift the limit of its writes. */
     WIDER_WRITE_LIMIT(4);
 

@@ -22,6 +22,15 @@ public final class LeaderOnlyAdvisor extends AbstractPointcutAdvisor {
 
     /** @param leadership asked with every call, and not before the first: advice is made before the beans it serves */
     public LeaderOnlyAdvisor(Supplier<Leadership> leadership) {
+        this(leadership, true);
+    }
+
+    /**
+     * Creates an advisor that, unless it is enabled, skips the methods on the leader too.
+     *
+     * @since 0.1.0
+     */
+    public LeaderOnlyAdvisor(Supplier<Leadership> leadership, boolean enabled) {
         this.advice = (MethodInterceptor) call -> {
             boolean suspending = KotlinDetector.isSuspendingFunction(call.getMethod());
             Class<?> result = suspending
@@ -32,7 +41,7 @@ public final class LeaderOnlyAdvisor extends AbstractPointcutAdvisor {
                         "@LeaderOnly needs a method that returns nothing, since on other members there is nothing"
                                 + " to return: " + call.getMethod());
             }
-            if (leadership.get().token().isPresent()) {
+            if (enabled && leadership.get().token().isPresent()) {
                 return call.proceed();
             }
             return suspending && COROUTINES_AS_MONO ? Mono.empty() : null;

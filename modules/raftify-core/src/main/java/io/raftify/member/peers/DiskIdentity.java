@@ -316,7 +316,7 @@ public final class DiskIdentity {
     }
 
     /** Forgets members that were removed, and says from time to time for whom this one waits. To be called once a second, by one thread. */
-    public void look() {
+    public void look(boolean join) {
         forgetRemoved();
         if (isRemoved() != toldOfRemoval) {
             toldOfRemoval = !toldOfRemoval;
@@ -333,12 +333,14 @@ public final class DiskIdentity {
         } else if (looksWhileWaiting++ % LOOKS_PER_REMINDER == 2) {
             log.warn(
                     "Member {} has an empty disk, and takes no part before it has heard from every member; not heard yet:"
-                            + " {}. Start them: all are needed at a cluster's first start, and by a member that lost its disk."
-                            + " Only to add a new member to a running cluster, run"
-                            + " 'raftify add {} HOST:PORT' or set raftify.cluster.join=true",
+                            + " {}. {}",
                     self,
                     String.join(", ", awaited),
-                    self);
+                    join
+                            ? "It continues by itself once they answer. If this lasts, check that they run and can reach it"
+                            : "Start them: all are needed at a cluster's first start, and by a member that lost its disk."
+                                    + " Only to add a new member to a running cluster, run 'raftify add " + self
+                                    + " HOST:PORT' or set raftify.cluster.join=true");
         }
     }
 

@@ -13,6 +13,8 @@ public enum PeerRefusal {
     /** First, because its refusal also has the next phrase. */
     RECOVERED("[code:recovered]", "; a recovery has replaced that cluster"),
     OTHER_CLUSTER("[code:other-cluster]", " belongs to another cluster than "),
+    /** A member that recovers by itself. It also sends the next code, which preview 4 knows. */
+    FINISHING_RESTORE("[code:finishing-restore] [code:restored]", " is finishing the restore"),
     RESTORED("[code:restored]", " has its state from a backup"),
     RESTORING("[code:restoring]", " is about to restore ");
 
@@ -49,6 +51,10 @@ public enum PeerRefusal {
                 .orElse(null);
     }
 
+    public boolean isRestored() {
+        return this == RESTORED || this == FINISHING_RESTORE;
+    }
+
     public boolean isOtherCluster() {
         return this == RECOVERED || this == OTHER_CLUSTER;
     }
@@ -66,6 +72,8 @@ public enum PeerRefusal {
                     case RESTORED ->
                         " was restored from a backup and waits for 'raftify recover'. To add it to a running cluster instead, restart it"
                                 + " with an empty data directory";
+                    case FINISHING_RESTORE ->
+                        " is finishing the restore of a backup. If this lasts, see its log, and check that raftify.backup.restore is still set";
                     case RESTORING -> " is about to restore a backup, as raftify.backup.restore asks. See its log";
                 };
     }

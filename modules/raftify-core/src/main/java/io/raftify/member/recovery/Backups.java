@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +33,7 @@ public final class Backups {
     private final Consensus consensus;
     private final Calls calls;
     private final Snapshots snapshots;
+    private final Supplier<String> clusterId;
     private final AtomicLong damagedIndex = new AtomicLong(NONE);
     private volatile @Nullable String warning;
 
@@ -41,13 +43,15 @@ public final class Backups {
             Applier applier,
             Consensus consensus,
             Calls calls,
-            Snapshots snapshots) {
+            Snapshots snapshots,
+            Supplier<String> clusterId) {
         this.settings = settings;
         this.snapshotDirectory = snapshotDirectory;
         this.applier = applier;
         this.consensus = consensus;
         this.calls = calls;
         this.snapshots = snapshots;
+        this.clusterId = clusterId;
     }
 
     public void backUp(OutputStream out) throws IOException {
@@ -63,7 +67,8 @@ public final class Backups {
         awaitVerification();
         String about = "The state of cluster '" + settings.clusterName() + "' up to entry " + applier.snapshotIndex()
                 + ", written by member " + settings.nodeId() + " at " + Instant.now()
-                + ".\nA member that finds this file in its data directory waits to begin a new cluster: raftify recover\n";
+                + ".\nA member that finds this file in its data directory waits to begin a new cluster: raftify recover\n"
+                + "Cluster id: " + clusterId.get() + "\n";
         NewCluster.backUp(snapshotDirectory.path(), about, applier.checkpoints(), out);
     }
 

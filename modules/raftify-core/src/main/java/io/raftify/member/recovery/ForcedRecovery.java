@@ -91,7 +91,7 @@ public final class ForcedRecovery {
             throw runningCluster();
         }
         // Restored members agree on the first name without a message.
-        if (refusal == PeerRefusal.RESTORED && peer.compareTo(self) < 0) {
+        if (refusal != null && refusal.isRestored() && peer.compareTo(self) < 0) {
             throw new ProposalRejectedException(
                     "Recovery rejected: " + peer
                             + " was also restored from a backup. Run 'raftify recover' on one member only: the first"

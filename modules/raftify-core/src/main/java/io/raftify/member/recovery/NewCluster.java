@@ -35,6 +35,7 @@ public final class NewCluster {
     private final DiskIdentity diskIdentity;
     private final Consensus consensus;
     private final @Nullable Path note;
+    private final boolean restoresAtStartup;
 
     /** Whether this member's state comes from a backup, and has not begun a cluster yet. */
     private volatile boolean restored;
@@ -45,7 +46,8 @@ public final class NewCluster {
         this.consensus = consensus;
         this.note = settings.dataDir() == null ? null : settings.dataDir().resolve(DataLayout.RESTORED_NOTE);
         this.restored = note != null && !Files.notExists(note);
-        if (note != null && restored && !Files.exists(note.resolveSibling(DataLayout.PENDING_RESTORE))) {
+        this.restoresAtStartup = note != null && Files.exists(note.resolveSibling(DataLayout.PENDING_RESTORE));
+        if (restored && !restoresAtStartup) {
             log.warn("Member {} has its state from a backup, and waits to begin a new cluster: raftify recover", self);
         }
     }
@@ -56,6 +58,11 @@ public final class NewCluster {
      */
     public @Nullable String refusal() {
         return restored ? self + PeerRefusal.RESTORED.phrase() + ", and waits to begin a new cluster" : null;
+    }
+
+    /** The kind of the {@link #refusal}, which decides whether an operator is asked to act. */
+    public PeerRefusal refusalKind() {
+        return restoresAtStartup ? PeerRefusal.FINISHING_RESTORE : PeerRefusal.RESTORED;
     }
 
     /**

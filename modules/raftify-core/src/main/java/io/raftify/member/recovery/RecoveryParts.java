@@ -30,7 +30,14 @@ public record RecoveryParts(
                 peers.members()::now,
                 context.failStop());
         ForcedRecovery forced = new ForcedRecovery(context, consensus, peers, newCluster);
-        Backups backups = new Backups(settings, apply.directory(), apply.applier(), consensus, commands, snapshots);
+        Backups backups = new Backups(
+                settings,
+                apply.directory(),
+                apply.applier(),
+                consensus,
+                commands,
+                snapshots,
+                peers.identity()::cluster);
         return new RecoveryParts(renewal, newCluster, founder, forced, backups);
     }
 }

@@ -13,7 +13,6 @@ import io.raftify.member.membership.MembershipChanges;
 import io.raftify.member.peers.DiskIdentity;
 import io.raftify.member.peers.IncompatiblePeers;
 import io.raftify.member.peers.PeerParts;
-import io.raftify.member.peers.PeerRefusal;
 import io.raftify.member.recovery.FounderGuard;
 import io.raftify.member.recovery.NewCluster;
 import io.raftify.member.recovery.RecoveryParts;
@@ -116,7 +115,7 @@ final class PeerCalls implements MemberTransport.InboundHandler {
                 String restored = newCluster.refusal();
                 if (restored != null) {
                     // Empty members that have heard of everybody could begin without the state.
-                    responder.refuse(PeerRefusal.RESTORED.withCode(restored));
+                    responder.refuse(newCluster.refusalKind().withCode(restored));
                 } else if (started) {
                     diskIdentity.asked(peer, payload, responder, query -> reports.apply(peer, query));
                 } else {

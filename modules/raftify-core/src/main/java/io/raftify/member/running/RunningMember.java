@@ -236,7 +236,7 @@ public final class RunningMember implements Replica, PeerRules {
         // The reports carry the digests that an unverified leader waits for.
         peers.watch().ask(everySecond || (self.equals(leader.get()) && isUnverified()));
         if (everySecond) {
-            peers.identity().look();
+            peers.identity().look(settings.join());
             peers.clockWarnings().check();
             keys.check();
             recovery.founder().checkPeerList();

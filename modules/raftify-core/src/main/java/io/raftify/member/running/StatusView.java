@@ -120,13 +120,16 @@ final class StatusView {
     Map<String, String> warnings(NewCluster newCluster, Backups backups) {
         Map<String, String> warnings = new TreeMap<>();
         if (newCluster.refusal() != null) {
-            warnings.put("restored", PeerRefusal.RESTORED.explain(settings.nodeId()));
+            warnings.put("restored", newCluster.refusalKind().explain(settings.nodeId()));
         }
         if (diskIdentity.waitsToBeAdded()) {
             warnings.put(
                     "notAMember",
-                    settings.nodeId() + " is not a member of the running cluster. Run 'raftify add " + settings.nodeId()
-                            + " HOST:PORT' on a member, or set raftify.cluster.join=true");
+                    settings.nodeId() + " is not a member of the running cluster. "
+                            + (settings.join()
+                                    ? "It asks the leader to add it. If this lasts, see the logs of both"
+                                    : "Run 'raftify add " + settings.nodeId()
+                                            + " HOST:PORT' on a member, or set raftify.cluster.join=true"));
         }
         if (settings.join() && diskIdentity.findsNoCluster()) {
             warnings.put("noCluster", FounderGuard.noCluster(settings.nodeId()));

@@ -76,10 +76,11 @@ final class Handshake {
         }
         // A member that is about to join knows one of them, and is called by the leader.
         if (joinsFrom.isEmpty() && !members.contains(hello.getNodeId())) {
-            return refused(
-                    caller + " is not among the peers that " + nodeId + " knows: "
-                            + members.stream().sorted().toList()
-                            + ". To add it, start it with an empty data directory and run 'raftify add', or set raftify.cluster.join=true");
+            return refused(caller + " is not among the peers that " + nodeId + " knows: "
+                    + members.stream().sorted().toList()
+                    + (hello.getJoinsFrom().isEmpty()
+                            ? ". To add it, start it with an empty data directory and run 'raftify add', or set raftify.cluster.join=true"
+                            : ". It has asked to join, and is accepted once the leader has added it"));
         }
         if (!hello.getPeerId().equals(nodeId)) {
             return refused("this is " + nodeId + ", not " + wanted + ": the address that " + caller + " has for "

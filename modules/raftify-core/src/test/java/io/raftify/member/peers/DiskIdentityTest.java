@@ -250,7 +250,7 @@ class DiskIdentityTest {
             introductions.left(Set.of("n2"));
 
             await().atMost(TestCluster.DEADLINE).until(() -> {
-                introductions.look();
+                introductions.look(false);
                 return !ask(of("n2", second)).getOtherDiskKnown();
             });
         }

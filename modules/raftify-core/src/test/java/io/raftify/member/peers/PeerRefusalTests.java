@@ -35,6 +35,15 @@ class PeerRefusalTests {
     }
 
     @Test
+    void aRestoreAtStartupAsksForNoRecoveryAndKeepsTheReleasedCode() {
+        String sent = PeerRefusal.FINISHING_RESTORE.withCode("n2 has its state from a backup");
+
+        assertThat(sent).contains("[code:restored]");
+        assertThat(received(sent)).isEqualTo(PeerRefusal.FINISHING_RESTORE);
+        assertThat(PeerRefusal.FINISHING_RESTORE.explain("n2")).doesNotContain("recover", "empty");
+    }
+
+    @Test
     void otherFailuresAreNotLasting() {
         assertThat(received("this member is starting")).isNull();
         assertThat(received("[code:of-a-later-version] other words")).isNull();

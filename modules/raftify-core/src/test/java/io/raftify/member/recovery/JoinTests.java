@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftify.member.LoggedWarnings;
 import io.raftify.member.TestCluster;
+import io.raftify.member.peers.DiskIdentity;
 import io.raftify.node.ClusterChange;
 import io.raftify.node.RaftNode;
 import java.nio.file.Path;
@@ -107,6 +108,18 @@ class JoinTests {
             }
 
             cluster.awaitAgreement("a");
+        }
+    }
+
+    @Test
+    void aJoiningMemberIsNotToldToJoin() {
+        join.set(true);
+        try (LoggedWarnings log = new LoggedWarnings(DiskIdentity.class);
+                TestCluster cluster = cluster()) {
+            cluster.start("n3");
+
+            await().atMost(TestCluster.DEADLINE).until(() -> !log.lines().isEmpty());
+            assertThat(log.lines().get(0)).contains("n1, n2").doesNotContain("join=true", "raftify add");
         }
     }
 

@@ -97,7 +97,10 @@ final class ChangeRules {
                 table.replace(row, null);
             } else if (row.state().getDead()) {
                 TimerRow renewed = TimerRow.of(row.task(), row.key(), row.due(), row.index());
-                table.schedule(renewed.with(state -> state.setQueuedAt(entry.time())), entry);
+                table.schedule(
+                        renewed.with(state -> state.setQueuedAt(entry.time())
+                                .setIdSeed(row.state().getIdSeed())),
+                        entry);
             } else {
                 table.replace(row, row.with(state -> state.setRetryAt(entry.time())));
             }
@@ -119,7 +122,9 @@ final class ChangeRules {
                     && !after.getSchedule().getCatchUp()) {
                 table.replace(previous, null);
             }
-            table.schedule(TimerRow.of(task, keyOfRun(after.getLast()), after.getLast(), entry.index()), entry);
+            TimerRow run = TimerRow.of(task, keyOfRun(after.getLast()), after.getLast(), entry.index());
+            long seed = after.getIdSeed();
+            table.schedule(run.with(state -> state.setIdSeed(seed)), entry);
         }
         return 1;
     }

@@ -9,6 +9,7 @@ import io.raftify.replication.wire.TaskChange;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -134,10 +135,28 @@ final class SeriesPlan {
         return wanted ? change(series, Recurrence.advance(series, now)) : null;
     }
 
-    private static TaskChange.Recur change(@Nullable Series expected, @Nullable Series replacement) {
+    /** The change that gives a seed to a series from before format level 4, so that backups have it before the next run; else null. */
+    TaskChange.@Nullable Recur missingSeed(String task) {
+        Series series = table.series(task);
+        return series != null && series.getIdSeed() == 0 && hasSeeds() ? change(series, series) : null;
+    }
+
+    private boolean hasSeeds() {
+        return FormatFeature.STABLE_RUN_IDS.isOn(node.formatLevel());
+    }
+
+    private long seed(@Nullable Series series) {
+        long seed = series == null ? 0 : series.getIdSeed();
+        // The variant bits of a UUID make this negative, and so neither zero nor a log index.
+        return seed == 0 && hasSeeds() ? UUID.randomUUID().getLeastSignificantBits() : seed;
+    }
+
+    private TaskChange.Recur change(@Nullable Series expected, @Nullable Series replacement) {
         TaskChange.Recur.Builder change = TaskChange.Recur.newBuilder();
         Optional.ofNullable(expected).ifPresent(change::setExpected);
-        Optional.ofNullable(replacement).ifPresent(change::setReplacement);
+        Optional.ofNullable(replacement)
+                .map(series -> series.toBuilder().setIdSeed(seed(expected)).build())
+                .ifPresent(change::setReplacement);
         return change.build();
     }
 }

@@ -5,6 +5,7 @@ import io.raftify.node.RaftNode;
 import io.raftify.replication.ReplicationSettings;
 import io.raftify.replication.model.StateGate;
 import io.raftify.replication.support.Compatibility;
+import io.raftify.replication.support.RestoreRehearsal;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -125,7 +126,8 @@ public final class TimerLifecycle
                     known.peers(),
                     known.plan(),
                     drainTimeout,
-                    Compatibility.of(context.getEnvironment()));
+                    Compatibility.of(context.getEnvironment()),
+                    !RestoreRehearsal.isOn(context.getEnvironment()));
             runner = started;
             known.status().logMissingFormatLevel();
         }

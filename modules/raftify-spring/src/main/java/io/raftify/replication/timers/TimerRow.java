@@ -81,7 +81,7 @@ public record TimerRow(String task, String key, TaskRow state) {
         ByteBuffer bytes =
                 ByteBuffer.allocate(2 * Long.BYTES + Integer.BYTES + Character.BYTES * (task.length() + key.length()));
         bytes.putLong(due())
-                .putLong(index())
+                .putLong(state.getIdSeed() != 0 ? state.getIdSeed() : index())
                 .putInt(task.length())
                 .asCharBuffer()
                 .put(task)

@@ -93,7 +93,8 @@ final class TimerRunner implements AutoCloseable {
             PeerTasks peers,
             SeriesPlan plan,
             Duration drainTimeout,
-            Compatibility compatibility) {
+            Compatibility compatibility,
+            boolean runsEffects) {
         this.node = node;
         this.tasks = tasks;
         this.table = tasks.table();
@@ -105,7 +106,9 @@ final class TimerRunner implements AutoCloseable {
         this.updates = new RowUpdates(table, proposer, thread);
         RunnerContext context = new RunnerContext(tasks, proposer, updates, counts, thread, this::readTime, this::wake);
         this.timers = new TimerLane(context);
-        tasks.effects().forEach(effect -> effects.put(effect.task(), new EffectLane(effect, context, executor)));
+        if (runsEffects) {
+            tasks.effects().forEach(effect -> effects.put(effect.task(), new EffectLane(effect, context, executor)));
+        }
         this.sharingSlots = effects.values().stream()
                 .filter(lane -> compatibility.isPreview3() && lane.hasDefaultConcurrency())
                 .collect(Collectors.toSet());
@@ -295,6 +298,9 @@ final class TimerRunner implements AutoCloseable {
         }
         TaskChange.Recur declaration = plan.declaration(task, now).change();
         TaskChange.Recur change = declaration != null ? declaration : plan.nextRun(task, now);
+        if (change == null) {
+            change = plan.missingSeed(task);
+        }
         if (change != null && moveToDisk()) {
             changingSeries.add(task);
             var unused = updates.tryOnce(TaskChange.newBuilder()

@@ -1,0 +1,101 @@
+package io.raftify.backup;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The verified backups of all clusters of one name. Within a cluster, the higher log index is newer. A cluster that began from the newest
+ * backup of another continues it. Any other two clusters compete, and only an operator can choose between them.
+ */
+final class Lineages {
+
+    private static final int MAX_DESCRIBED = 10;
+
+    private final List<StoredBackup> backups;
+    private final Map<String, StoredBackup> newestByCluster = new LinkedHashMap<>();
+    private final Map<String, Origin> origins;
+    private final Set<String> abandoned;
+
+    /** The arguments are a {@linkplain BackupStore#list listing}, and the ids of the clusters that an operator has given up. */
+    Lineages(Map<String, Long> files, Set<String> abandoned) {
+        this.backups = StoredBackup.among(files).stream()
+                .filter(StoredBackup::verified)
+                .toList();
+        this.origins = Origin.among(files.keySet());
+        this.abandoned = abandoned;
+        backups.forEach(backup -> newestByCluster.putIfAbsent(backup.clusterId(), backup));
+    }
+
+    @Nullable Origin origin(String clusterId) {
+        return origins.get(clusterId);
+    }
+
+    /** The newest backup of each lineage. */
+    List<StoredBackup> newest() {
+        Map<String, Long> continued = new HashMap<>();
+        for (String cluster : newestByCluster.keySet()) {
+            if (!abandoned.contains(cluster)) {
+                ancestors(cluster).forEach((ancestor, index) -> continued.merge(ancestor, index, Math::max));
+            }
+        }
+        return beyond(continued);
+    }
+
+    /** The newest backup of each other cluster whose commands this one may lack. */
+    List<StoredBackup> missingFrom(String clusterId) {
+        Map<String, Long> held = ancestors(clusterId);
+        held.put(clusterId, Long.MAX_VALUE);
+        return beyond(held);
+    }
+
+    private List<StoredBackup> beyond(Map<String, Long> indexes) {
+        return newestByCluster.values().stream()
+                .filter(backup -> !abandoned.contains(backup.clusterId()))
+                .filter(backup -> backup.index() > indexes.getOrDefault(backup.clusterId(), -1L))
+                .toList();
+    }
+
+    /** Each with the index up to which the cluster has its commands. Empty if misplaced files form a cycle. */
+    private Map<String, Long> ancestors(String clusterId) {
+        Map<String, Long> ancestors = new HashMap<>();
+        for (Origin origin = origins.get(clusterId); origin != null; origin = origins.get(origin.parent())) {
+            if (ancestors.put(origin.parent(), origin.index()) != null) {
+                return new HashMap<>();
+            }
+        }
+        return ancestors;
+    }
+
+    /** By cluster: the running one first, and descendants before their ancestors. Within each, newest first. */
+    List<StoredBackup> all(@Nullable String running) {
+        Map<String, List<StoredBackup>> byCluster =
+                backups.stream().collect(Collectors.groupingBy(StoredBackup::clusterId));
+        return newestByCluster.keySet().stream()
+                .sorted(Comparator.comparing((String cluster) -> !cluster.equals(running))
+                        .thenComparing(abandoned::contains)
+                        .thenComparingInt(cluster -> -ancestors(cluster).size()))
+                .flatMap(cluster -> byCluster.getOrDefault(cluster, List.of()).stream())
+                .toList();
+    }
+
+    /** Names backups with what helps to choose between them. */
+    String describe(List<StoredBackup> candidates) {
+        String described = candidates.stream()
+                .limit(MAX_DESCRIBED)
+                .map(backup -> {
+                    Origin origin = origin(backup.clusterId());
+                    return backup.name() + " (" + backup.bytes() + " bytes"
+                            + (origin == null ? "" : ", from entry " + origin.index() + " of " + origin.parent()) + ")";
+                })
+                .collect(Collectors.joining(", "));
+        return candidates.size() > MAX_DESCRIBED
+                ? described + " and " + (candidates.size() - MAX_DESCRIBED) + " more"
+                : described;
+    }
+}

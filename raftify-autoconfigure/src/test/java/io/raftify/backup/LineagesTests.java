@@ -1,0 +1,78 @@
+package io.raftify.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+class LineagesTests {
+
+    private final Map<String, Long> files = new TreeMap<>();
+
+    @Test
+    void aClusterContinuesOnlyTheBackupsThatItBeganWith() {
+        String a = backup("a", 10);
+        origin("b", "a", 10);
+        assertThat(newest()).as("b has no backup").containsExactly(a);
+
+        origin("c", "b", 12);
+        String c = backup("c", 9);
+        assertThat(newest()).containsExactly(c);
+        assertThat(lineages().all(null)).extracting(StoredBackup::name).containsExactly(c, a);
+        assertThat(lineages().missingFrom("c")).isEmpty();
+
+        String later = backup("a", 11);
+        assertThat(newest()).containsExactly(later, c);
+        assertThat(lineages().missingFrom("c")).extracting(StoredBackup::name).containsExactly(later);
+    }
+
+    @Test
+    void siblingsCompeteUntilTheyAreAbandoned() {
+        String a = backup("a", 10);
+        String b = backup("b", 1000);
+        String c = backup("c", 11);
+        origin("b", "a", 10);
+        origin("c", "a", 10);
+
+        assertThat(newest()).containsExactly(b, c);
+        assertThat(newest("b")).containsExactly(c);
+        assertThat(newest("b", "c")).containsExactly(a);
+    }
+
+    @Test
+    void missingOrContradictoryOriginsHideNothing() {
+        String a = backup("a", 20);
+        String b = backup("b", 10);
+        assertThat(newest()).as("as preview 4 wrote them").containsExactly(a, b);
+
+        origin("a", "b", 30);
+        origin("b", "a", 30);
+        assertThat(newest()).containsExactly(a, b);
+
+        origin("a", "b", 31);
+        origin("b", "a", 31);
+        assertThat(newest()).containsExactly(a, b);
+    }
+
+    private String backup(String cluster, long index) {
+        String name = "shop/" + cluster + "/20260310T120000Z-" + index + ".zip";
+        files.put(name, 1L);
+        files.put(name + ".sha256", 1L);
+        return name;
+    }
+
+    private void origin(String cluster, String parent, long index) {
+        files.put("shop/" + cluster + "/from-" + parent + "-" + index + ".origin", 1L);
+    }
+
+    private Lineages lineages(String... abandoned) {
+        return new Lineages(files, Set.of(abandoned));
+    }
+
+    private List<String> newest(String... abandoned) {
+        return lineages(abandoned).newest().stream().map(StoredBackup::name).toList();
+    }
+}
