@@ -28,6 +28,7 @@ import software.amazon.awssdk.services.s3.S3ServiceClientConfiguration;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /**
@@ -71,8 +72,12 @@ final class S3BackupStore implements BackupStore {
     @Override
     public void write(String name, Content content) throws IOException {
         try (Upload upload = new Upload(prefix + name)) {
-            content.writeTo(upload);
-            upload.complete();
+            try {
+                content.writeTo(upload);
+                upload.complete();
+            } catch (IOException failed) {
+                throw upload.explain(failed);
+            }
         }
     }
 
@@ -220,6 +225,24 @@ final class S3BackupStore implements BackupStore {
                     .eTag();
             parts.add(CompletedPart.builder().partNumber(number).eTag(tag).build());
             length = 0;
+        }
+
+        /**
+         * A server that rejects a large body may close the connection before its answer is read. A part of one byte, which is aborted
+         * with this upload, gets that answer.
+         */
+        IOException explain(IOException failed) {
+            if (length > 1 && failed.getCause() instanceof SdkException sdk && sdk.getCause() instanceof IOException) {
+                length = 1;
+                try {
+                    sendPart();
+                } catch (IOException again) {
+                    if (again.getCause() instanceof S3Exception) {
+                        return new IOException(failed.getMessage() + "; " + again.getMessage(), failed);
+                    }
+                }
+            }
+            return failed;
         }
 
         /** A bucket with Object Lock demands it. Null on a JVM that forbids MD5, where other buckets still work. */

@@ -44,6 +44,8 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
@@ -459,12 +461,25 @@ class ScheduledBackupsTests {
         }
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
     @Tag("slow")
-    void aRunThatARestoreRepeatsKeepsItsId() throws IOException {
+    void aRunThatARestoreRepeatsKeepsItsId(boolean upgraded) throws IOException {
         try (Members members = members(1).runs("n1", ReportingApplication.class)) {
-            Reports first = members.start().bean("n1", Reports.class);
-            patiently().until(() -> !first.sent().isEmpty());
+            if (upgraded) {
+                restart(members, "raftify.format.max-level=3");
+                patiently()
+                        .until(() -> !members.bean("n1", Reports.class).sent().isEmpty());
+                restart(members);
+                members.bean(members.leader(), RaftNode.class)
+                        .upgradeFormat(Duration.ofMinutes(1))
+                        .join();
+            } else {
+                members.start();
+            }
+            Reports first = members.bean("n1", Reports.class);
+            int earlier = first.sent().size();
+            patiently().until(() -> first.sent().size() > earlier + 1);
             String name = awaitBackup(members);
             add(members, "n1", 20, 10);
             int runs = first.sent().size();

@@ -8,6 +8,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.raftify.member.LoggedWarnings;
 import io.raftify.testnode.SeaweedFs;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -33,7 +34,7 @@ class StrictS3Tests {
     @BeforeEach
     void start() throws IOException {
         SeaweedFs.CREDENTIALS.forEach(System::setProperty);
-        server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", this::handle);
         server.start();
         String endpoint = "http://127.0.0.1:" + server.getAddress().getPort();
@@ -68,6 +69,12 @@ class StrictS3Tests {
     }
 
     @Test
+    void theReasonIsFoundIfTheServerClosesTheConnectionInstead() {
+        assertThatThrownBy(() -> store.write("closed/denied", out -> out.write(new byte[2 << 20])))
+                .hasMessageContaining("The key is disabled");
+    }
+
+    @Test
     void discardsOnlyItsOwnUploadsWhereAPrefixFindsNone() throws IOException {
         store.discardIncomplete("shop/a");
 
@@ -99,6 +106,10 @@ class StrictS3Tests {
         String method = exchange.getRequestMethod();
         String path = exchange.getRequestURI().getPath();
         requests.add(method + " " + path + (exchange.getRequestHeaders().containsKey("Expect") ? " Expect" : ""));
+        if (method.equals("PUT") && path.contains("closed")) {
+            exchange.close();
+            return;
+        }
         String md5 = Base64.getEncoder().encodeToString(DigestUtils.md5Digest(exchange.getRequestBody()));
         if (path.endsWith("denied")) {
             answer(exchange, 400, "<Error><Message>The key is disabled</Message></Error>");
