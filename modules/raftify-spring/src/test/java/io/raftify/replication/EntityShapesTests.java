@@ -253,7 +253,7 @@ class EntityShapesTests {
                 .as("result of a query")
                 .isEqualTo(true);
         List<String> digests = member.digests();
-        restoreAtItsFormatLevel(member);
+        restoreAtItsFormatLevel(member, member.node().writeSnapshot());
         assertThat(member.digests()).isEqualTo(digests);
         assertThat(member.call("check")).as("restored").isEqualTo(true);
         assertThatThrownBy(() -> member.call("fail")).hasMessage("undone");
@@ -262,8 +262,7 @@ class EntityShapesTests {
     }
 
     /** A snapshot without a level might be one of preview 4, in which a twin looks like the copy of a constant. */
-    private static void restoreAtItsFormatLevel(CompiledApp.Running member) throws IOException {
-        byte[] snapshot = member.node().writeSnapshot();
+    static void restoreAtItsFormatLevel(CompiledApp.Running member, byte[] snapshot) throws IOException {
         CallSuite.member(member.context()).getBean(ReplicatedStateMachine.class).restore(new StoredSnapshot() {
             @Override
             public InputStream open() {

@@ -15,24 +15,24 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.DayOfWeek;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.BeanUtils;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.core.ResolvableType;
 import org.springframework.test.util.ReflectionTestUtils;
 
@@ -529,20 +529,23 @@ class ObjectValuesTests {
                         return EnumSet.copyOf(days);
                     }
                     @ReplicatedCommand("add") public void add(Set<java.time.DayOfWeek> days) { days.add(java.time.DayOfWeek.MONDAY); }
+                    @ReplicatedCommand("wrap") public void wrap(Set<java.time.DayOfWeek> days) { days.add(java.time.DayOfWeek.MONDAY); }
                     @ReplicatedCommand("keep") public void keep(Week week) { weeks.add(week); }
                     @ReplicatedCommand("fill") public void fill(Week week) { List.of(java.time.DayOfWeek.MONDAY).forEach(week.days()::add); }
                 }
                 """);
         app.run("Rota", member -> {
             Object week = app.call("Week", "of", EnumSet.of(DayOfWeek.FRIDAY));
+            member.call("wrap", Collections.synchronizedSet(new HashSet<>(Set.of(DayOfWeek.FRIDAY))));
             Object result = member.call("read", EnumSet.of(DayOfWeek.FRIDAY), week);
             assertThat(member.node().warnings()).doesNotContainKey("inexactValues");
 
             member.call("add", EnumSet.of(DayOfWeek.FRIDAY));
+            member.call("wrap", Collections.synchronizedSet(EnumSet.of(DayOfWeek.FRIDAY)));
             member.call("keep", week);
             member.call("fill", week);
             assertThat(member.node().warnings().get("inexactValues"))
-                    .contains("'add'", "'keep'", "'fill'", "Week.days would no longer sort");
+                    .contains("'add'", "'wrap'", "'keep'", "'fill'", "Week.days would no longer sort");
             assertThat(result).isInstanceOf(EnumSet.class);
         });
     }
@@ -651,10 +654,10 @@ class ObjectValuesTests {
     }
 
     @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void storedMapValueThatItsEnumKeysReorderIsLogged(CapturedOutput output) throws IOException {
+    void storedValueOrExceptionThatItsEnumKeysReorderIsNamed() throws IOException {
         new CompiledApp(directory, """
                 enum Day { MON, TUE }
+                static class Full extends RuntimeException { Map<Day, Integer> free; }
                 static final class Hours { final Map<Day, Integer> byDay; Hours(Map<Day, Integer> byDay) { this.byDay = byDay; } }
                 public static class Rota {
                     @ReplicatedState final StoredMap<Long, Hours> rows = StoredMap.create();
@@ -662,10 +665,42 @@ class ObjectValuesTests {
                         Map<Day, Integer> byDay = new LinkedHashMap<>(Map.of(Day.TUE, 2));
                         byDay.put(Day.MON, 1);
                         rows.put(1L, new Hours(byDay));
+                        Full full = new Full();
+                        full.free = byDay;
+                        throw full;
                     }
                 }
-                """).run("Rota", member -> member.call("add"));
+                """).run("Rota", member -> {
+            assertThatThrownBy(() -> member.call("add")).hasToString("shop.App$Full");
+            assertThat(member.node().warnings().get("inexactValues"))
+                    .contains("Hours.byDay would be sorted by its enum keys", "App$Full.free");
+        });
+    }
 
-        assertThat(output.getOut()).contains("Hours.byDay would be sorted by its enum keys");
+    @Test
+    void copiesOfAConstantAreNamedAfterAnUpgradeUntilTheyAreReplaced() throws IOException {
+        CompiledApp app = new CompiledApp(directory, STATUS + """
+                public static class Desk extends Tickets {
+                    @ReplicatedCommand(value = "fail", atomic = true) public void fail() { status = null; throw new IllegalStateException("no"); }
+                }
+                """);
+        app.run("Desk", first -> {
+            first.node().setFormatLevel(3);
+            first.call("open");
+            assertThatThrownBy(() -> first.call("fail")).hasMessage("no");
+            first.node().setFormatLevel(4);
+            app.run("Desk", next -> {
+                EntityShapesTests.restoreAtItsFormatLevel(next, first.node().writeSnapshot());
+                assertThat(next.call("state")).isEqualTo("false false");
+                assertThat(next.node().warnings().get("inexactValues"))
+                        .contains("The state may hold a copy", "App$Row may hold a copy");
+            });
+            first.call("open");
+            app.run("Desk", next -> {
+                EntityShapesTests.restoreAtItsFormatLevel(next, first.node().writeSnapshot());
+                assertThat(next.call("state")).isEqualTo("true true");
+                assertThat(next.node().warnings()).doesNotContainKey("inexactValues");
+            });
+        });
     }
 }

@@ -327,4 +327,42 @@ class ValueConverterTests {
             assertThat(member.node().warnings().get("inexactValues")).contains("User.notes");
         });
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"equals", "matches"})
+    void lossesThatNoPropertyShowsAreNamed(String equals) throws IOException {
+        CompiledApp app = new CompiledApp(directory, """
+                record Lines(List<String> all) implements Iterable<String> {
+                    public Iterator<String> iterator() { return all.iterator(); }
+                }
+                static class Note {
+                    private final Object lock = new java.util.concurrent.locks.ReentrantLock();
+                    private final Date due = new Date(0);
+                    private final Random dice = new Random(1);
+                    private final transient Lines lines = new Lines(new ArrayList<>());
+                    private transient int views;
+                    public boolean #EQUALS(Object other) { return other instanceof Note; }
+                    Note edit() { due.setTime(1); dice.nextInt(); lines.all().add("a"); views++; return this; }
+                    static Note edited() { return new Note().edit(); }
+                }
+                static class Notes implements ValueConverter<Note, String> {
+                    public String toStored(Note note) { return ""; }
+                    public Note fromStored(String text) { return new Note(); }
+                }
+                public static class Board {
+                    @ReplicatedState int count;
+                    @ReplicatedCommand("pin") public void pin(List<Note> notes) {}
+                }
+                """.replace("#EQUALS", equals), "Notes");
+        app.run("Board", member -> {
+            member.call("pin", List.of(BeanUtils.instantiateClass(app.type("Note"))));
+            assertThat(member.node().warnings()).doesNotContainKey("inexactValues");
+
+            Object note = app.call("Note", "edited");
+            member.call("pin", List.of(note, note));
+            assertThat(member.node().warnings().get("inexactValues"))
+                    .contains(
+                            "Note.due", "Note.dice", "Note.lines", "Note.views", "a mutable Note is referenced twice");
+        });
+    }
 }

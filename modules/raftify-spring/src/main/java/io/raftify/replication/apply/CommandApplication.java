@@ -101,7 +101,7 @@ public final class CommandApplication {
                     .setResultForm(forms.of(method.resultType(), command.codec().id()))
                     .build();
         } catch (ThrownException thrown) {
-            return outcome.setException(BusinessExceptions.write(thrown.getCause(), formatLevel.getAsInt()))
+            return outcome.setException(BusinessExceptions.write(thrown.getCause(), formatLevel.getAsInt(), method))
                     .build();
         } finally {
             context.end();

@@ -230,6 +230,37 @@ public final class ClassCode {
         return false;
     }
 
+    /** Whether a method that is not private changes something and always returns {@code this}; false if that is unknown. */
+    public static boolean hasFluentMutator(Class<?> type) {
+        try {
+            return Stream.<Class<?>>iterate(
+                            type, each -> each != null && each.getClassLoader() != null, Class::getSuperclass)
+                    .flatMap(owner -> read(owner, Type.getInternalName(owner)).methods.stream())
+                    .anyMatch(ClassCode::isFluentMutator);
+        } catch (IllegalStateException unreadable) {
+            return false;
+        }
+    }
+
+    private static boolean isFluentMutator(MethodNode method) {
+        boolean returnsThis = false;
+        boolean changes = false;
+        for (AbstractInsnNode each : method.instructions) {
+            int opcode = each.getOpcode();
+            if (opcode == Opcodes.ARETURN) {
+                returnsThis = each.getPrevious() instanceof VarInsnNode load && load.var == 0;
+                if (!returnsThis) {
+                    return false;
+                }
+            }
+            changes |= opcode == Opcodes.PUTFIELD
+                    || (opcode >= Opcodes.IASTORE && opcode <= Opcodes.SASTORE && opcode != Opcodes.AASTORE)
+                    || (each instanceof MethodInsnNode call
+                            && call.name.matches("(add|clear|increment|merge|put|remove|set)([A-Z].*)?"));
+        }
+        return returnsThis && changes && (method.access & (Opcodes.ACC_STATIC | Opcodes.ACC_PRIVATE)) == 0;
+    }
+
     /** Whether the packages of two class names begin with the same two segments. */
     public static boolean haveSameVendor(String one, String other) {
         return vendorOf(one).equals(vendorOf(other));

@@ -178,7 +178,8 @@ public final class ForwardedQueries {
         } catch (RaftException | Error ofThisMember) {
             throw ofThisMember;
         } catch (Throwable thrown) {
-            return outcome.setException(BusinessExceptions.write(thrown)).build();
+            return outcome.setException(BusinessExceptions.write(thrown, Integer.MAX_VALUE, signature))
+                    .build();
         }
         return QueryResults.write(cbor, signature, value, outcome)
                 .setResultForm(forms.of(signature.resultType()))

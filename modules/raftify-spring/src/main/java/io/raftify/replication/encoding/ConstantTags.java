@@ -2,10 +2,13 @@ package io.raftify.replication.encoding;
 
 import io.raftify.replication.types.ClassModel;
 import io.raftify.replication.types.Constants;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.core.JsonGenerator;
@@ -50,6 +53,22 @@ public final class ConstantTags {
         return !constants.isEmpty()
                 && !ClassModel.of(read.getClass()).hasEquals()
                 && constants.stream().anyMatch(each -> Differences.between(each, read) == null);
+    }
+
+    /** The classes of the objects in a deserialized tree that are {@linkplain #isUnequalCopy unequal copies}. */
+    public static Set<Class<?>> unequalCopiesIn(Object tree) {
+        Set<Class<?>> found = new HashSet<>();
+        List<@Nullable Object> parts = new ArrayList<>(List.of(tree));
+        for (int i = 0; i < parts.size(); i++) {
+            Object part = parts.get(i);
+            if (part != null && !Differences.isScalar(part) && Constants.tagOf(part) == 0) {
+                if (isUnequalCopy(part)) {
+                    found.add(part.getClass());
+                }
+                Losses.addParts(part, parts);
+            }
+        }
+        return found;
     }
 
     /** The constant that a deserialized object stands for, or else the object. */

@@ -32,15 +32,25 @@ record ConvertedClass(List<Field> properties, List<Field> hidden, boolean mutabl
     private static final ClassValue<ConvertedClass> BY_CLASS = new ClassValue<>() {
         @Override
         protected ConvertedClass computeValue(Class<?> type) {
-            List<Field> fields = Differences.FIELDS.get(type).stream()
-                    .filter(field -> !ClassModel.isJdk(field.getDeclaringClass()))
+            ClassModel model = ClassModel.of(type);
+            boolean iterable = Iterable.class.isAssignableFrom(type);
+            // A class that serializes and compares itself keeps its representation in transient fields.
+            List<Field> fields = (model.hasEquals() && Losses.writesItself(type)
+                            ? model.treeFields()
+                            : model.stateFields())
+                    .stream()
+                            .filter(field -> !ClassModel.isJdk(field.getDeclaringClass()) && field.trySetAccessible())
+                            .filter(field -> !iterable || !model.hasEquals() || isBesideElements(field))
+                            .toList();
+            List<Field> properties = fields.stream()
+                    .filter(field ->
+                            !iterable && !Modifier.isTransient(field.getModifiers()) && isProperty(type, field))
                     .toList();
-            List<Field> properties =
-                    fields.stream().filter(field -> isProperty(type, field)).toList();
             List<Field> hidden = fields.stream()
                     .filter(field -> !properties.contains(field)
                             && !field.isSynthetic()
                             && !Supplier.class.isAssignableFrom(field.getType())
+                            && !field.getType().getSimpleName().equals("Supplier")
                             && !CACHE.matcher(field.getName()).find()
                             && !ClassCode.isFilledOnFirstUse(field))
                     .toList();
@@ -49,10 +59,14 @@ record ConvertedClass(List<Field> properties, List<Field> hidden, boolean mutabl
                     hidden,
                     hidden.stream()
                                     .anyMatch(field -> (field.getModifiers()
-                                                    & (Modifier.FINAL | Modifier.PRIVATE | Modifier.PROTECTED))
+                                                    & (Modifier.FINAL
+                                                            | Modifier.TRANSIENT
+                                                            | Modifier.PRIVATE
+                                                            | Modifier.PROTECTED))
                                             == 0)
                             || Stream.of(ReflectionUtils.getUniqueDeclaredMethods(type))
-                                    .anyMatch(ConvertedClass::isMutator));
+                                    .anyMatch(ConvertedClass::isMutator)
+                            || ClassCode.hasFluentMutator(type));
         }
     };
 
@@ -60,12 +74,20 @@ record ConvertedClass(List<Field> properties, List<Field> hidden, boolean mutabl
         return BY_CLASS.get(value.getClass());
     }
 
+    /** The structure of a container, such as an offset or a capacity, is no part of its value. */
+    private static boolean isBesideElements(Field field) {
+        return ValueType.isScalar(field.getType()) && (!field.getType().isPrimitive() || isExposed(field));
+    }
+
+    private static boolean isExposed(Field field) {
+        return Modifier.isPublic(field.getModifiers())
+                || Stream.of(field.getName(), "get" + StringUtils.capitalize(field.getName()))
+                        .anyMatch(getter -> ClassUtils.hasMethod(field.getDeclaringClass(), getter, new Class<?>[0]));
+    }
+
     private static boolean isProperty(Class<?> type, Field field) {
         String name = StringUtils.capitalize(field.getName());
-        boolean exposed = Modifier.isPublic(field.getModifiers())
-                || Stream.of(field.getName(), "get" + name)
-                        .anyMatch(getter -> ClassUtils.hasMethod(field.getDeclaringClass(), getter, new Class<?>[0]));
-        return (exposed || ValueType.isScalar(field.getType()))
+        return (isExposed(field) || ValueType.isScalar(field.getType()))
                 && (Modifier.isFinal(field.getModifiers())
                         || ClassUtils.hasMethod(type, "set" + name, field.getType()));
     }

@@ -15,7 +15,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
@@ -35,19 +34,11 @@ public final class ConvertedValues {
 
     private static final Set<Class<?>> PLAIN_COLLECTIONS = Set.of(Collection.class, List.class, Set.class);
 
-    /** By the class of the converter, which belongs to the class path and not to one member. */
-    private static final ClassValue<InexactValues> INEXACT = new ClassValue<>() {
-        @Override
-        protected InexactValues computeValue(Class<?> converter) {
-            return new InexactValues();
-        }
-    };
-
     private ConvertedValues() {}
 
     /** What the converter of a class was seen to lose. */
     public static InexactValues inexact(Class<?> declared) {
-        return INEXACT.get(converterOf(declared).code().getClass());
+        return InexactValues.of(converterOf(declared).code().getClass());
     }
 
     public static boolean isConverted(Object value) {
@@ -127,20 +118,24 @@ public final class ConvertedValues {
     /** Without {@code equals}, the fields decide, or the text if they are inaccessible. */
     private static boolean areSame(Class<?> declared, Object value, Object copy) {
         Class<?> type = value.getClass();
+        PropertyComparison properties = new PropertyComparison(field -> inexact(declared)
+                .add("The converter " + converterOf(declared) + " does not restore all of "
+                        + Differences.describe("the value", field)
+                        + ". Add the rest to the stored form, or mark a cache @Derived."));
         if (ClassModel.of(type).hasEquals()) {
-            Consumer<Field> lost = field -> inexact(declared)
-                    .add("The converter " + converterOf(declared) + " does not restore "
-                            + Differences.describe("the value", field)
-                            + ", which equals ignores. Add it to the stored form, or mark a cache @Derived.");
-            return value.equals(copy) && new PropertyComparison(lost).same(value, copy, 0);
+            return value.equals(copy) && properties.same(value, copy, 0);
         }
         if (type != copy.getClass()) {
             return false;
         }
-        return ClassModel.isJdk(type)
+        boolean same = ClassModel.isJdk(type)
                 ? ClassUtils.getMethod(type, "toString").getDeclaringClass() == Object.class
                         || value.toString().equals(copy.toString())
                 : Differences.haveSameFields(value, copy);
+        if (same) {
+            properties.nameDifferences(value, copy);
+        }
+        return same;
     }
 
     /** Rejects an object that was not stored by the converter that the class has now, given the name of its first part. */

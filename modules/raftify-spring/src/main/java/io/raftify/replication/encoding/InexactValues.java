@@ -20,8 +20,20 @@ public final class InexactValues {
 
     private static final int MAX_SHOWN = 5;
 
+    private static final ClassValue<InexactValues> BY_CLASS = new ClassValue<>() {
+        @Override
+        protected InexactValues computeValue(Class<?> type) {
+            return new InexactValues();
+        }
+    };
+
     /** Bounded by the application's code, because a message names only commands, classes and fields. */
     private final SortedSet<String> messages = new ConcurrentSkipListSet<>();
+
+    /** The losses of a converter, or of the exceptions of a bean. They belong to the class, and not to one member. */
+    public static InexactValues of(Class<?> owner) {
+        return BY_CLASS.get(owner);
+    }
 
     public void add(String message) {
         if (messages.add(message)) {

@@ -47,6 +47,7 @@ public final class Losses {
     private @Nullable String split;
     private @Nullable String unsorted;
     private @Nullable String reordered;
+    private @Nullable String sorting;
     private @Nullable Set<Object> seen;
 
     Losses() {}
@@ -126,7 +127,7 @@ public final class Losses {
         return null;
     }
 
-    private static void addParts(Object value, List<@Nullable Object> parts) {
+    static void addParts(Object value, List<@Nullable Object> parts) {
         if (ConvertedValues.isConverted(value)) {
             return;
         }
@@ -166,6 +167,11 @@ public final class Losses {
         return reordered;
     }
 
+    /** What to name for a value that is never sent as a graph, and whose receivers are unknown. */
+    public @Nullable String forAnyReceiver() {
+        return content() != null ? content() : reordered != null ? reordered : sorting;
+    }
+
     public boolean losesConstant() {
         return constant;
     }
@@ -192,20 +198,26 @@ public final class Losses {
                 && !comparator.equals(Comparator.naturalOrder())
                 && Comparators.behind(copy) == null) {
             behavior = Differences.describe("a sorted collection", in) + " would lose its comparator";
+            sorting = takesAdditions(original) ? behavior + "; copy it to a LinkedHashSet or LinkedHashMap" : sorting;
         } else if (copy instanceof EnumMap<?, ?> sorted && original instanceof Map<?, ?> map) {
             compareWithEnumMap(map, sorted, in);
         } else if ((comparator != null || sorts(original)) && !sorts(copy)) {
             String clause =
                     Differences.describe("a sorted collection", in) + " would no longer sort what is added to it";
-            if (in != null && !in.getDeclaringClass().isRecord()) {
-                behavior = clause;
-            } else if (!TAKES_NO_ADDITIONS
-                    .matcher(original.getClass().getName())
-                    .find()) {
-                unsorted = clause
+            if (takesAdditions(original)) {
+                sorting = clause
                         + "; declare it as an EnumSet, EnumMap, SortedSet or SortedMap, or copy it to a LinkedHashSet or LinkedHashMap";
             }
+            if (in != null && !in.getDeclaringClass().isRecord()) {
+                behavior = clause;
+            } else if (takesAdditions(original)) {
+                unsorted = sorting;
+            }
         }
+    }
+
+    private static boolean takesAdditions(Object container) {
+        return !TAKES_NO_ADDITIONS.matcher(container.getClass().getName()).find();
     }
 
     /** Jackson creates an {@code EnumMap} for every {@code Map} with enum keys. */
@@ -224,6 +236,11 @@ public final class Losses {
     }
 
     private static boolean sorts(Object container) {
+        if (container instanceof Set<?> set
+                && set.getClass().getName().equals("java.util.Collections$SynchronizedSet")) {
+            // The wrapper returns the iterator of the set behind it.
+            return EnumSet.class.isAssignableFrom(set.iterator().getClass().getNestHost());
+        }
         return Comparators.isSorted(container) || container instanceof EnumSet<?> || container instanceof EnumMap<?, ?>;
     }
 
@@ -268,7 +285,7 @@ public final class Losses {
                 + TypeProblems.converterFor(type);
     }
 
-    private static boolean writesItself(Class<?> type) {
+    static boolean writesItself(Class<?> type) {
         return Externalizable.class.isAssignableFrom(type)
                 || ReflectionUtils.findMethod(type, "writeObject", ObjectOutputStream.class) != null;
     }

@@ -58,7 +58,7 @@ final class EventCodec {
                 throw new Unusable("it has more than " + MAX_BYTES + " bytes");
             }
             ValueChecks.requireRoundTrip(event, binding.reader(), cbor, losses -> {
-                String lost = losses.content() != null ? losses.content() : losses.reordered();
+                String lost = losses.forAnyReceiver();
                 if (losses.missingContent() == null && lost != null) {
                     inexact.add("An event of type " + type.getName() + " was sent to clients, although " + lost + ".");
                 }

@@ -13,6 +13,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,11 @@ final class ConstantParts {
 
     /** Below the tags of constants. Releases that do not know them ignore them. */
     private static final int TAG_BIT = 1 << 29;
+
+    /** The tag of the other objects of a class whose constant was copied, so that the reader of a later snapshot looks for copies too. */
+    static final int POSSIBLE_COPY = TAG_BIT - 1;
+
+    private final Set<Class<?>> copied = ConcurrentHashMap.newKeySet();
 
     private final Map<Class<?>, List<Object>> byClass = new ConcurrentHashMap<>();
     private final Map<Object, Integer> tags = Collections.synchronizedMap(new IdentityHashMap<>());
@@ -70,10 +76,15 @@ final class ConstantParts {
         }
     }
 
-    /** The tag of a constant or of a part of one; 0 for any other object. */
+    void noteCopy(Object copy) {
+        copied.add(copy.getClass());
+    }
+
+    /** The tag of a constant, of a part of one or of a possible copy; 0 for any other object. */
     int tagOf(Object value) {
         int own = Constants.tagOf(value);
-        return own == 0 && byClass.containsKey(value.getClass()) ? tags.getOrDefault(value, 0) : own;
+        int tag = own == 0 && byClass.containsKey(value.getClass()) ? tags.getOrDefault(value, 0) : own;
+        return tag == 0 && copied.contains(value.getClass()) ? POSSIBLE_COPY : tag;
     }
 
     /** The constant or the unchanged part that a deserialized object stands for, or else the object. */

@@ -369,11 +369,13 @@ public final class GraphReader {
     }
 
     private Object identify(int tag, Object read) {
-        if (tag >= 0 && roots.keepsConstants()) {
+        boolean possibleCopy = tag == ConstantParts.POSSIBLE_COPY;
+        if (tag >= 0 && !possibleCopy && roots.keepsConstants()) {
             return shapes.constants().resolve(tag, read, shapes.inexact());
         }
         // Without a tag, a copy cannot be told from an object that the application created with the same fields.
-        if ((Constants.isTag(tag) || roots.mayLackTags()) && ConstantTags.isUnequalCopy(read)) {
+        if ((possibleCopy || Constants.isTag(tag) || roots.mayLackTags()) && ConstantTags.isUnequalCopy(read)) {
+            shapes.constants().noteCopy(read);
             shapes.inexact()
                     .add(
                             "The state may hold a copy of a constant of "

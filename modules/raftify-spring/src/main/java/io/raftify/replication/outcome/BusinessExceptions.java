@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.raftify.node.RaftException;
 import io.raftify.replication.RemoteCommandException;
 import io.raftify.replication.ReplicatedMethod;
+import io.raftify.replication.encoding.InexactValues;
 import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.model.BeanCatalog;
 import io.raftify.replication.model.ResultForm;
@@ -36,6 +37,18 @@ public final class BusinessExceptions {
         return cause != null && cause != thrown
                 ? builder.setCause(writeAlone(cause, formatLevel)).build()
                 : builder.build();
+    }
+
+    /** Also names what the fields lose, for an exception that the method threw. */
+    public static BusinessException write(Throwable thrown, int formatLevel, ReplicatedMethod method) {
+        BusinessException written = write(thrown, formatLevel);
+        ExceptionFields.reportLosses(thrown, written.getFieldsMap(), InexactValues.of(method.beanClass()));
+        Throwable cause = written.hasCause() ? Breakdown.cause(thrown) : null;
+        if (cause != null && typeName(cause).equals(written.getCause().getType())) {
+            ExceptionFields.reportLosses(
+                    cause, written.getCause().getFieldsMap(), InexactValues.of(method.beanClass()));
+        }
+        return written;
     }
 
     private static BusinessException.Builder writeAlone(Throwable thrown, int formatLevel) {

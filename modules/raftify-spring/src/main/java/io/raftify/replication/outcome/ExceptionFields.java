@@ -6,6 +6,8 @@ import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.encoding.ConstantTags;
 import io.raftify.replication.encoding.Conversions;
 import io.raftify.replication.encoding.Defaults;
+import io.raftify.replication.encoding.Differences;
+import io.raftify.replication.encoding.InexactValues;
 import io.raftify.replication.encoding.MissingProperties;
 import io.raftify.replication.encoding.ValueChecks;
 import io.raftify.replication.kotlin.KotlinTypes;
@@ -167,6 +169,30 @@ public final class ExceptionFields {
             }
         }
         return written;
+    }
+
+    /** Names what the written fields lose. It never fails, because it must not change an outcome. */
+    static void reportLosses(Throwable thrown, Map<String, ByteString> written, InexactValues inexact) {
+        written.forEach((name, value) -> {
+            Field field =
+                    Objects.requireNonNull(OF.get(thrown.getClass()).fields().get(name));
+            if (standIn(field) != null || ValueType.isScalar(field.getType())) {
+                return;
+            }
+            String lost;
+            try {
+                lost = Differences.of(
+                                field.get(thrown),
+                                FORMAT.reader(writtenType(field)).readValue(value.toByteArray()))
+                        .forAnyReceiver();
+            } catch (IllegalAccessException | RuntimeException | StackOverflowError failure) {
+                lost = "its comparison failed with " + failure.getClass().getName() + "; use a simpler type";
+            }
+            if (lost != null) {
+                inexact.add("The field " + thrown.getClass().getName() + "." + name
+                        + " was serialized for retries and clients, although " + lost + ".");
+            }
+        });
     }
 
     /** Makes one without its own constructor, which would make another message of the message; null if it would not be equal. */

@@ -319,7 +319,7 @@ public final class StreamedCalls {
             BusinessException written =
                     failure instanceof RemoteCommandException && outcome != null && outcome.hasException()
                             ? outcome.getException()
-                            : BusinessExceptions.write(failure);
+                            : BusinessExceptions.write(failure, Integer.MAX_VALUE, method.signature());
             CommandOutcome.Builder failed =
                     TypedValues.outcome(method, request.getTyped(), index()).setException(written);
             return answer(failed.build()).toBuilder()

@@ -77,6 +77,11 @@ final class ModelCheck {
         beanFactory.getBeanProvider(RaftNode.class).ifAvailable(node -> {
             node.addWarning("inexactValues", inexact::warning);
             node.addWarning("inexactValues", codecs::warning);
+            node.addWarning("inexactValues", state.storedMaps().inexact()::warning);
+            commands.stream()
+                    .map(command -> InexactValues.of(command.beanClass()))
+                    .distinct()
+                    .forEach(losses -> node.addWarning("inexactValues", losses::warning));
             ValueType.reach(roots, ValueType::treeTypes)
                     .filter(type -> type.kind() == ValueType.Kind.CONVERTED)
                     .map(type -> ConvertedValues.inexact(type.raw()))

@@ -17,6 +17,7 @@ import io.raftify.replication.stored.keys.KeyType;
 import io.raftify.replication.stored.keys.Keys;
 import io.raftify.replication.stored.keys.UnfitTypeException;
 import io.raftify.replication.stored.keys.ValueClasses;
+import io.raftify.replication.types.ClassModel;
 import io.raftify.replication.types.Constants;
 import io.raftify.replication.types.TypeFold;
 import io.raftify.replication.types.ValueType;
@@ -26,11 +27,10 @@ import java.lang.reflect.Field;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.core.ResolvableType;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.Version;
@@ -40,13 +40,14 @@ import tools.jackson.databind.ObjectWriter;
 /** How this version of the application serializes the entries of one map. Every row of its table is in this format. */
 final class RowFormat {
 
-    private static final Logger log = LoggerFactory.getLogger(RowFormat.class);
     private static final long MAX_PATHS = 50_000;
     private static final TypeFold<Long> PATHS = TypeFold.of(
             ValueType::partTypes, group -> Math.min(MAX_PATHS, group.beyond().reduce(1L, Long::sum)));
     private static final TypeFold<Long> CONSTRUCTORS = TypeFold.cached(type -> ConstructorFingerprint.of(type.raw()));
-    private static final TypeFold<Boolean> HAS_CONSTANTS =
-            TypeFold.any(ValueType::partTypes, type -> Constants.areDeclaredFor(type.raw()));
+    private static final TypeFold<Boolean> HAS_CONSTANTS = TypeFold.any(
+            ValueType::partTypes,
+            type -> Constants.areDeclaredFor(type.raw())
+                    && !ClassModel.of(type.raw()).hasEquals());
     private static final TypeFold<Boolean> HAS_LOOKUPS =
             TypeFold.any(ValueType::partTypes, type -> type.raw() == Map.class || type.raw() == Set.class);
 
@@ -61,10 +62,21 @@ final class RowFormat {
     private final boolean needsCopies;
     private final boolean hasConstants;
     private final boolean hasLookups;
-    private final InexactValues inexact = new InexactValues();
-    private volatile boolean warned;
+    private final InexactValues inexact;
+    private final BooleanSupplier tagsConstants;
 
     RowFormat(ResolvableType keyType, ResolvableType valueType, CborFormat cbor) {
+        this(keyType, valueType, cbor, new InexactValues(), () -> true);
+    }
+
+    RowFormat(
+            ResolvableType keyType,
+            ResolvableType valueType,
+            CborFormat cbor,
+            InexactValues inexact,
+            BooleanSupplier tagsConstants) {
+        this.inexact = inexact;
+        this.tagsConstants = tagsConstants;
         this.keyType = keyType;
         this.valueType = valueType;
         this.cbor = cbor;
@@ -208,11 +220,10 @@ final class RowFormat {
         if (!hasConstants || !losesConstant(value, plain)) {
             return plain;
         }
-        if (!mayTagConstants && !warned) {
-            warned = true;
-            log.warn(
-                    "A stored {} holds a constant, and comes back with a copy that does not equal it. Run 'raftify upgrade', or give the constant's class an equals method.",
-                    valueType);
+        if (!mayTagConstants) {
+            inexact.add(
+                    "A stored " + valueType
+                            + " holds a constant, and comes back with a copy that does not equal it. Run 'raftify upgrade', or give the constant's class an equals method.");
         }
         return mayTagConstants ? ConstantTags.tagging(writer).writeValueAsBytes(value) : plain;
     }
@@ -227,12 +238,27 @@ final class RowFormat {
 
     Object decode(byte[] value) {
         try {
-            return values.read(value);
+            Object read = values.read(value);
+            if (hasConstants) {
+                reportCopiedConstants(read);
+            }
+            return read;
         } catch (JacksonException rejected) {
             throw new IllegalStateException(
                     "A stored value cannot be deserialized: " + Redacted.reason(rejected)
                             + ". A record's constructor must accept its own output.",
                     rejected);
+        }
+    }
+
+    /** A row does not tell its format level. From level 4, an object that any code can construct counts as the application's own. */
+    private void reportCopiedConstants(Object value) {
+        for (Class<?> type : ConstantTags.unequalCopiesIn(value)) {
+            if (Constants.of(type).areEnumLike() || !tagsConstants.getAsBoolean()) {
+                inexact.add(
+                        "A stored " + valueType + " may hold a copy of a constant of " + type.getName()
+                                + ", which does not equal it: entries that were put below format level 4 hold copies. Give the class an equals method; or run 'raftify upgrade', and put the entries again with the constant.");
+            }
         }
     }
 

@@ -3,6 +3,7 @@ package io.raftify.replication.stored;
 import io.raftify.node.StateTables;
 import io.raftify.node.StoredSnapshot;
 import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.InexactValues;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.Waiver;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ public final class StoredMaps {
     private static final Logger log = LoggerFactory.getLogger(StoredMaps.class);
     private static final long SMALL_BYTES = 256 << 10;
 
+    private final InexactValues inexact = new InexactValues();
     private final CommandChanges changes;
     private final List<StoredField> fields = new ArrayList<>();
     private final List<TableEntries> maps = new ArrayList<>();
@@ -32,6 +34,11 @@ public final class StoredMaps {
 
     public StoredMaps(StateAccess access) {
         this.changes = new CommandChanges(access, snapshots);
+    }
+
+    /** What stored values were seen to lose. */
+    public InexactValues inexact() {
+        return inexact;
     }
 
     public MapSnapshots snapshots() {
@@ -50,7 +57,7 @@ public final class StoredMaps {
             throw new UnfitMapException(
                     "it is a view, or another field holds the same map", "Give each field its own StoredMap.create().");
         }
-        RowFormat format = new RowFormat(keyType, valueType, cbor);
+        RowFormat format = new RowFormat(keyType, valueType, cbor, inexact, changes::keepsExactObjects);
         MapTable table = MapTable.empty(initial, name);
         try {
             table.load(map.entrySet().iterator(), map.size(), format);

@@ -7,6 +7,8 @@ import io.raftify.replication.encoding.InexactValues;
 import java.math.BigDecimal;
 import java.time.DayOfWeek;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -130,5 +132,18 @@ class EventCodecTests {
         byDay.put(DayOfWeek.MONDAY, 1);
         codec.write(new Hours(byDay));
         assertThat(inexact.warning()).contains("Hours.byDay would be sorted by its enum keys");
+    }
+
+    record Days(Set<DayOfWeek> all) {}
+
+    @Test
+    void lostSortingIsNamedIfAListenerCouldAdd() {
+        InexactValues inexact = new InexactValues();
+        EventCodec codec = new EventCodec(inexact);
+        codec.write(new Days(Collections.unmodifiableSet(EnumSet.of(DayOfWeek.FRIDAY))));
+        assertThat(inexact.warning()).isNull();
+
+        codec.write(new Days(EnumSet.of(DayOfWeek.FRIDAY)));
+        assertThat(inexact.warning()).contains("Days.all would no longer sort");
     }
 }
