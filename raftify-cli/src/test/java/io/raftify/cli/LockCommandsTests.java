@@ -96,7 +96,8 @@ class LockCommandsTests {
         List<Long> tokens = new ArrayList<>();
         try (WebMember member = start("original", List.of())) {
             Lease saved = acquire(member, "saved");
-            assertThat(member.run("unlock", "saved", saved.token()).err()).contains("raftlocks.access=unrestricted");
+            assertThat(member.run("unlock", "saved", saved.token()).err())
+                    .contains("raftlocks.access=unrestricted", "management.server.port");
             member.succeeds("backup", backup);
             tokens.add(acquire(member, NAME).token());
         }
