@@ -97,6 +97,8 @@ class PodsIT {
         cluster.apply("--set=backup.restore=" + backup);
         awaitAllSales(3);
 
+        assertThat(cluster.describe()).contains("has restored").doesNotContain("raftify recover", "raftify add");
+
         List<String> restored = containers();
         cluster.apply();
         awaitAllSales(3);
@@ -168,6 +170,7 @@ class PodsIT {
             cluster.apply("--set=members.replicas=4");
             cluster.awaitMembers(4);
             awaitVoters(4);
+            assertThat(cluster.kubectl("logs", member(3))).isNotBlank().doesNotContain("raftify add");
 
             cluster.apply();
             cluster.awaitMembers(3);
