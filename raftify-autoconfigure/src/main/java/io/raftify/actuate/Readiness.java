@@ -77,8 +77,7 @@ public record Readiness(boolean ready, String reason) {
         return empty && !unheard.isEmpty() && status.storage().directory() != null
                 ? ". This member's disk is empty, so it takes no part before it has heard from "
                         + String.join(", ", unheard)
-                        + ". Start them: all are needed at a cluster's first start, and by a member that lost its disk."
-                        + " Only to add a new member to a running cluster, run 'raftify add'"
+                        + ". All must run at a cluster's first start, and for a member that lost its disk"
                 : "";
     }
 
