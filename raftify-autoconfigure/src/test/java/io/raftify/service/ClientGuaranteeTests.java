@@ -215,8 +215,7 @@ class ClientGuaranteeTests {
     void commandsInASessionStoreNoKeyAndBelongToTheirSecret() {
         RaftNode node = shop.context().getBean(RaftNode.class);
         long keys = node.keyRetention().keys();
-        try (RawStream stream = shop.open();
-                ClusterConnection connection = connect(shop)) {
+        try (RawStream stream = shop.open()) {
             assertThat(Stream.of("a", "a", "b"))
                     .map(secret -> stream.ask(RawStream.command("add", name)
                                     .setKey("unused")
@@ -225,9 +224,19 @@ class ClientGuaranteeTests {
                                             .setSequence(1)))
                             .getJson())
                     .containsExactly("1", "1", "2");
-            assertThat(add(connection, MINUTE).getJson()).isEqualTo("3");
         }
         assertThat(node.keyRetention().keys()).isEqualTo(keys);
+    }
+
+    @Test
+    void onlyTheFirstCallOfACommandStoresAKey() {
+        RaftNode node = shop.context().getBean(RaftNode.class);
+        long keys = node.keyRetention().keys();
+        try (ClusterConnection connection = connect(shop)) {
+            assertThat(Stream.generate(() -> add(connection, MINUTE).getJson()).limit(3))
+                    .containsExactly("1", "2", "3");
+        }
+        assertThat(node.keyRetention().keys()).isEqualTo(keys + 1);
     }
 
     /** The sizes exceed the limits of a proposal, of this server and of a client. */

@@ -299,6 +299,9 @@ final class CallStream extends ClientCall.Listener<Answers> {
             synchronized (this) {
                 attempt = unanswered.remove(answer.getId());
             }
+            if (attempt != null && answer.getAllowsSession()) {
+                attempt.allowsSession();
+            }
             if (attempt != null && answer.hasFailure()) {
                 Failure failure = answer.getFailure();
                 Status status = Status.fromCodeValue(failure.getCode()).withDescription(failure.getMessage());

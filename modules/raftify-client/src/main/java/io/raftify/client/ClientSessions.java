@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.raftify.client.wire.Retry;
 import java.security.SecureRandom;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -16,7 +17,7 @@ final class ClientSessions {
     private static final int SECRET_BYTES = 16;
 
     private final SecureRandom random = new SecureRandom();
-    private final Set<String> needingKeys = ConcurrentHashMap.newKeySet();
+    private final Map<String, Boolean> allowed = new ConcurrentHashMap<>();
     private ByteString secret = ByteString.EMPTY;
     private long index;
     private long last;
@@ -24,12 +25,18 @@ final class ClientSessions {
     /** The sequences of the current session that may be sent again, in ascending order. */
     private final Set<Long> open = new LinkedHashSet<>();
 
+    /** True until a member has answered the command. If the rejection of a session were lost, the call could not change to a key. */
     boolean needsKey(String command) {
-        return needingKeys.contains(command);
+        return !allowed.getOrDefault(command, false);
+    }
+
+    /** Has no effect after {@link #requireKey}, because members can differ during a deployment. */
+    void allowSession(String command) {
+        allowed.putIfAbsent(command, true);
     }
 
     void requireKey(String command) {
-        needingKeys.add(command);
+        allowed.put(command, false);
     }
 
     /** Adds the next sequence to a position in the log. */

@@ -338,6 +338,10 @@ final class Failover<T> {
             return identity != null && identity.hasSession() && fate() == Fate.UNKNOWN;
         }
 
+        void allowsSession() {
+            members.sessions().allowSession(request.call().getName());
+        }
+
         long nanosLeft() {
             return end - System.nanoTime();
         }

@@ -33,10 +33,12 @@ class ClientExpiryTests {
         Tally other = cluster.client().bean(Tally.class);
         tally.add(null).join();
         other.add(null).join();
+        // The first call of a command uses no session.
+        tally.addSoon();
         client.loseResponses(1, 0);
         OutcomeUnknownException unknown = catchThrowableOfType(OutcomeUnknownException.class, tally::addSoon);
         cluster.heal();
-        assertThat(tally.count()).isEqualTo(3);
+        assertThat(tally.count()).isEqualTo(4);
 
         forget.accept(other);
         long count = other.add(null).join();

@@ -136,6 +136,11 @@ class ClientTests {
 
     @Test
     void adviceThatRejectsARetryDoesNotHideThatTheCommandWasApplied(RaftCluster cluster) throws Exception {
+        // The cluster then offers sessions, which this advice does not allow.
+        cluster.leader()
+                .bean(RaftNode.class)
+                .upgradeFormat(Duration.ofMinutes(1))
+                .join();
         RaftClusterClient client = cluster.client(OtherService.class, "raftify.client.timeout=60s");
         StockApi stock = client.bean(StockApi.class);
         AtomicInteger permits = new AtomicInteger(1);

@@ -270,7 +270,13 @@ public final class StreamedCalls {
                                         "The method threw " + failure.getClass().getName()
                                                 + ", which cannot be serialized."));
             }
-            client.accept(answer);
+            boolean offersSession = method != null
+                    && !request.getQuery()
+                    && request.hasRetry()
+                    && request.getRetry().getSequence() == 0
+                    && method.allowsSession();
+            client.accept(
+                    offersSession ? answer.toBuilder().setAllowsSession(true).build() : answer);
         }
 
         private Answer succeeded(@Nullable Object value) {
