@@ -362,8 +362,7 @@ final class CallStream extends ClientCall.Listener<Answers> {
             return stream;
         }
         return Status.UNAVAILABLE
-                .withDescription("the stream ended with " + stream.getCode())
-                .augmentDescription(stream.getDescription())
+                .withDescription("the stream ended with " + Connection.describe(stream))
                 .withCause(stream.getCause());
     }
 

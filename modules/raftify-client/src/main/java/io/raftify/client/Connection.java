@@ -6,6 +6,7 @@ import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.Status;
+import io.grpc.Status.Code;
 import io.raftify.client.wire.Answer;
 import io.raftify.client.wire.Answers;
 import io.raftify.client.wire.CallRequest;
@@ -60,6 +61,9 @@ final class Connection {
     /** Why calls fail at this address; null if they do not, or if it was not tried. */
     private volatile @Nullable String problem;
 
+    /** What a server has answered instead of a report since the address became unreachable. */
+    private volatile @Nullable Status rebuff;
+
     private volatile MemberInfo lastReport = MemberInfo.getDefaultInstance();
     private volatile boolean reachable = true;
     private volatile long connectingSince;
@@ -97,8 +101,13 @@ final class Connection {
         return link;
     }
 
+    /** For health. A denial shows that an outage is over, although not that calls work. */
     @Nullable String problem() {
-        return problem;
+        Status answer = rebuff;
+        if (reachable || answer == null) {
+            return problem;
+        }
+        return answer.getCode() == Code.UNKNOWN ? describe(answer) : null;
     }
 
     boolean isHealthy() {
@@ -118,7 +127,12 @@ final class Connection {
     }
 
     static String describe(Status status) {
-        return status.getCode() + (status.getDescription() == null ? "" : ": " + status.getDescription());
+        if (status.getDescription() != null) {
+            return status.getCode() + ": " + status.getDescription();
+        }
+        return status.getCode() == Code.UNKNOWN
+                ? "UNKNOWN, as when an interceptor of the server throws. See the member's log"
+                : status.getCode().toString();
     }
 
     ManagedChannel channel() {
@@ -227,8 +241,18 @@ final class Connection {
 
     void unreachable(Pulse on, String why) {
         if (on.equals(link)) {
+            rebuff = null;
             problem = why;
             reachable = false;
+        }
+    }
+
+    /** A request has ended without a report. Failover goes on avoiding the address, which may belong to another cluster now. */
+    void turnedAway(Pulse on, Status status) {
+        Code code = status.getCode();
+        if (on.equals(link)
+                && (code == Code.UNAUTHENTICATED || code == Code.PERMISSION_DENIED || code == Code.UNKNOWN)) {
+            rebuff = status;
         }
     }
 

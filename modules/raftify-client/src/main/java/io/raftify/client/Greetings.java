@@ -78,6 +78,8 @@ final class Greetings implements ClientInterceptor {
                 refusal = connection.greeted(link, trailers.get(Protocol.MEMBER));
             } else if (!greeted && status.getCode() == Code.UNAVAILABLE) {
                 connection.unreachable(link, Connection.describe(status));
+            } else if (!greeted) {
+                connection.turnedAway(link, status);
             }
             Status refused = status.getCode() == Code.ABORTED ? Status.ABORTED : Status.UNAVAILABLE;
             super.onClose(refusal == null ? status : refused.withDescription(refusal), trailers);

@@ -21,6 +21,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 @Timeout(120)
 class ClusterConnectionTests {
@@ -342,6 +344,38 @@ class ClusterConnectionTests {
 
         assertThat(first.streamed).extracting(Invocation::getKey).doesNotHaveDuplicates();
         until(() -> first.streams.stream().allMatch(stream -> stream.ended));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"UNAUTHENTICATED", "PERMISSION_DENIED"})
+    @Tag("extended")
+    void outageIsOverOnceMembersDenyTheClientsOwnCredentials(Code denial) {
+        first.refusal = second.refusal = Status.UNAVAILABLE;
+        until(() -> connection.health().failing());
+
+        first.refusal = second.refusal = denial.toStatus();
+
+        until(() -> connection.health().problems().isEmpty());
+        assertThat(connection.health())
+                .returns(false, ClusterConnection.Health::failing)
+                .returns(false, ClusterConnection.Health::serving);
+    }
+
+    @Test
+    @Tag("extended")
+    void serverThatFailsAfterAnOutageIsNotReportedAsUnreachable() {
+        first.refusal = second.refusal = Status.UNAVAILABLE;
+        until(() -> connection.health().failing());
+
+        first.refusal = second.refusal = Status.UNKNOWN;
+
+        until(() -> connection.health().problems().values().stream()
+                .allMatch(problem -> problem.contains("See the member's log")));
+        assertThat(connection.health().failing()).isTrue();
+        until(() -> failure(Duration.ofSeconds(2)).getMessage().contains("See the member's log"));
+
+        first.refusal = second.refusal = null;
+        until(() -> connection.health().serving());
     }
 
     @Test
