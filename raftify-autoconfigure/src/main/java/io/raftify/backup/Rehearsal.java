@@ -3,6 +3,7 @@ package io.raftify.backup;
 import static io.raftify.backup.BackupProperties.invalid;
 
 import io.raftify.internal.DataLayout;
+import io.raftify.node.InvalidSettingException;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeSettings;
 import java.io.IOException;
@@ -47,7 +48,7 @@ final class Rehearsal {
         Path pending = dataDir.resolve(DataLayout.PENDING_RESTORE);
         boolean restored = Files.exists(note) && Files.exists(dataDir.resolve(DataLayout.LOG));
         if (!restored || Files.exists(pending)) {
-            node.restoreIfEmpty(backup, download);
+            restore(node, backup, download);
         }
         if (!restored) {
             if (!Files.exists(pending)) {
@@ -59,6 +60,20 @@ final class Rehearsal {
             }
             Files.writeString(note, backup, StandardOpenOption.CREATE, StandardOpenOption.SYNC);
             DirectoryBackupStore.sync(dataDir);
+        }
+    }
+
+    /** An error must not lead the operator to the property that runs effects and writes backups. */
+    private static void restore(RaftNode node, String backup, Consumer<OutputStream> download) {
+        try {
+            node.restoreIfEmpty(backup, download);
+        } catch (InvalidSettingException failed) {
+            if (!failed.setting().equals("raftify.backup.restore")) {
+                throw failed;
+            }
+            InvalidSettingException renamed = invalid(PROPERTY, String.valueOf(failed.getMessage()));
+            renamed.addSuppressed(failed);
+            throw renamed;
         }
     }
 }

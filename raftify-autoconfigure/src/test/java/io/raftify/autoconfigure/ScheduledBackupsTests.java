@@ -16,6 +16,7 @@ import io.raftify.leadership.LeaderOnly;
 import io.raftify.member.LoggedWarnings;
 import io.raftify.member.peers.DiskIdentity;
 import io.raftify.member.peers.PeerWatch;
+import io.raftify.node.InvalidSettingException;
 import io.raftify.node.PeerStatus;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.StoredMap;
@@ -43,10 +44,13 @@ import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
@@ -436,7 +440,8 @@ class ScheduledBackupsTests {
 
     @Test
     @Tag("slow")
-    void aRehearsalOnlyReadsAndNeverMixesWithARealMember() throws IOException {
+    @ExtendWith(OutputCaptureExtension.class)
+    void aRehearsalOnlyReadsAndNeverMixesWithARealMember(CapturedOutput output) throws IOException {
         try (Members members = members(1).runs("n1", ReportingApplication.class)) {
             members.start();
             List<Integer> expected = add(members, "n1", 3, 10);
@@ -444,6 +449,11 @@ class ScheduledBackupsTests {
             assertThatThrownBy(() -> restart(members, rehearse)).hasMessageContaining("has data");
             loseDisks(members, ALL);
             List<String> before = files();
+            assertThatThrownBy(() -> restart(members, "raftify.backup.rehearse=latest"))
+                    .hasMessageContaining("one for each lineage")
+                    .isInstanceOfSatisfying(
+                            InvalidSettingException.class,
+                            rejected -> assertThat(rejected.setting()).isEqualTo("raftify.backup.rehearse"));
 
             for (int start = 0; start < 2; start++) {
                 restart(members, rehearse);
@@ -456,6 +466,9 @@ class ScheduledBackupsTests {
                         .until(() -> reports.sent().isEmpty());
             }
 
+            assertThat(output.getAll().lines().filter(line -> line.contains("has restored")))
+                    .isNotEmpty()
+                    .noneMatch(line -> line.contains("raftify.backup.restore"));
             assertThatThrownBy(() -> restart(members)).hasStackTraceContaining("holds a rehearsal");
             assertThat(files()).containsExactlyInAnyOrderElementsOf(before);
         }

@@ -127,7 +127,7 @@ final class RestoreSurvey implements MemberTransport.InboundHandler {
         } else if (!refusal.endsWith(intention(peer))) {
             throw new IOException(peer + " names another backup (" + refusal + "). Use the same value on all members");
         } else if (peer.compareTo(self) < 0) {
-            objection.complete(peer + " restores it");
+            objection.complete(peer + " precedes it by name");
         }
         return null;
     }

@@ -175,7 +175,15 @@ public final class StartupRestore {
         } catch (IOException | CompletionException | InterruptedException failed) {
             throw notRestored(name, failed);
         }
-        log.warn("Member {} has restored {}. Remove {} once all members are ready", settings.nodeId(), name, PROPERTY);
+        if (Files.exists(dataDir().resolve(DataLayout.REHEARSAL_NOTE))) {
+            log.info("Member {} has restored {} for a rehearsal", settings.nodeId(), name);
+        } else {
+            log.warn(
+                    "Member {} has restored {}. Remove {} once all members are ready",
+                    settings.nodeId(),
+                    name,
+                    PROPERTY);
+        }
     }
 
     private static void recover(Supplier<CompletableFuture<Void>> recovery) throws InterruptedException {

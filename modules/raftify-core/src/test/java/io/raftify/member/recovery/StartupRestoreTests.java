@@ -83,6 +83,19 @@ class StartupRestoreTests {
 
     @Test
     @Tag("extended")
+    void anUndecidedMemberIsNotSaidToRestore() throws IOException, InterruptedException {
+        RaftNodeSettings last = settings(3, 1, 2, 3).build();
+        try (MemberTransport other =
+                        new GrpcMemberTransport(settings(2, 1, 2, 3).build());
+                MemberTransport own = new GrpcMemberTransport(last)) {
+            other.start(refusing(PeerRefusal.RESTORING.withCode("n2 is about to restore a.zip")));
+
+            assertThat(new RestoreSurvey(last, "a.zip", own).objection(PATIENT)).isEqualTo("n2 precedes it by name");
+        }
+    }
+
+    @Test
+    @Tag("extended")
     void anUnlistedMemberThatKnowsAnEarlierDiskEndsTheRestore() {
         try (MemberTransport unlisted =
                 new GrpcMemberTransport(settings(3, 1, 3).build())) {
