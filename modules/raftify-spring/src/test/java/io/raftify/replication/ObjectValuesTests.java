@@ -408,6 +408,51 @@ class ObjectValuesTests {
     }
 
     @Test
+    void argumentThatWouldStopEvictingOrSortingIsNamed() throws IOException {
+        CompiledApp app = new CompiledApp(directory, """
+                static class Box {
+                    Map<String, Boolean> map;
+                    Set<String> set;
+                    static Map<String, Boolean> recent() {
+                        return new LinkedHashMap<>() {
+                            @Override protected boolean removeEldestEntry(Map.Entry<String, Boolean> eldest) { return size() > 2; }
+                        };
+                    }
+                    static Box of(String kind) {
+                        Box box = new Box();
+                        switch (kind) {
+                            case "map" -> box.map = recent();
+                            case "set" -> box.set = Collections.newSetFromMap(recent());
+                            case "sorted" -> box.set = Collections.newSetFromMap(new TreeMap<>());
+                            default -> {
+                                box.map = new LinkedHashMap<>() {{ put("a", true); }};
+                                box.set = Collections.newSetFromMap(new java.util.concurrent.ConcurrentHashMap<>());
+                            }
+                        }
+                        return box;
+                    }
+                }
+                public static class Boxes {
+                    @ReplicatedState Box kept;
+                    @ReplicatedCommand("plain") public void plain(Box box) { kept = box; }
+                    @ReplicatedCommand("map") public void map(Box box) { kept = box; }
+                    @ReplicatedCommand("set") public void set(Box box) { kept = box; }
+                    @ReplicatedCommand("sorted") public void sorted(Box box) { kept = box; }
+                }
+                """);
+        Map.of(
+                        "map", "in Box.map would no longer remove its eldest entries",
+                        "set", "in Box.set would lose the map behind it",
+                        "sorted", "in Box.set would lose the map behind it")
+                .forEach((kind, clause) -> app.run("Boxes", member -> {
+                    member.call("plain", app.call("Box", "of", "plain"));
+                    assertThat(member.node().warnings()).doesNotContainKey("inexactValues");
+                    member.call(kind, app.call("Box", "of", kind));
+                    assertThat(member.node().warnings().get("inexactValues")).contains(clause);
+                }));
+    }
+
+    @Test
     void partOfAConstantKeepsItsIdentityAndTheDigest() throws IOException {
         String source = """
                 static final class Unit { final String code = "EUR"; }

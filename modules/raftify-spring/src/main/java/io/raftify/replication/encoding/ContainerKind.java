@@ -21,11 +21,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.Spliterator;
 import java.util.Stack;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -47,6 +49,7 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.LinkedCaseInsensitiveMap;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * The containers that are created again as what they were: a command must find a {@code TreeMap} sorted and a
@@ -132,6 +135,8 @@ public enum ContainerKind {
             Collections.unmodifiableMap(new HashMap<>()).getClass()));
 
     private static final Class<?> OF_AN_ARRAY = Arrays.asList().getClass();
+    private static final Class<?> SET_FROM_MAP =
+            Collections.newSetFromMap(new HashMap<Object, Boolean>()).getClass();
 
     private static final Map<Class<?>, ContainerKind> BY_CLASS = new HashMap<>();
     private static final Map<Integer, ContainerKind> BY_NUMBER = new HashMap<>();
@@ -205,8 +210,26 @@ public enum ContainerKind {
         return BY_NUMBER.get(number);
     }
 
+    /** Whether a container of a kind would behave differently, although it had the same elements. */
+    public static boolean isMoreThanItsElements(Object container) {
+        return hasOwnFields(container) || evicts(container) || wrapsOrderedMap(container);
+    }
+
+    static boolean evicts(Object container) {
+        return container instanceof LinkedHashMap<?, ?>
+                && !ClassModel.isJdk(Objects.requireNonNull(
+                                ReflectionUtils.findMethod(container.getClass(), "removeEldestEntry", Map.Entry.class))
+                        .getDeclaringClass());
+    }
+
+    /** The map itself is hidden, but the set returns the spliterator of its keys. */
+    static boolean wrapsOrderedMap(Object container) {
+        return SET_FROM_MAP.isInstance(container)
+                && ((Set<?>) container).spliterator().hasCharacteristics(Spliterator.ORDERED);
+    }
+
     /** Whether it extends a complete collection of the JDK by fields, which no kind has. */
-    public static boolean hasOwnFields(Object container) {
+    static boolean hasOwnFields(Object container) {
         Class<?> type = container.getClass();
         return !ClassModel.isJdk(type)
                 && BY_CLASS.keySet().stream().anyMatch(known -> known.isInstance(container))

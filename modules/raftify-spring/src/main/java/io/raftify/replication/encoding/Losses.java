@@ -213,6 +213,11 @@ public final class Losses {
             } else if (takesAdditions(original)) {
                 unsorted = sorting;
             }
+        } else if (original.getClass() != copy.getClass() && ContainerKind.evicts(original)) {
+            behavior = Differences.describe("a map", in) + " would no longer remove its eldest entries";
+        } else if (ContainerKind.wrapsOrderedMap(original)) {
+            behavior = Differences.describe("a set of Collections.newSetFromMap", in)
+                    + " would lose the map behind it, with its bound or its sorting";
         }
     }
 

@@ -96,7 +96,7 @@ public enum Containers {
     }
 
     private static @Nullable ContainerKind inCall(Shape shape, Object container, @Nullable Comparator<?> comparator) {
-        if (ContainerKind.hasOwnFields(container)) {
+        if (ContainerKind.isMoreThanItsElements(container)) {
             return null;
         }
         boolean map = shape.kind() == Shape.Kind.MAP;
