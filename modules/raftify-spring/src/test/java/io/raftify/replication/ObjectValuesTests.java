@@ -453,6 +453,31 @@ class ObjectValuesTests {
     }
 
     @Test
+    void typeVariableOfACommandStandsForItsGenericBound() throws IOException {
+        CompiledApp app = new CompiledApp(directory, """
+                static class Box<T> {
+                    T content;
+                    static Box<Long> of() { Box<Long> box = new Box<>(); box.content = 7L; return box; }
+                    static Object open(Box<?> box) { return box.content; }
+                }
+                public static class Boxes {
+                    @ReplicatedState long sum;
+                    @ReplicatedCommand("save") public <S extends Box<Long>> S save(S box) { sum += box.content; return box; }
+                }
+                public static class Choices {
+                    @ReplicatedState String last;
+                    @ReplicatedCommand("choose") public <E extends Enum<E>> void choose(E choice) { last = choice.name(); }
+                }
+                """);
+        app.run(
+                "Boxes",
+                member -> assertThat(app.call("Box", "open", member.call("save", app.call("Box", "of"))))
+                        .isEqualTo(7L));
+        assertThatThrownBy(() -> app.run("Choices", member -> {}))
+                .hasStackTraceContaining("The argument 'choice' cannot be encoded");
+    }
+
+    @Test
     void partOfAConstantKeepsItsIdentityAndTheDigest() throws IOException {
         String source = """
                 static final class Unit { final String code = "EUR"; }

@@ -131,6 +131,12 @@ public final class Declarations {
                 && resolve(array.getGenericComponentType(), beanClass) instanceof Class<?> component) {
             return component.arrayType();
         }
+        if (declared instanceof TypeVariable<?> variable
+                && variable.getGenericDeclaration() instanceof Method
+                && variable.getBounds()[0] instanceof ParameterizedType bound) {
+            // Spring would drop the type arguments of the bound.
+            return resolve(bound, beanClass);
+        }
         if (hasVariableInWildcard(declared, false)) {
             return withoutWildcards(declared, beanClass).getType();
         }
