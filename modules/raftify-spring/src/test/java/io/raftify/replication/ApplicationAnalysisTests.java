@@ -78,6 +78,22 @@ class ApplicationAnalysisTests {
     }
 
     @Test
+    void findingsOfSeveralBeansAreListedByLineAndNotBlamedOnOne() {
+        application(DeterminismCheck.STRICT, FaultyCommands.class, FaultyQueries.class)
+                .run(context -> {
+                    String problem = ((ReplicatedBeanException) context.getStartupFailure()).problem();
+                    assertThat(problem).startsWith("Its code and that of other replicated beans could");
+                    assertThat(problem.lines()
+                                    .skip(1)
+                                    .map(line ->
+                                            Integer.valueOf(line.substring(line.indexOf(':') + 1, line.indexOf(',')))))
+                            .isSorted();
+                });
+        application(DeterminismCheck.STRICT, Popular.class)
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("Its code could"));
+    }
+
+    @Test
     void correctCodeStartsWithoutAWarning() {
         application(DeterminismCheck.STRICT, Correct.class)
                 .run(context ->

@@ -58,7 +58,7 @@ enum Cause {
             "reactor/core/scheduler/"),
     IO(
             "does I/O (%s): it is done on every member, again after a restart, and may end differently on one of "
-                    + "them. Do it before the call and pass the result as an argument, or after the call.",
+                    + "them. Do it before the call and pass the result as an argument, or schedule a @LeaderEffect.",
             "com/(amazonaws|mongodb|rabbitmq)/",
             "(feign|okhttp3|redis/clients|retrofit2|software/amazon/awssdk)/",
             "io/(grpc|lettuce|r2dbc)/",

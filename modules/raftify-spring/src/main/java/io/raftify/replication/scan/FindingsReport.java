@@ -4,6 +4,7 @@ import io.raftify.replication.DeterminismCheck;
 import io.raftify.replication.bytecode.Finding;
 import io.raftify.replication.model.CheckedBean;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +25,7 @@ final class FindingsReport {
 
     private static final Logger log = LoggerFactory.getLogger(BytecodeCheck.class);
     private static final int MAX_LINES = 200;
+    private static final Pattern LINE = Pattern.compile("(?<=:)\\d{1,5}(?=,)");
 
     private final DeterminismCheck level;
     private final Map<Class<?>, CheckedBean> beans = new LinkedHashMap<>();
@@ -39,19 +42,27 @@ final class FindingsReport {
         warn(findings.stream().filter(finding -> !isFatal(finding)).toList());
         if (!fatal.isEmpty()) {
             String separator = System.lineSeparator() + "  - ";
+            boolean several = fatal.stream().map(Finding::bean).distinct().count() > 1;
             throw beanOf(fatal.get(0))
                     .refused(
                             null,
-                            "Its code could make members differ, and 'raftify.determinism.check' is '"
+                            (several ? "Its code and that of other replicated beans" : "Its code")
+                                    + " could make members differ, and 'raftify.determinism.check' is '"
                                     + level.name().toLowerCase(Locale.ROOT) + "':" + separator
                                     + fatal.stream()
                                             .map(Finding::text)
-                                            .sorted()
+                                            .sorted(Comparator.comparing(FindingsReport::sortKey))
                                             .limit(MAX_LINES)
                                             .collect(Collectors.joining(separator))
                                     + (fatal.size() > MAX_LINES ? separator + "and more of the kind" : ""),
                             "Change what is named, or mark a method that a person has found to be the same on every member @Deterministic(\"why\").");
         }
+    }
+
+    /** Pads the line number, so that line 91 comes before line 101. */
+    private static String sortKey(String text) {
+        return LINE.matcher(text)
+                .replaceFirst(line -> "0".repeat(5 - line.group().length()) + line.group());
     }
 
     private boolean isFatal(Finding finding) {
