@@ -173,6 +173,25 @@ class StandbyTests {
     }
 
     @Test
+    void noMemberAdvisesToContinueARollbackThatHasParked() {
+        start();
+        List.of(first, second, leader).forEach(id -> deploy(id, Tills.Second.class, "full"));
+        till(first).pay("noted", 7, "thanks");
+        assertThat(queries(first).total()).isEqualTo(7);
+        members.stop(first);
+
+        members.runs(first, Tills.First.class).start(first);
+
+        for (String id : members.ids()) {
+            await().atMost(DEADLINE)
+                    .untilAsserted(() -> assertThat(node(id).deployment().waitingFor())
+                            .contains("waits for " + first, "is parked", "Deploy the deciding build"));
+        }
+        deploy(first, Tills.Second.class, "full");
+        await().atMost(DEADLINE).until(() -> node(second).deployment().waitingFor() == null);
+    }
+
+    @Test
     void largeHeapIsReadOnTheLeaderUnlessTheQueryCannotBeSent() {
         start();
         queries(leader).fill(0, 300_000);

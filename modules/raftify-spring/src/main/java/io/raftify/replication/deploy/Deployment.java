@@ -33,6 +33,8 @@ public final class Deployment implements Standby, Rollout, AutoCloseable {
 
     private static final long SOON_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final int LONGEST_OBSTACLE = 1_000;
+    private static final String UNFIT = "it is parked, because its build cannot hold the state. Deploy the deciding"
+            + " build on it, or declare the schema change that its log names.";
 
     private final RaftNode member;
     private final Verification verification;
@@ -206,8 +208,18 @@ public final class Deployment implements Standby, Rollout, AutoCloseable {
         }
     }
 
+    /** Whether this member can read neither its own snapshot nor a copy from the deciding build. */
+    private boolean isUnfit() {
+        return snapshotRefused
+                && triedOtherBuild
+                && !copier.standsBy()
+                && host().isStopped()
+                && builds.isMixed()
+                && !builds.leaderRunsOwn();
+    }
+
     private synchronized void announce() {
-        String obstacle = Objects.requireNonNullElse(copier.obstacle(), "");
+        String obstacle = Objects.requireNonNullElse(copier.obstacle(), isUnfit() ? UNFIT : "");
         boolean comparable = !verification.hasForeignDoubt() || verification.wasMatched();
         boolean ownLeader = builds.leaderRunsOwn();
         builds.announce(BuildReport.newBuilder()

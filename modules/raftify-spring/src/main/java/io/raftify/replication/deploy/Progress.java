@@ -93,7 +93,8 @@ final class Progress {
                     + builds.quorum() + " of " + builds.votersOf(majority)
                     + " are running and have the leader's state.";
         }
-        return "Build " + deciding + " decides until " + builds.quorum() + " voters run another. Deploy it on "
+        return "Build " + deciding + " decides until " + builds.quorum() + " voters run another. Deploy " + deciding
+                + " on "
                 + matching(reports, report -> report.getBuild() != leader.getBuild())
                 + ", or deploy the other build on "
                 + matching(reports, report -> report.getBuild() == leader.getBuild())
