@@ -36,6 +36,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -202,6 +204,76 @@ class NonDeterministicCommandTests {
                         .withMessageContainingAll("every majority", "raftify trust"));
             }
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"till.issue", "till.stamp"})
+    void mistakeRightAfterTheSwitchIsDisabledAndItsAnswerSurvivesTheRollback(String command) {
+        try (Members members = new Members(3, directory, Fixed.class).start()) {
+            till(members, members.leader()).pay("first");
+            String last = members.leader();
+            List<String> replaced = members.others(last);
+            for (String id : replaced) {
+                members.stop(id);
+                // The new build gets another result, and so takes over with a copy of the state.
+                till(members, last).issue("before " + id, null);
+                deploy(members, id, Faulty.class);
+            }
+            PATIENTLY.until(() -> !members.leader().equals(last));
+            String leader = members.leader();
+            Till till = till(members, leader);
+
+            if (command.equals("till.issue")) {
+                till.issue("order", null);
+            } else {
+                till.stamp("order");
+            }
+
+            Map<String, String> answered = till.receipts();
+            assertDisabled(members, command);
+            awaitAllServe(members, answered);
+
+            deploy(members, leader, Fixed.class);
+            replaced.stream().filter(id -> !id.equals(leader)).forEach(id -> deploy(members, id, Fixed.class));
+
+            awaitNoneDisabled(members);
+            assertThat(till(members, last).pay("second")).isEqualTo(2);
+            awaitAllServe(members, answered);
+        }
+    }
+
+    @Test
+    void memberThatDiffersStopsWhenTheOneThatAnsweredGetsTheFix() {
+        try (Members members = new Members(3, directory, Faulty.class).start()) {
+            String first = members.leader();
+            String absent = members.follower();
+            members.stop(absent);
+            String second = members.others(first).stream()
+                    .filter(id -> !id.equals(absent))
+                    .findFirst()
+                    .orElseThrow();
+            String receipt = till(members, first).issue("order", null);
+            PATIENTLY.until(() -> node(members, second).warnings().containsKey("statesDiffer"));
+
+            deploy(members, first, Fixed.class);
+
+            PATIENTLY.untilAsserted(() -> assertThatExceptionOfType(ReadUnavailableException.class)
+                    .isThrownBy(till(members, second)::receipts)
+                    .withMessageContainingAll("whose results the callers have received", "raftify trust"));
+            members.runs(absent, Fixed.class).start(absent);
+            PATIENTLY.ignoreExceptions().until(() -> {
+                node(members, first).trust(Duration.ofSeconds(30)).join();
+                return node(members, first).divergedPeers().isEmpty();
+            });
+            awaitAllServe(members, Map.of("order", receipt));
+        }
+    }
+
+    private static void deploy(Members members, String id, Class<?> build) {
+        members.stop(id);
+        members.runs(id, build).start(id);
+        PATIENTLY.until(() ->
+                members.bean(id, RaftHealthIndicator.class).health().getStatus().equals(Status.UP));
     }
 
     private static void awaitAllServe(Members members, Map<String, String> receipts) {

@@ -490,7 +490,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         if (another) {
             clearCaches.run();
         }
-        answers.restored(origin.lastCommand());
+        answers.restored(origin.lastCommand(), snapshot.peerTables() != null);
         if (history != null) {
             history.restored(snapshot.peerTables() != null);
         }

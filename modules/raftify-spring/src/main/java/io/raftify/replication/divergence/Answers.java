@@ -81,6 +81,7 @@ public final class Answers implements LeaderNotes {
     private long lastTerm;
     private long lastResult;
     private long lastFollowed;
+    private long lastInherited;
     private int lastEvents;
 
     public Answers(Verification verification) {
@@ -341,6 +342,7 @@ public final class Answers implements LeaderNotes {
             led.put(command, index);
         } else {
             lastFollowed = index;
+            lastInherited = isForeign() ? index : lastInherited;
         }
         if (ownEntry && isActive()) {
             if (unsent.size() == MAX_WAITING) {
@@ -372,6 +374,11 @@ public final class Answers implements LeaderNotes {
         return lastFollowed;
     }
 
+    /** The last command that another build decided. Once the state is verified, it agrees with the answers up to there. */
+    synchronized long lastInherited() {
+        return lastInherited;
+    }
+
     /** The commands that this member has applied as the leader after that entry. */
     synchronized Set<String> ledAfter(long index) {
         Set<String> commands = new HashSet<>(led.keySet());
@@ -380,8 +387,9 @@ public final class Answers implements LeaderNotes {
     }
 
     /** The state was replaced by a snapshot, whose last command has that index. */
-    public synchronized void restored(long lastCommand) {
+    public synchronized void restored(long lastCommand, boolean standbyCopy) {
         lastFollowed = lastCommand;
+        lastInherited = standbyCopy ? lastCommand : 0;
         recorded = false;
         lastDecider = 0;
         unsent.clear();

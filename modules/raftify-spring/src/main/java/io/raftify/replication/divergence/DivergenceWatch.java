@@ -76,6 +76,11 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
 
     private int ticks;
 
+    /** The undecided difference from a leader. It outlasts the digests of a peer that restarts. Used by the comparing thread. */
+    private @Nullable Dispute dispute;
+
+    private record Dispute(Checkpoint mine, Set<String> peers, Set<String> fields) {}
+
     /** The warning about a difference that has stayed without a majority. */
     private volatile @Nullable String stalemate;
 
@@ -144,7 +149,7 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
             return;
         }
         this.lastCommand = lastCommand;
-        repair.start(version.identity());
+        repair.start(version.identity(), this::neverVotes);
         answers.activate(version.identity(), new Answers.Context() {
             @Override
             public boolean anyPeerRunsOtherCode() {
@@ -278,7 +283,6 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
                     .forEach(theirs -> disputedThrough = Math.max(disputedThrough, theirs.getIndex()));
         }
         boolean disputed = false;
-        boolean againstLeader = false;
         postponed = false;
         // What a member has answered from a state that was already wrong gives it no authority.
         Set<String> discredited = new HashSet<>();
@@ -330,8 +334,13 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
             if (vote.undecided() || taken.size() > (status.peers().size() + 1) / 2) {
                 // Oldest first, so a later decision overrides it.
                 disputed = vote.undecided();
-                againstLeader =
-                        disputed && mine.getIndex() <= answers.lastFollowed() && differsFromLeader(taken, status);
+                if (disputed && mine.getIndex() <= answers.lastFollowed() && differsFromLeader(taken, status)) {
+                    Set<String> peers = new TreeSet<>(taken.keySet());
+                    peers.remove(status.nodeId());
+                    dispute = new Dispute(mine, peers, vote.fields());
+                } else if (dispute != null && mine.getIndex() >= dispute.mine().getIndex()) {
+                    dispute = null;
+                }
             }
             if (told.containsValue(vote)) {
                 told.put(mine.getIndex(), vote);
@@ -341,11 +350,44 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
                 tell(status.nodeId(), mine, taken, vote);
             }
         }
+        boolean againstLeader = remainsInDispute(own, status);
         verification.disputed(againstLeader);
-        divergence.undecided(disputed);
-        if (!disputed) {
+        divergence.undecided(disputed || againstLeader);
+        if (!disputed && !againstLeader) {
             stalemate = null;
         }
+    }
+
+    /** Stops serving if the other side has gone over to another build, and so can never be compared again. */
+    private boolean remainsInDispute(DigestReport own, NodeStatus status) {
+        Dispute open = dispute;
+        if (open == null) {
+            return false;
+        }
+        List<String> others = status.peers().stream()
+                .map(PeerStatus::nodeId)
+                .filter(open.peers()::contains)
+                .toList();
+        if (divergence.reason() != null
+                || member.divergedPeers().containsAll(others)
+                || !own.getCheckpointsList().contains(open.mine())
+                || open.mine().getIndex() <= Math.max(disputedThrough, repair.settledThrough())) {
+            dispute = null;
+        } else if (others.stream().allMatch(this::neverVotes)) {
+            stopServing(
+                    status.nodeId(),
+                    open.mine(),
+                    "the state of member " + status.nodeId() + " differs from that of " + others + ", "
+                            + Divergence.ANSWERED + ", after entry "
+                            + open.mine().getIndex() + " in "
+                            + open.fields() + ": " + cause(status.nodeId(), Set.of()));
+        }
+        return dispute != null;
+    }
+
+    /** A peer of another build stands by where it differs, so its digests say nothing about the members of this one. */
+    private boolean neverVotes(String peer) {
+        return answers.rollout().isOn() && versions.otherBuild(peer) != 0;
     }
 
     /** A difference from an earlier leader still counts, because that one has answered the callers. */
@@ -463,9 +505,12 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
                     || told.containsValue(byAnswers)
                     || byAnswers.answered().stream().anyMatch(id -> id.equals(status.leaderId()));
             DigestVote vote = certain ? byAnswers : ofAll;
-            return vote.undecided() && !mixed && repair.awaitsNobodyBut(taken.keySet(), status)
+            if (!vote.undecided() || mixed) {
+                return vote;
+            }
+            return repair.awaitsNobodyBut(taken.keySet(), status)
                     ? new DigestVote(new TreeSet<>(taken.keySet()), false, vote.fields())
-                    : vote;
+                    : besideStandbys(vote, taken, verified, status);
         }
         Map<String, Checkpoint> alike = new TreeMap<>(taken);
         if (alike.values().stream().distinct().count() == 1) {
@@ -473,6 +518,29 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
         }
         alike.keySet().removeIf(id -> runsOtherVersion(status.nodeId(), id));
         return DigestVote.of(alike, voters);
+    }
+
+    /** In a deployment, the deciding build may have too few members for a majority. The one that has answered the callers is then right. */
+    private DigestVote besideStandbys(
+            DigestVote open, Map<String, Checkpoint> taken, Map<String, Long> verified, NodeStatus status) {
+        String leader = status.leaderId();
+        Set<String> diverged = member.divergedPeers();
+        List<String> unheard = status.peers().stream()
+                .map(PeerStatus::nodeId)
+                .filter(peer -> !taken.containsKey(peer) && !diverged.contains(peer))
+                .toList();
+        Checkpoint leaders = leader == null ? null : taken.get(leader);
+        if (leaders == null || unheard.isEmpty() || !unheard.stream().allMatch(this::neverVotes)) {
+            return open;
+        }
+        DigestVote byResults = open.forAnswers(taken, verified, true);
+        boolean answeredHere = leaders.getIndex() > answers.lastFollowed();
+        if (!byResults.undecided() || answeredHere != status.nodeId().equals(leader)) {
+            return byResults;
+        }
+        Map<String, Long> leaderFirst = new TreeMap<>();
+        taken.keySet().forEach(id -> leaderFirst.put(id, id.equals(leader) ? 1L : 0L));
+        return open.forAnswers(taken, leaderFirst, true);
     }
 
     private boolean runsOtherVersion(String self, String id) {

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,6 +71,7 @@ public final class LeaderRepair {
     private long followedAtDecision;
 
     private CompletableFuture<?> attempt = CompletableFuture.completedFuture(null);
+    private volatile Predicate<String> standsBy = peer -> false;
     private int attempts;
     private long retryAt = System.nanoTime();
 
@@ -92,7 +94,9 @@ public final class LeaderRepair {
         this.enabled = enabled;
     }
 
-    void start(long build) {
+    /** @param standsBy whether a peer runs another build, and so copies this state without a repair */
+    void start(long build, Predicate<String> standsBy) {
+        this.standsBy = standsBy;
         answers.disabled().start(member, build, directory, enabled);
     }
 
@@ -147,9 +151,9 @@ public final class LeaderRepair {
     boolean decide(long index, DigestVote vote, Set<String> otherOutcome, NodeStatus status) {
         boolean answered = status.leading()
                 && answers.leadsIn(status.term())
-                && answers.lastFollowed() <= confirmed
+                && answers.lastFollowed() <= Math.max(confirmed, answers.lastInherited())
                 && !verification.isUnverified();
-        if (!answered || !answers.disabled().allRepairFromLeader(status.peers())) {
+        if (!answered || !allFollow(status)) {
             return false;
         }
         Set<String> ran = answers.ledAfter(Math.max(confirmed, settled));
@@ -170,6 +174,13 @@ public final class LeaderRepair {
         retryAt = System.nanoTime();
         attempt = keepState();
         return true;
+    }
+
+    private boolean allFollow(NodeStatus status) {
+        return answers.disabled()
+                .allRepairFromLeader(status.peers().stream()
+                        .filter(peer -> !standsBy.test(peer.nodeId()))
+                        .toList());
     }
 
     /** A replay after a crash would not produce this state again. */
@@ -212,9 +223,7 @@ public final class LeaderRepair {
         boolean confirmedSince = status.leading()
                 && !answers.disabled().isEmpty()
                 && waiting.stream().allMatch(id -> confirmed >= stoppedAfter.getOrDefault(id, Long.MAX_VALUE));
-        boolean due = !waiting.isEmpty()
-                && (confirmedSince || owed.containsAll(waiting))
-                && answers.disabled().allRepairFromLeader(status.peers());
+        boolean due = !waiting.isEmpty() && (confirmedSince || owed.containsAll(waiting)) && allFollow(status);
         if (due && attempt.isDone() && attempts < MAX_ATTEMPTS && System.nanoTime() - retryAt >= 0) {
             retryAt = System.nanoTime() + TimeUnit.SECONDS.toNanos(1L << attempts++);
             // The stopped members may still announce digests of any entry up to here.

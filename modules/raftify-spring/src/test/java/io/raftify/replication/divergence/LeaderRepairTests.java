@@ -42,7 +42,7 @@ class LeaderRepairTests {
 
     LeaderRepairTests(@TempDir Path directory) {
         repair = new LeaderRepair(node, answers, verification, (ran, otherOutcome, fields) -> ran, directory, true);
-        repair.start(BUILD);
+        repair.start(BUILD, peer -> false);
         answers.activate(BUILD, new QuietPeers());
         answers.useRepairs(() -> CompletableFuture.completedFuture(repairs.incrementAndGet()));
         announce("n2", BUILD);
