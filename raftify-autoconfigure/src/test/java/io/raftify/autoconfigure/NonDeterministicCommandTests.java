@@ -186,6 +186,7 @@ class NonDeterministicCommandTests {
             // Without the third digest, nothing is decided before the leader changes.
             members.stop(absent);
             till(members, first).stamp("stamped");
+            String answered = till(members, first).receipts().get("stamped");
             assertThat(node(members, first).handOverLeadership(Duration.ofSeconds(30)))
                     .isTrue();
             String second = members.leader();
@@ -198,6 +199,19 @@ class NonDeterministicCommandTests {
 
             members.start(absent);
 
+            // The second leader stops, and may hand over before the first one has compared the digests.
+            Set<String> verdict = PATIENTLY.until(
+                    () -> node(members, first).warnings().keySet(),
+                    warnings -> warnings.contains("diverged") || warnings.contains("commandsDisabled"));
+            if (!verdict.contains("diverged")) {
+                for (String id : members.ids()) {
+                    PATIENTLY
+                            .ignoreException(ReadUnavailableException.class)
+                            .untilAsserted(() ->
+                                    assertThat(till(members, id).receipts()).containsEntry("stamped", answered));
+                }
+                return;
+            }
             for (String id : members.ids()) {
                 PATIENTLY.untilAsserted(() -> assertThatExceptionOfType(ReadUnavailableException.class)
                         .isThrownBy(till(members, id)::receipts)
