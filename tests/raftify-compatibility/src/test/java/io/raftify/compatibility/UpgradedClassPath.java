@@ -36,7 +36,7 @@ final class UpgradedClassPath {
         }
         newLibraries.putAll(libraries);
         // An optional dependency of the test kit, which an upgrade does not add.
-        newLibraries.keySet().removeIf(artifact -> artifact.startsWith("spring-boot-testcontainers "));
+        newLibraries.keySet().removeIf(artifact -> artifact.startsWith("spring-boot-testcontainers."));
         for (String module : testedModules) {
             build.testDependencies(module).forEach(entry -> newLibraries.remove(artifactOf(entry)));
         }
