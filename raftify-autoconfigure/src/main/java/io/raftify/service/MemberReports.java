@@ -2,6 +2,7 @@ package io.raftify.service;
 
 import io.raftify.client.wire.MemberInfo;
 import io.raftify.internal.FormatFeature;
+import io.raftify.internal.TimedIds;
 import io.raftify.node.Impairment;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.PeerStatus;
@@ -9,6 +10,7 @@ import io.raftify.node.RaftNode;
 import io.raftify.node.ReadUnavailableException;
 import io.raftify.node.Role;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -79,9 +81,14 @@ final class MemberReports {
             goal = highest;
             goalAt = now;
         }
-        return MemberInfo.newBuilder()
-                .setClusterName(status.clusterName())
-                .setClusterId(Objects.requireNonNullElse(member.clusterId(), ""))
+        String clusterId = Objects.requireNonNullElse(member.clusterId(), "");
+        MemberInfo.Builder report = MemberInfo.newBuilder();
+        Instant began = TimedIds.createdAt(clusterId);
+        if (began != null) {
+            report.setClusterAgeMillis(System.currentTimeMillis() - began.toEpochMilli());
+        }
+        return report.setClusterName(status.clusterName())
+                .setClusterId(clusterId)
                 .setRecoveredClusterId(Objects.requireNonNullElse(member.recoveredClusterId(), ""))
                 .setIndex(Math.max(status.commitIndex(), status.appliedIndex()))
                 .setTimeMillis(timeOf(member))

@@ -178,6 +178,27 @@ class ClientGuaranteeTests {
 
     @Tag("slow")
     @Test
+    void clientRefusesAnOlderClusterOfTheSameNameAtItsOnlyAddress(@TempDir Path directory) {
+        StreamMember.start(directory.resolve("other"), Beans.class).close();
+        try (StreamMember own = StreamMember.start(directory.resolve("own"), Beans.class);
+                ClusterConnection connection = connect(own)) {
+            int port = own.port();
+            assertThat(add(connection, MINUTE).getJson()).isEqualTo("1");
+            own.context().close();
+            try (StreamMember other =
+                    StreamMember.start(directory.resolve("other"), Beans.class, "test.port=" + port)) {
+                // Twice as long as a replacement needs to be followed.
+                Answer answer = add(connection, Duration.ofSeconds(6));
+
+                assertThat(countOn(other)).isZero();
+                assertThat(answer.hasFailure()).isTrue();
+                eventually(() -> connection.health().problems().toString().contains("another cluster named"));
+            }
+        }
+    }
+
+    @Tag("slow")
+    @Test
     void clientFollowsItsClusterToNewDisks(@TempDir Path directory) {
         try (StreamMember own = StreamMember.start(directory.resolve("before"), Beans.class);
                 ClusterConnection connection = connect(own)) {

@@ -29,6 +29,9 @@ final class ClusterBinding {
     private long candidateSince;
     private int candidateAnswers;
 
+    /** When the client's cluster last reported that it serves, or first answered. */
+    private long servedAt;
+
     /** The name is empty for any. */
     ClusterBinding(String name) {
         this.expected = ClientInfo.newBuilder().setClusterName(name).build();
@@ -73,6 +76,7 @@ final class ClusterBinding {
             }
             if (member.getProblem().isEmpty()) {
                 candidate = "";
+                servedAt = System.nanoTime();
             }
             return null;
         }
@@ -98,6 +102,7 @@ final class ClusterBinding {
                 .setClusterId(member.getClusterId())
                 .build();
         sessions = member.getSessions();
+        servedAt = System.nanoTime();
         bound = true;
         return null;
     }
@@ -118,6 +123,12 @@ final class ClusterBinding {
                 .filter(other -> other.isListed() && other.clusterId().equals(member.getClusterId()))
                 .count();
         return member.getRecoveredClusterId().equals(expected.getClusterId())
-                || (steady && isListed && agreeing + 1 > listed / 2);
+                || (steady && isListed && agreeing + 1 > listed / 2 && beganAfterOwnServed(member));
+    }
+
+    /** A cluster that existed while the client's own served is another environment. */
+    private boolean beganAfterOwnServed(MemberInfo member) {
+        return member.hasClusterAgeMillis()
+                && member.getClusterAgeMillis() <= TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - servedAt);
     }
 }

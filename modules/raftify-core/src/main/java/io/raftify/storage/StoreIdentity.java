@@ -1,6 +1,7 @@
 package io.raftify.storage;
 
 import io.raftify.internal.DataLayout;
+import io.raftify.internal.TimedIds;
 import io.raftify.node.FormatVersion;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -14,7 +15,6 @@ import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Set;
-import java.util.UUID;
 
 /**
  * Says whose log it is: one text, as a record of the log and in {@code <data directory>/member.id} beside it. Without the
@@ -30,7 +30,7 @@ record StoreIdentity(String text) {
                 + "node-id=" + nodeId + "\n"
                 + "cluster=" + clusterName + "\n"
                 + "created=" + Instant.now() + "\n"
-                + "disk-id=" + UUID.randomUUID() + "\n");
+                + "disk-id=" + TimedIds.next() + "\n");
     }
 
     /** Tells this log from an earlier or later one of the same member. */

@@ -2,6 +2,7 @@ package io.raftify.member.peers;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftify.internal.TimedIds;
 import io.raftify.member.consensus.PeerMessage;
 import io.raftify.member.wire.KnownDisks;
 import io.raftify.member.wire.KnownDisks.Recovery;
@@ -240,8 +241,7 @@ public final class DiskIdentity {
     public boolean beginCluster() {
         introduced.clear();
         reports.clear();
-        return keep(
-                KnownDisks.newBuilder().setCluster(UUID.randomUUID().toString()).setRecoveredFrom(cluster()));
+        return keep(KnownDisks.newBuilder().setCluster(TimedIds.next()).setRecoveredFrom(cluster()));
     }
 
     /** The disk by which a member of this cluster is known; empty if there is none. */
