@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
 import org.objectweb.asm.tree.AbstractInsnNode;
@@ -66,6 +67,25 @@ public enum InitialValue {
             return read && found == NOT_NULL ? OTHER : found;
         } catch (UnknownReachException unknown) {
             return OTHER;
+        }
+    }
+
+    /** The clock or random value, such as {@code Instant.now()}, that a Java constructor without parameters assigns; null if none is found. */
+    public static @Nullable String clockOrChance(Class<?> type, Field field) {
+        String owner = Type.getInternalName(field.getDeclaringClass());
+        InitializerCode code = new InitializerCode(type, true);
+        try {
+            for (MethodNode method : runByConstructors(type, false)) {
+                for (List<AbstractInsnNode> statements :
+                        InitializerCode.assignments(InitializerCode.instructions(method), owner, field.getName())) {
+                    int receiver =
+                            statements.stream().map(InitialValue::word).toList().lastIndexOf(SELF);
+                    code.add(statements.subList(receiver + 1, statements.size()));
+                }
+            }
+            return code.nondeterminism();
+        } catch (UnknownReachException unknown) {
+            return null;
         }
     }
 

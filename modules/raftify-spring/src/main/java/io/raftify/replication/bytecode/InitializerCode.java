@@ -35,14 +35,23 @@ final class InitializerCode {
     private static final Pattern STATEFUL =
             Pattern.compile("java/util/concurrent/atomic/|kotlin/random/Random(\\$Default)? |kotlin/Lazy ");
 
+    private static final List<Cause> CLOCK_OR_CHANCE = List.of(Cause.CLOCK, Cause.RANDOM, Cause.UUID);
+
     private final Class<?> type;
+    private final boolean certainOnly;
     private final Map<String, ClassNode> classes = new HashMap<>();
     private final Set<String> seen = new HashSet<>();
     private final Deque<AbstractInsnNode> pending = new ArrayDeque<>();
     private @Nullable String found;
 
     InitializerCode(Class<?> type) {
+        this(type, false);
+    }
+
+    /** @param certainOnly whether only clocks and random values count, and not code that is merely unknown or risky */
+    InitializerCode(Class<?> type, boolean certainOnly) {
         this.type = type;
+        this.certainOnly = certainOnly;
     }
 
     /** Without labels. */
@@ -115,7 +124,7 @@ final class InitializerCode {
         if (!seen.add(key)) {
             return;
         }
-        if (STATEFUL.matcher(key).lookingAt() || Stream.of(Cause.values()).anyMatch(cause -> cause.has(key))) {
+        if (mayDiffer(key)) {
             found = simpleName(owner) + (name.equals("<init>") ? "" : "." + name) + "()";
         } else if (!PLATFORM.matcher(owner).lookingAt()) {
             ClassNode node = classOf(owner);
@@ -125,7 +134,7 @@ final class InitializerCode {
                     .orElse(null);
             if (method == null) {
                 call(node.superName, name, descriptor);
-            } else if (method.instructions.size() == 0) {
+            } else if (method.instructions.size() == 0 && !certainOnly) {
                 found = simpleName(owner) + "." + name + "(), whose implementation is unknown";
             } else {
                 add(instructions(method));
@@ -133,13 +142,21 @@ final class InitializerCode {
         }
     }
 
+    private boolean mayDiffer(String call) {
+        return certainOnly
+                ? CLOCK_OR_CHANCE.stream().anyMatch(cause -> cause.has(call))
+                : STATEFUL.matcher(call).lookingAt()
+                        || Stream.of(Cause.values()).anyMatch(cause -> cause.has(call));
+    }
+
     private void read(FieldInsnNode field) {
         if (field.owner.equals("kotlin/random/Random")) {
             found = "Random";
         } else if (!PLATFORM.matcher(field.owner).lookingAt() && seen.add(field.owner + " " + field.name)) {
             ClassNode owner = classOf(field.owner);
-            if (owner.fields.stream()
-                    .anyMatch(each -> each.name.equals(field.name) && (each.access & Opcodes.ACC_FINAL) == 0)) {
+            if (!certainOnly
+                    && owner.fields.stream()
+                            .anyMatch(each -> each.name.equals(field.name) && (each.access & Opcodes.ACC_FINAL) == 0)) {
                 found = "the variable " + simpleName(field.owner) + "." + field.name;
             }
             owner.methods.stream()

@@ -1,6 +1,8 @@
 package io.raftify.replication.graph;
 
+import io.raftify.replication.bytecode.InitialValue;
 import io.raftify.replication.encoding.ConvertedValues;
+import io.raftify.replication.encoding.Differences;
 import io.raftify.replication.encoding.MissingProperties;
 import io.raftify.replication.encoding.RecordChecks;
 import io.raftify.replication.encoding.UnfitValueException;
@@ -10,6 +12,7 @@ import io.raftify.replication.types.ClassModel;
 import io.raftify.replication.types.Converter;
 import io.raftify.replication.types.FinalFields;
 import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
@@ -19,6 +22,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Creates the objects of one class. A record by its constructor; any other by the constructor without arguments, so that a field
@@ -77,6 +81,41 @@ final class Blueprint {
 
     int size() {
         return parts.size();
+    }
+
+    /**
+     * Checks a field that was not written. {@link MissingProperties} checks those of Kotlin.
+     *
+     * @throws UnfitValueException if the constructor would give it another value on each member
+     */
+    void requireSameInitialValue(Part part) {
+        if (constructor == null
+                || type.isRecord()
+                || KotlinTypes.isKotlin(part.ofObject().getDeclaringClass())) {
+            return;
+        }
+        Field field = part.ofObject();
+        // Two objects do not show a clock that ticks slowly.
+        String source = InitialValue.clockOrChance(type, field);
+        if (source != null || differsBetweenObjects(field)) {
+            throw new UnfitValueException("the field " + type.getSimpleName() + "." + field.getName()
+                    + " has no stored value, and its initializer "
+                    + (source != null ? "uses " + source : "gives another value each time")
+                    + ", so members would differ; initialize an added field with a constant, and set it in a command"
+                    + " or in a constructor with parameters");
+        }
+    }
+
+    private boolean differsBetweenObjects(Field field) {
+        Object first = empty();
+        Object second = empty();
+        // The value may refer back to its object, whose other fields are restored.
+        parts.stream()
+                .map(Part::ofObject)
+                .filter(other -> !other.equals(field))
+                .forEach(other -> FinalFields.set(other, second, ReflectionUtils.getField(other, first)));
+        return Differences.between(ReflectionUtils.getField(field, first), ReflectionUtils.getField(field, second))
+                != null;
     }
 
     /** @param values of the fields, by their places; {@link #NOT_WRITTEN} for those that have none */

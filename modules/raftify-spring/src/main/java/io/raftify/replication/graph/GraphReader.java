@@ -502,15 +502,15 @@ public final class GraphReader {
     private void check(Written written) {
         Class<?> type = written.now().raw();
         ConvertedValues.requireSameConverter(type, written.names.length > 0 ? written.names[0] : "");
-        for (int i = 0;
-                written.hasNewFields
-                        && !roots.acceptsNewPrimitives()
-                        && i < written.blueprint().size();
-                i++) {
+        for (int i = 0; written.hasNewFields && i < written.blueprint().size(); i++) {
             Shape.Part part = written.blueprint().part(i);
-            if (part.shape().raw().isPrimitive() && !List.of(written.names).contains(part.name())) {
+            if (List.of(written.names).contains(part.name())) {
+                continue;
+            }
+            if (part.shape().raw().isPrimitive() && !roots.acceptsNewPrimitives()) {
                 throw new UnfitValueException(type.getSimpleName() + "." + part.name() + " was not written");
             }
+            written.blueprint().requireSameInitialValue(part);
         }
         written.checked = true;
     }
