@@ -2,6 +2,7 @@ package io.raftify.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.raftify.actuate.RaftHealthIndicator;
@@ -30,6 +31,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +39,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.SpringBootConfiguration;
@@ -237,11 +240,7 @@ class NonDeterministicCommandTests {
             String leader = members.leader();
             Till till = till(members, leader);
 
-            if (command.equals("till.issue")) {
-                till.issue("order", null);
-            } else {
-                till.stamp("order");
-            }
+            call(till, command);
 
             Map<String, String> answered = till.receipts();
             assertDisabled(members, command);
@@ -280,6 +279,63 @@ class NonDeterministicCommandTests {
                 return node(members, first).divergedPeers().isEmpty();
             });
             awaitAllServe(members, Map.of("order", receipt));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"till.issue, false", "till.issue, true", "till.stamp, true"})
+    void undecidedDifferenceOutlastsARestartOfBothMembers(String command, boolean otherLeads) {
+        try (Members members = new Members(3, directory, Faulty.class, "raftify.read.timeout=2s").start()) {
+            String first = members.leader();
+            String second = members.others(first).get(0);
+            String absent = members.others(first).get(1);
+            members.stop(absent);
+            call(till(members, first), command);
+            Map<String, String> answered = till(members, first).currentReceipts();
+            PATIENTLY.until(() -> node(members, second).warnings().containsKey("statesDiffer"));
+            members.close();
+
+            members.startOnly(first, second);
+            String leader = otherLeads ? second : first;
+            PATIENTLY.ignoreExceptions().until(() -> {
+                node(members, leader)
+                        .change(ClusterChange.lead(leader), Duration.ofSeconds(5))
+                        .join();
+                return members.status(leader).leading();
+            });
+            PATIENTLY.until(() -> {
+                assertNoneContradicts(members, List.of(first, second), answered);
+                return node(members, second).warnings().containsKey("statesDiffer");
+            });
+            members.start(absent);
+
+            PATIENTLY.until(() -> {
+                assertNoneContradicts(members, List.of(first, second), answered);
+                return node(members, second).warnings().containsKey("diverged");
+            });
+            PATIENTLY.ignoreExceptions().until(() -> {
+                node(members, first).trust(Duration.ofSeconds(30)).join();
+                return node(members, first).divergedPeers().isEmpty();
+            });
+            awaitAllServe(members, answered);
+        }
+    }
+
+    private static void call(Till till, String command) {
+        if (command.equals("till.issue")) {
+            till.issue("order", null);
+        } else {
+            till.stamp("order");
+        }
+    }
+
+    /** A member may decline to answer. */
+    private static void assertNoneContradicts(Members members, List<String> ids, Map<String, String> answered) {
+        for (String id : ids) {
+            AtomicReference<Map<String, String>> seen = new AtomicReference<>(answered);
+            catchThrowableOfType(
+                    RaftException.class, () -> seen.set(till(members, id).currentReceipts()));
+            assertThat(seen.get()).as(id).isEqualTo(answered);
         }
     }
 
@@ -402,6 +458,11 @@ class NonDeterministicCommandTests {
             Map<String, String> issued = new TreeMap<>(receipts);
             issued.keySet().removeIf(order -> order.startsWith(PAID));
             return issued;
+        }
+
+        @ReplicatedQuery
+        public Map<String, String> currentReceipts() {
+            return receipts();
         }
     }
 

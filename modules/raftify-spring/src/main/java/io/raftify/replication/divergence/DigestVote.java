@@ -87,6 +87,15 @@ record DigestVote(Set<String> odd, boolean undecided, Set<String> fields, Set<St
                 : new DigestVote(new TreeSet<>(states.keySet()), false, fields, best);
     }
 
+    /**
+     * Whether this vote went for the member, and all others that report now have stopped because of it. Those are repaired one at a
+     * time, so a new vote with the last of them would find no majority.
+     */
+    boolean stillClears(String member, Set<String> reporting, Set<String> diverged) {
+        return !odd.contains(member)
+                && reporting.stream().allMatch(id -> id.equals(member) || (odd.contains(id) && diverged.contains(id)));
+    }
+
     private static Map<String, ByteString> digests(Checkpoint checkpoint) {
         Map<String, ByteString> digests = new TreeMap<>();
         checkpoint.getFieldsList().forEach(field -> digests.put(field.getField(), field.getDigest()));

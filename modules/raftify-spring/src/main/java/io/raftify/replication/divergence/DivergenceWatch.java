@@ -12,7 +12,6 @@ import io.raftify.replication.state.KeyOrders;
 import io.raftify.replication.wire.Checkpoint;
 import io.raftify.replication.wire.DigestReport;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -42,9 +41,6 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
     /** Under which digests are announced. */
     public static final String PART = "digests";
 
-    /** What it would answer as leader may be wrong; on a quiet cluster nothing else ends its leadership. */
-    private static final Duration HAND_OVER_WAIT = Duration.ofSeconds(5);
-
     /** The digests of some members are there before those of others. */
     private static final Duration PATIENCE_WITH_OTHERS = Duration.ofSeconds(5);
 
@@ -56,7 +52,6 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
 
     private final RaftNode member;
     private final Divergence divergence;
-    private final BiPredicate<RaftNode, String> sameBuild;
     private final Listener listener;
     private final PeerVersions versions;
     private final Verification verification;
@@ -64,6 +59,8 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
     private final Takeover takeover;
     private final DigestExchange exchange;
     private final LeaderRepair repair;
+    private final DigestJudge judge;
+    private final Verdicts verdicts;
     private volatile LongSupplier lastCommand = () -> 0;
 
     /** The newest digest's index and the members that agree on it. Used by the comparing thread, like the next two. */
@@ -81,9 +78,6 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
 
     private record Dispute(Checkpoint mine, Set<String> peers, Set<String> fields) {}
 
-    /** The warning about a difference that has stayed without a majority. */
-    private volatile @Nullable String stalemate;
-
     private final ScheduledExecutorService comparing = DaemonThreads.executor("raftify-divergence-watch", 1);
 
     /** One comparison that waits is enough: it sees everything there is then. */
@@ -91,9 +85,6 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
 
     /** Whether members differ without a majority, and are compared again after some patience. Used by the comparing thread. */
     private boolean undecided;
-
-    /** The differences that were reported, by index, so that a lasting one is reported once. Used by the comparing thread. */
-    private final Map<Long, DigestVote> told = new HashMap<>();
 
     /**
      * Once an operator has chosen a state, the digests up to this index are not judged again: members that wait for their repair
@@ -129,7 +120,6 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
             Listener listener) {
         this.member = member;
         this.divergence = divergence;
-        this.sameBuild = sameBuild;
         this.listener = listener;
         this.versions = new PeerVersions(member);
         this.verification = verification;
@@ -138,6 +128,15 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
         versions.silenceWhile(() -> answers.rollout().isOn());
         this.exchange = new DigestExchange(member, divergence, verification, answers);
         this.takeover = new Takeover(member, verification, versions);
+        this.judge = new DigestJudge(member, versions, answers, repair, sameBuild);
+        this.verdicts = new Verdicts(
+                member,
+                divergence,
+                verification,
+                judge,
+                listener,
+                this::announceOwn,
+                task -> later(PATIENCE_WITH_OTHERS, task));
     }
 
     /**
@@ -149,7 +148,7 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
             return;
         }
         this.lastCommand = lastCommand;
-        repair.start(version.identity(), this::neverVotes);
+        repair.start(version.identity(), judge::neverVotes);
         answers.activate(version.identity(), new Answers.Context() {
             @Override
             public boolean anyPeerRunsOtherCode() {
@@ -225,7 +224,7 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
         divergence.onDigests(this::announceOwn);
         member.addListener(this);
         member.addWarning("checkFailing", exchange::warning);
-        member.addWarning("statesDiffer", () -> stalemate);
+        member.addWarning("statesDiffer", verdicts::stalemate);
     }
 
     private void announceOwn() {
@@ -272,10 +271,7 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
         }
         Map<String, DigestReport> reports = reports(status, standsBy);
         DigestReport own = exchange.own();
-        told.keySet()
-                .retainAll(own.getCheckpointsList().stream()
-                        .map(Checkpoint::getIndex)
-                        .toList());
+        verdicts.forgetAllBut(own.getCheckpointsList());
         boolean awaitsChoice = divergence.awaitsChoice();
         if (awaitsChoice) {
             reports.values().stream()
@@ -308,8 +304,12 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
                         id,
                         DigestExchange.standing(reports.getOrDefault(id, own)).at(index));
             }
-            DigestVote vote = vote(taken, standings, status, patienceIsOver);
-            Set<String> unchecked = awaitedResults(vote, standings, mine.getIndex());
+            DigestVote vote = verdicts.uphold(
+                    status.nodeId(),
+                    mine.getIndex(),
+                    taken.keySet(),
+                    judge.vote(taken, standings, status, verdict -> patienceIsOver || verdicts.wasTold(verdict)));
+            Set<String> unchecked = DigestJudge.awaitedResults(vote, standings, mine.getIndex());
             if (!unchecked.isEmpty()) {
                 disputed = true;
                 status.peers().stream()
@@ -342,19 +342,19 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
                     dispute = null;
                 }
             }
-            if (told.containsValue(vote)) {
-                told.put(mine.getIndex(), vote);
+            if (verdicts.wasTold(vote)) {
+                verdicts.lasts(mine.getIndex(), vote);
             } else if (vote.undecided() && !patienceIsOver) {
                 compareOnceMore();
             } else if (!vote.agreed()) {
-                tell(status.nodeId(), mine, taken, vote);
+                verdicts.tell(status.nodeId(), mine, taken, vote);
             }
         }
         boolean againstLeader = remainsInDispute(own, status);
-        verification.disputed(againstLeader);
+        verification.disputedAfter(dispute == null ? 0 : dispute.mine().getIndex());
         divergence.undecided(disputed || againstLeader);
         if (!disputed && !againstLeader) {
-            stalemate = null;
+            verdicts.endStalemate();
         }
     }
 
@@ -373,21 +373,16 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
                 || !own.getCheckpointsList().contains(open.mine())
                 || open.mine().getIndex() <= Math.max(disputedThrough, repair.settledThrough())) {
             dispute = null;
-        } else if (others.stream().allMatch(this::neverVotes)) {
-            stopServing(
+        } else if (others.stream().allMatch(judge::neverVotes)) {
+            verdicts.stopServing(
                     status.nodeId(),
                     open.mine(),
                     "the state of member " + status.nodeId() + " differs from that of " + others + ", "
                             + Divergence.ANSWERED + ", after entry "
                             + open.mine().getIndex() + " in "
-                            + open.fields() + ": " + cause(status.nodeId(), Set.of()));
+                            + open.fields() + ": " + judge.cause(status.nodeId(), Set.of()));
         }
         return dispute != null;
-    }
-
-    /** A peer of another build stands by where it differs, so its digests say nothing about the members of this one. */
-    private boolean neverVotes(String peer) {
-        return answers.rollout().isOn() && versions.otherBuild(peer) != 0;
     }
 
     /** A difference from an earlier leader still counts, because that one has answered the callers. */
@@ -413,7 +408,7 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
     private boolean prevails(
             long index, DigestVote vote, Set<String> members, Map<String, DigestReport> reports, NodeStatus status) {
         String self = status.nodeId();
-        if (divergence.reason() != null || members.stream().anyMatch(id -> runsOtherVersion(self, id))) {
+        if (divergence.reason() != null || members.stream().anyMatch(id -> judge.runsOtherVersion(self, id))) {
             return false;
         }
         Set<String> peers = new TreeSet<>(members);
@@ -440,20 +435,6 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
         return true;
     }
 
-    /** The members of the majority that have not compared the answers which an overruled member may have given. */
-    private static Set<String> awaitedResults(DigestVote vote, Map<String, Standing> standings, long index) {
-        Set<String> unchecked = new HashSet<>();
-        Standing certain = Standing.FULL.at(index);
-        if (vote.answered().isEmpty() && vote.odd().stream().anyMatch(id -> certain.equals(standings.get(id)))) {
-            standings.forEach((id, standing) -> {
-                if (!vote.odd().contains(id) && standing.checked() < index) {
-                    unchecked.add(id);
-                }
-            });
-        }
-        return unchecked;
-    }
-
     /** These members had the same state as this one, as far as it can be compared. */
     private void agree(String self, Checkpoint mine, Map<String, Standing> standings) {
         agreedIndex = mine.getIndex();
@@ -470,7 +451,7 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
             String mismatch = verification.mismatch();
             Set<String> uncompared = versions.uncomparedWith(peer.getKey());
             if (mismatch != null && verification.isSuspect() && !uncompared.isEmpty()) {
-                stopServing(
+                verdicts.stopServing(
                         self,
                         mine,
                         "the state of member " + self + " cannot be compared in " + uncompared + " with that of "
@@ -489,75 +470,6 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
         }
     }
 
-    /** All members vote on the fields they share. If they agree, those of this version vote on all of its fields. */
-    private DigestVote vote(
-            Map<String, Checkpoint> taken, Map<String, Standing> standings, NodeStatus status, boolean patienceIsOver) {
-        int voters = status.peers().size() + 1;
-        DigestVote ofAll = DigestVote.of(taken, voters);
-        if (!ofAll.agreed()) {
-            Map<String, Long> verified = new TreeMap<>();
-            standings.forEach((id, standing) -> verified.put(id, standing.verified()));
-            boolean mixed = taken.keySet().stream().anyMatch(id -> runsOtherVersion(status.nodeId(), id));
-            DigestVote byAnswers = ofAll.forAnswers(taken, verified, mixed);
-            // A single follower may be the faulty one, which the digests that are still to come would show.
-            boolean certain = !ofAll.undecided()
-                    || patienceIsOver
-                    || told.containsValue(byAnswers)
-                    || byAnswers.answered().stream().anyMatch(id -> id.equals(status.leaderId()));
-            DigestVote vote = certain ? byAnswers : ofAll;
-            if (!vote.undecided() || mixed) {
-                return vote;
-            }
-            return repair.awaitsNobodyBut(taken.keySet(), status)
-                    ? new DigestVote(new TreeSet<>(taken.keySet()), false, vote.fields())
-                    : besideStandbys(vote, taken, verified, status);
-        }
-        Map<String, Checkpoint> alike = new TreeMap<>(taken);
-        if (alike.values().stream().distinct().count() == 1) {
-            return ofAll;
-        }
-        alike.keySet().removeIf(id -> runsOtherVersion(status.nodeId(), id));
-        return DigestVote.of(alike, voters);
-    }
-
-    /** In a deployment, the deciding build may have too few members for a majority. The one that has answered the callers is then right. */
-    private DigestVote besideStandbys(
-            DigestVote open, Map<String, Checkpoint> taken, Map<String, Long> verified, NodeStatus status) {
-        String leader = status.leaderId();
-        Set<String> diverged = member.divergedPeers();
-        List<String> unheard = status.peers().stream()
-                .map(PeerStatus::nodeId)
-                .filter(peer -> !taken.containsKey(peer) && !diverged.contains(peer))
-                .toList();
-        Checkpoint leaders = leader == null ? null : taken.get(leader);
-        if (leaders == null || unheard.isEmpty() || !unheard.stream().allMatch(this::neverVotes)) {
-            return open;
-        }
-        DigestVote byResults = open.forAnswers(taken, verified, true);
-        boolean answeredHere = leaders.getIndex() > answers.lastFollowed();
-        if (!byResults.undecided() || answeredHere != status.nodeId().equals(leader)) {
-            return byResults;
-        }
-        Map<String, Long> leaderFirst = new TreeMap<>();
-        taken.keySet().forEach(id -> leaderFirst.put(id, id.equals(leader) ? 1L : 0L));
-        return open.forAnswers(taken, leaderFirst, true);
-    }
-
-    private boolean runsOtherVersion(String self, String id) {
-        return !id.equals(self) && (!sameBuild.test(member, id) || versions.runsOtherCode(id));
-    }
-
-    /** The likely cause of a difference between these members, as a clause. */
-    private String cause(String self, Set<String> members) {
-        List<String> others =
-                members.stream().filter(id -> runsOtherVersion(self, id)).toList();
-        return others.isEmpty()
-                ? "the state was changed outside a command, a command is not deterministic or was edited without a new"
-                        + " version or raftify.deployment.revision, or a class in the state got a field with an initializer"
-                : Divergence.DIFFERENT_CODE + " (" + self + " differs from " + String.join(", ", others)
-                        + "), and a command probably changed its behavior without a new version";
-    }
-
     /** Those that are not heard yet may say who is right. */
     private void compareOnceMore() {
         if (!undecided) {
@@ -574,7 +486,7 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
         Map<String, DigestReport> reports = new TreeMap<>();
         for (PeerStatus peer : status.peers()) {
             DigestReport report = exchange.announcedBy(peer.nodeId());
-            DigestReport comparable = report != null && runsOtherVersion(status.nodeId(), peer.nodeId())
+            DigestReport comparable = report != null && judge.runsOtherVersion(status.nodeId(), peer.nodeId())
                     ? versions.translate(peer.nodeId(), report)
                     : report;
             if (comparable != null && !(ownBuildOnly && versions.otherBuild(peer.nodeId()) != 0)) {
@@ -582,91 +494,6 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
             }
         }
         return reports;
-    }
-
-    private void tell(String self, Checkpoint mine, Map<String, Checkpoint> taken, DigestVote vote) {
-        Set<String> members = taken.keySet();
-        long index = mine.getIndex();
-        String cause = cause(self, members);
-        if (vote.undecided()) {
-            stalemate = "The state of " + members + " differs in " + vote.fields()
-                    + ", and no majority says who is right. Start the missing member, or remove it if it is lost.";
-            log.error(
-                    "The state of members {} differs after entry {} in {}, and no majority says who is right: {}."
-                            + " Bring the other members up, so that they decide.",
-                    members,
-                    index,
-                    vote.fields(),
-                    cause);
-        } else if (vote.odd().contains(self)) {
-            if (!stopServing(self, mine, taken, vote, cause)) {
-                return;
-            }
-        } else if (!vote.answered().isEmpty()) {
-            log.error(
-                    "The state of {} differs from that of {}, {}, after entry {} in {}: {}. They stop serving."
-                            + " Stop the calls that differ, then run 'raftify trust' on the leader.",
-                    vote.odd(),
-                    vote.answered(),
-                    Divergence.ANSWERED,
-                    index,
-                    vote.fields(),
-                    cause);
-            putIntoSnapshot(index);
-        } else {
-            log.error(
-                    "The state of {} differs from that of the majority after entry {} in {}: {}."
-                            + " That member stops serving. Fix the cause, then run 'raftify repair' on it.",
-                    vote.odd(),
-                    index,
-                    vote.fields(),
-                    cause);
-            putIntoSnapshot(index);
-        }
-        told.put(index, vote);
-        listener.diverged(index, vote.odd(), vote.fields());
-    }
-
-    /**
-     * The odd member is to be filled from a snapshot. From the log it would apply again what did not do the same everywhere,
-     * and perhaps by a command that was mended since. A log begins behind its last snapshot but one.
-     */
-    private void putIntoSnapshot(long index) {
-        if (member.status().firstIndex() > index || divergence.reason() != null) {
-            return;
-        }
-        var unused = member.snapshot().exceptionally(failure -> {
-            log.debug("No snapshot of what comes after entry {} yet", index, failure);
-            return 0L;
-        });
-        later(PATIENCE_WITH_OTHERS, () -> putIntoSnapshot(index));
-    }
-
-    /** @return false if the state that was judged is not there any more */
-    private boolean stopServing(
-            String self, Checkpoint mine, Map<String, Checkpoint> taken, DigestVote vote, String cause) {
-        boolean nobodyIsRight = vote.odd().equals(taken.keySet());
-        String majority = nobodyIsRight ? Divergence.NO_MAJORITY : "the majority";
-        String mismatch = verification.mismatch();
-        String where = "the state of member " + self + " differs from that of "
-                + (vote.answered().isEmpty() ? majority : vote.answered() + ", " + Divergence.ANSWERED + ",")
-                + " after entry " + mine.getIndex()
-                + " in " + vote.fields() + (nobodyIsRight ? " (" + vote.sides(taken) + ")" : "") + ": " + cause
-                + (mismatch == null ? "" : "; " + mismatch);
-        return stopServing(self, mine, where);
-    }
-
-    private boolean stopServing(String self, Checkpoint mine, String where) {
-        if (!divergence.found(where, mine)) {
-            return false;
-        }
-        log.error("Member {} stops serving: {}.", self, divergence.reason());
-        announceOwn(); // Gives up its authority, and takes note of the disputed digests.
-        if (!member.handOverLeadership(HAND_OVER_WAIT)) {
-            // It parks at the next entry and hands over then.
-            log.debug("Member {} leads until the next entry: nobody took over", self);
-        }
-        return true;
     }
 
     @Override

@@ -77,8 +77,10 @@ public final class Verification {
     private volatile boolean unverified;
     private volatile boolean suspect;
     private volatile boolean foreignDoubt;
-    private volatile boolean disputed;
     private volatile @Nullable Contradiction contradiction;
+
+    /** The entry after which the state {@linkplain #isDisputed is disputed}; 0 if it is not. */
+    private volatile long disputedAfter;
 
     /** The entry after which a peer's digest last matched commands of another build; 0 if none has. */
     private long matchedAt;
@@ -184,11 +186,12 @@ public final class Verification {
 
     /** Whether the state differs from the leader's while no majority says which is right. That has no weight in the verdict. */
     public boolean isDisputed() {
-        return disputed;
+        return disputedAfter != 0;
     }
 
-    void disputed(boolean now) {
-        disputed = now;
+    /** @param index 0 if there is no dispute */
+    void disputedAfter(long index) {
+        disputedAfter = index;
     }
 
     /** Whether there is any doubt, including another value from the same build. */
@@ -354,7 +357,7 @@ public final class Verification {
                             + " yet known to match the leader's, which runs other code or settings. Retry, or ask"
                             + " the leader.");
                 }
-                if (!disputed) {
+                if (!isDisputed()) {
                     requestConfirmation();
                 }
                 synchronized (this) {
@@ -370,7 +373,7 @@ public final class Verification {
     }
 
     private synchronized boolean isConfirmed(long index) {
-        return !disputed && (!suspect || verified >= index || (checked >= index && lastUnmatched <= verified));
+        return !isDisputed() && (!suspect || verified >= index || (checked >= index && lastUnmatched <= verified));
     }
 
     private void requestConfirmation() {
@@ -387,14 +390,19 @@ public final class Verification {
         var unused = request(compare);
     }
 
-    /** For a snapshot, which is no more certain than the state that it holds. Without doubt, it writes only the padding. */
+    /**
+     * For a snapshot, which is no more certain than the state that it holds. A dispute is stored as a doubt, because the digests
+     * that show it do not survive a restart. Without doubt, it writes only the padding.
+     */
     public synchronized void write(DataOutputStream out, boolean padded) throws IOException {
         verifiedByPeer &= unverified;
-        if (unverified) {
-            out.writeLong(verified);
+        long dispute = disputedAfter;
+        if (unverified || dispute != 0) {
+            out.writeLong(Math.min(standing().verified(), dispute != 0 ? dispute - 1 : Long.MAX_VALUE));
             out.writeLong(lastForeign);
             // The results that wait for the leader's are not stored.
-            out.writeLong(lastForeign > checked ? Math.max(lastUnmatched, lastForeign) : lastUnmatched);
+            out.writeLong(
+                    Math.max(dispute, lastForeign > checked ? Math.max(lastUnmatched, lastForeign) : lastUnmatched));
             out.writeLong(lastMismatch);
         } else if (padded) {
             out.write(new byte[STORED_BYTES]);

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.raftify.replication.wire.Checkpoint;
 import io.raftify.replication.wire.FieldDigest;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -34,6 +35,18 @@ class DigestVoteTests {
 
         assertThat(undecided.forAnswers(taken, verified, true).odd()).containsExactly("n2");
         assertThat(undecided.forAnswers(taken, verified, false)).isEqualTo(undecided);
+    }
+
+    @Test
+    void voteClearsItsWinnerWhileOnlyTheStoppedMembersOpposeIt() {
+        DigestVote vote = new DigestVote(Set.of("n2", "n3"), false, Set.of("shop.stock"), Set.of("n1"));
+        Set<String> reporting = Set.of("n1", "n3");
+
+        assertThat(vote.stillClears("n1", reporting, Set.of("n2", "n3"))).isTrue();
+        assertThat(vote.stillClears("n1", reporting, Set.of("n2")))
+                .as("an operator has chosen n3")
+                .isFalse();
+        assertThat(vote.stillClears("n3", reporting, Set.of("n1", "n2"))).isFalse();
     }
 
     private static Checkpoint checkpoint(String stock, String orders) {
