@@ -138,6 +138,35 @@ class EditedCommandTests {
         }
     }
 
+    @Test
+    void copyOfADisputedStateDoesNotOverruleTheLeaderThatAnswered() throws Exception {
+        try (Members members = start()) {
+            String leader = members.leader();
+            String edited = members.others(leader).get(0);
+            String third = members.others(leader).get(1);
+            ledger(members, leader).pay(10);
+            deploy(members, edited, Edit.SETTING_TAKES_A_FEE);
+            members.stop(third);
+            assertThat(ledger(members, leader).pay(100)).isEqualTo(110);
+            await().atMost(DEADLINE).until(() -> warning(members, edited, "statesDiffer") != null);
+            long paid = members.status(leader).appliedIndex();
+            node(members, leader).change(ClusterChange.lead(edited), DEADLINE).get();
+            await().atMost(DEADLINE)
+                    .until(() -> node(members, edited).snapshot().get() > paid);
+
+            members.start(third);
+
+            await().atMost(DEADLINE)
+                    .until(() -> warning(members, edited, "diverged") != null
+                            || warning(members, leader, "diverged") != null);
+            assertThat(warning(members, leader, "diverged")).isNull();
+            assertThat(members.status(third).snapshotIndex()).isGreaterThan(paid);
+            await().atMost(DEADLINE)
+                    .ignoreException(ReadUnavailableException.class)
+                    .until(() -> ledger(members, leader).total() == 110);
+        }
+    }
+
     /** Returns the leader, which has acknowledged a total of 110. */
     private static String payWhileBothFollowersAreEdited(Members members, Edit edit) {
         String leader = members.leader();

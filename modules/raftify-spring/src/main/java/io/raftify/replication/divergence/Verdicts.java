@@ -100,10 +100,6 @@ final class Verdicts {
                     index,
                     vote.fields(),
                     cause);
-            if (verification.isDisputed()) {
-                // Only a snapshot keeps the dispute across a crash.
-                snapshot(index);
-            }
         } else if (vote.odd().contains(self)) {
             if (!stopServing(self, mine, taken, vote, cause)) {
                 return;
@@ -141,15 +137,11 @@ final class Verdicts {
         if (member.status().firstIndex() > index || divergence.reason() != null) {
             return;
         }
-        snapshot(index);
-        later.accept(() -> putIntoSnapshot(index));
-    }
-
-    private void snapshot(long index) {
         var unused = member.snapshot().exceptionally(failure -> {
             log.debug("No snapshot of what comes after entry {} yet", index, failure);
             return 0L;
         });
+        later.accept(() -> putIntoSnapshot(index));
     }
 
     /** @return false if the state that was judged is not there any more */

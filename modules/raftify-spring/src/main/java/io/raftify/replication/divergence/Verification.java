@@ -184,7 +184,7 @@ public final class Verification {
         return suspect;
     }
 
-    /** Whether the state differs from the leader's while no majority says which is right. That has no weight in the verdict. */
+    /** Whether the state differs from the leader's while no majority says which is right. That has no weight in the verdict until a snapshot is written. */
     public boolean isDisputed() {
         return disputedAfter != 0;
     }
@@ -390,19 +390,20 @@ public final class Verification {
         var unused = request(compare);
     }
 
-    /**
-     * For a snapshot, which is no more certain than the state that it holds. A dispute is stored as a doubt, because the digests
-     * that show it do not survive a restart. Without doubt, it writes only the padding.
-     */
+    /** For a snapshot, which is no more certain than the state that it holds. Without doubt, it writes only the padding. */
     public synchronized void write(DataOutputStream out, boolean padded) throws IOException {
-        verifiedByPeer &= unverified;
         long dispute = disputedAfter;
-        if (unverified || dispute != 0) {
-            out.writeLong(Math.min(standing().verified(), dispute != 0 ? dispute - 1 : Long.MAX_VALUE));
+        if (dispute != 0) {
+            // A restart must not end the dispute, and a member that loads this snapshot must not decide it as a second
+            // vote.
+            unmatched(dispute);
+        }
+        verifiedByPeer &= unverified;
+        if (unverified) {
+            out.writeLong(verified);
             out.writeLong(lastForeign);
             // The results that wait for the leader's are not stored.
-            out.writeLong(
-                    Math.max(dispute, lastForeign > checked ? Math.max(lastUnmatched, lastForeign) : lastUnmatched));
+            out.writeLong(lastForeign > checked ? Math.max(lastUnmatched, lastForeign) : lastUnmatched);
             out.writeLong(lastMismatch);
         } else if (padded) {
             out.write(new byte[STORED_BYTES]);
