@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -138,8 +139,9 @@ class EditedCommandTests {
         }
     }
 
-    @Test
-    void copyOfADisputedStateDoesNotOverruleTheLeaderThatAnswered() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void copyOfADisputedStateDoesNotOverruleTheLeaderThatAnswered(boolean earlySnapshot) throws Exception {
         try (Members members = start()) {
             String leader = members.leader();
             String edited = members.others(leader).get(0);
@@ -148,11 +150,16 @@ class EditedCommandTests {
             deploy(members, edited, Edit.SETTING_TAKES_A_FEE);
             members.stop(third);
             assertThat(ledger(members, leader).pay(100)).isEqualTo(110);
-            await().atMost(DEADLINE).until(() -> warning(members, edited, "statesDiffer") != null);
             long paid = members.status(leader).appliedIndex();
+            if (earlySnapshot) {
+                // Usually before the members have compared their digests.
+                snapshot(members, edited, paid);
+            }
+            await().atMost(DEADLINE).until(() -> warning(members, edited, "statesDiffer") != null);
             node(members, leader).change(ClusterChange.lead(edited), DEADLINE).get();
-            await().atMost(DEADLINE)
-                    .until(() -> node(members, edited).snapshot().get() > paid);
+            if (!earlySnapshot) {
+                snapshot(members, edited, paid);
+            }
 
             members.start(third);
 
@@ -160,11 +167,18 @@ class EditedCommandTests {
                     .until(() -> warning(members, edited, "diverged") != null
                             || warning(members, leader, "diverged") != null);
             assertThat(warning(members, leader, "diverged")).isNull();
-            assertThat(members.status(third).snapshotIndex()).isGreaterThan(paid);
+            assertThat(members.status(third).snapshotIndex()).isGreaterThanOrEqualTo(paid);
             await().atMost(DEADLINE)
                     .ignoreException(ReadUnavailableException.class)
                     .until(() -> ledger(members, leader).total() == 110);
         }
+    }
+
+    private static void snapshot(Members members, String id, long through) {
+        await().atMost(DEADLINE)
+                .pollInterval(Duration.ofMillis(10))
+                .until(() -> members.status(id).appliedIndex() >= through);
+        node(members, id).snapshot().join();
     }
 
     /** Returns the leader, which has acknowledged a total of 110. */

@@ -351,7 +351,7 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
             }
         }
         boolean againstLeader = remainsInDispute(own, status);
-        verification.disputedAfter(dispute == null ? 0 : dispute.mine().getIndex());
+        verdicts.disputedAfter(dispute == null ? 0 : dispute.mine().getIndex());
         divergence.undecided(disputed || againstLeader);
         if (!disputed && !againstLeader) {
             verdicts.endStalemate();

@@ -59,6 +59,20 @@ final class Verdicts {
         return stalemate;
     }
 
+    /**
+     * Records a dispute with the leader, and replaces a snapshot that may hold the disputed state without the doubt.
+     *
+     * @param index 0 if there is none
+     */
+    void disputedAfter(long index) {
+        boolean begins = index != 0 && !verification.isDisputed();
+        verification.disputedAfter(index);
+        if (begins && member.status().snapshotIndex() > Math.min(index - 1, verification.verifiedThrough())) {
+            // A second snapshot needs a new entry.
+            var unused = verification.appendBarrier().thenRun(() -> snapshot(index));
+        }
+    }
+
     void endStalemate() {
         stalemate = null;
     }
@@ -137,11 +151,15 @@ final class Verdicts {
         if (member.status().firstIndex() > index || divergence.reason() != null) {
             return;
         }
+        snapshot(index);
+        later.accept(() -> putIntoSnapshot(index));
+    }
+
+    private void snapshot(long index) {
         var unused = member.snapshot().exceptionally(failure -> {
             log.debug("No snapshot of what comes after entry {} yet", index, failure);
             return 0L;
         });
-        later.accept(() -> putIntoSnapshot(index));
     }
 
     /** @return false if the state that was judged is not there any more */
