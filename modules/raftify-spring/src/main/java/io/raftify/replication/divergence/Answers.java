@@ -81,6 +81,7 @@ public final class Answers implements LeaderNotes {
     private long lastTerm;
     private long lastResult;
     private long lastFollowed;
+    private long lastRestored;
     private long lastInherited;
     private int lastEvents;
 
@@ -374,6 +375,11 @@ public final class Answers implements LeaderNotes {
         return lastFollowed;
     }
 
+    /** Whether this member has applied another leader's command since it loaded a snapshot, which does not say who answered. */
+    synchronized boolean hasFollowed() {
+        return lastFollowed > lastRestored;
+    }
+
     /** The last command that another build decided. Once the state is verified, it agrees with the answers up to there. */
     synchronized long lastInherited() {
         return lastInherited;
@@ -388,7 +394,7 @@ public final class Answers implements LeaderNotes {
 
     /** The state was replaced by a snapshot, whose last command has that index. */
     public synchronized void restored(long lastCommand, boolean standbyCopy) {
-        lastFollowed = lastCommand;
+        lastFollowed = lastRestored = lastCommand;
         lastInherited = standbyCopy ? lastCommand : 0;
         recorded = false;
         lastDecider = 0;

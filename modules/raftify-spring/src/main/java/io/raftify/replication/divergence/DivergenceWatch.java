@@ -76,7 +76,7 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
     /** The undecided difference from a leader. It outlasts the digests of a peer that restarts. Used by the comparing thread. */
     private @Nullable Dispute dispute;
 
-    private record Dispute(Checkpoint mine, Set<String> peers, Set<String> fields) {}
+    private record Dispute(Checkpoint mine, Set<String> peers, Set<String> fields, boolean otherSideAnswered) {}
 
     private final ScheduledExecutorService comparing = DaemonThreads.executor("raftify-divergence-watch", 1);
 
@@ -337,7 +337,10 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
                 if (disputed && mine.getIndex() <= answers.lastFollowed() && differsFromLeader(taken, status)) {
                     Set<String> peers = new TreeSet<>(taken.keySet());
                     peers.remove(status.nodeId());
-                    dispute = new Dispute(mine, peers, vote.fields());
+                    boolean othersVerified = standings.entrySet().stream()
+                            .anyMatch(each -> peers.contains(each.getKey())
+                                    && each.getValue().verified() >= mine.getIndex());
+                    dispute = new Dispute(mine, peers, vote.fields(), othersVerified && answers.hasFollowed());
                 } else if (dispute != null && mine.getIndex() >= dispute.mine().getIndex()) {
                     dispute = null;
                 }
@@ -351,7 +354,8 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
             }
         }
         boolean againstLeader = remainsInDispute(own, status);
-        verdicts.disputedAfter(dispute == null ? 0 : dispute.mine().getIndex());
+        verdicts.disputedAfter(
+                dispute == null ? 0 : dispute.mine().getIndex(), dispute != null && dispute.otherSideAnswered());
         divergence.undecided(disputed || againstLeader);
         if (!disputed && !againstLeader) {
             verdicts.endStalemate();

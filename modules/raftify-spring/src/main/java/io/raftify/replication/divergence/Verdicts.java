@@ -64,9 +64,9 @@ final class Verdicts {
      *
      * @param index 0 if there is none
      */
-    void disputedAfter(long index) {
-        boolean begins = index != 0 && !verification.isDisputed();
-        verification.disputedAfter(index);
+    void disputedAfter(long index, boolean otherSideAnswered) {
+        boolean begins = index != 0 && otherSideAnswered && !verification.isDisputed();
+        verification.disputedAfter(index, otherSideAnswered);
         if (begins && member.status().snapshotIndex() > Math.min(index - 1, verification.verifiedThrough())) {
             // A second snapshot needs a new entry.
             var unused = verification.appendBarrier().thenRun(() -> snapshot(index));

@@ -82,6 +82,9 @@ public final class Verification {
     /** The entry after which the state {@linkplain #isDisputed is disputed}; 0 if it is not. */
     private volatile long disputedAfter;
 
+    /** Whether the other side of that dispute is the one that answered the callers. */
+    private boolean otherSideAnswered;
+
     /** The entry after which a peer's digest last matched commands of another build; 0 if none has. */
     private long matchedAt;
 
@@ -190,7 +193,8 @@ public final class Verification {
     }
 
     /** @param index 0 if there is no dispute */
-    void disputedAfter(long index) {
+    synchronized void disputedAfter(long index, boolean otherSideAnswered) {
+        this.otherSideAnswered = otherSideAnswered;
         disputedAfter = index;
     }
 
@@ -392,11 +396,10 @@ public final class Verification {
 
     /** For a snapshot, which is no more certain than the state that it holds. Without doubt, it writes only the padding. */
     public synchronized void write(DataOutputStream out, boolean padded) throws IOException {
-        long dispute = disputedAfter;
-        if (dispute != 0) {
+        if (isDisputed() && otherSideAnswered) {
             // A restart must not end the dispute, and a member that loads this snapshot must not decide it as a second
             // vote.
-            unmatched(dispute);
+            unmatched(disputedAfter);
         }
         verifiedByPeer &= unverified;
         if (unverified) {
