@@ -333,7 +333,7 @@ class NonDeterministicCommandTests {
     private static void assertNoneContradicts(Members members, List<String> ids, Map<String, String> answered) {
         for (String id : ids) {
             AtomicReference<Map<String, String>> seen = new AtomicReference<>(answered);
-            catchThrowableOfType(
+            var unused = catchThrowableOfType(
                     RaftException.class, () -> seen.set(till(members, id).currentReceipts()));
             assertThat(seen.get()).as(id).isEqualTo(answered);
         }
