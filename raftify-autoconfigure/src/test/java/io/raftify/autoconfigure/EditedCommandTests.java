@@ -1,5 +1,6 @@
 package io.raftify.autoconfigure;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
@@ -29,7 +30,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -114,10 +114,7 @@ class EditedCommandTests {
             String leader = members.leader();
             String edited = members.others(leader).get(0);
             String third = members.others(leader).get(1);
-            ledger(members, leader).pay(10);
-            deploy(members, edited, Edit.SETTING_TAKES_A_FEE);
-            members.stop(third);
-            assertThat(ledger(members, leader).pay(100)).isEqualTo(110);
+            payWithoutTheSecondFollower(members, leader, Edit.SETTING_TAKES_A_FEE);
             await().atMost(DEADLINE)
                     .until(() ->
                             members.bean(edited, StateMachine.class).agreement().kind()
@@ -139,25 +136,33 @@ class EditedCommandTests {
         }
     }
 
+    /** When the member that differs writes its snapshot. */
+    enum Snapshot {
+        BEFORE_THE_COMPARISON,
+        BEFORE_A_RESTART,
+        AS_THE_LEADER
+    }
+
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void copyOfADisputedStateDoesNotOverruleTheLeaderThatAnswered(boolean earlySnapshot) throws Exception {
+    @EnumSource
+    void copyOfADisputedStateDoesNotOverruleTheLeaderThatAnswered(Snapshot when) throws Exception {
         try (Members members = start()) {
             String leader = members.leader();
             String edited = members.others(leader).get(0);
             String third = members.others(leader).get(1);
-            ledger(members, leader).pay(10);
-            deploy(members, edited, Edit.SETTING_TAKES_A_FEE);
-            members.stop(third);
-            assertThat(ledger(members, leader).pay(100)).isEqualTo(110);
+            payWithoutTheSecondFollower(members, leader, Edit.SETTING_TAKES_A_FEE);
             long paid = members.status(leader).appliedIndex();
-            if (earlySnapshot) {
+            if (when != Snapshot.AS_THE_LEADER) {
                 // Usually before the members have compared their digests.
                 snapshot(members, edited, paid);
             }
+            if (when == Snapshot.BEFORE_A_RESTART) {
+                members.stop(edited);
+                members.start(edited);
+            }
             await().atMost(DEADLINE).until(() -> warning(members, edited, "statesDiffer") != null);
             node(members, leader).change(ClusterChange.lead(edited), DEADLINE).get();
-            if (!earlySnapshot) {
+            if (when == Snapshot.AS_THE_LEADER) {
                 snapshot(members, edited, paid);
             }
 
@@ -184,14 +189,18 @@ class EditedCommandTests {
     /** Returns the leader, which has acknowledged a total of 110. */
     private static String payWhileBothFollowersAreEdited(Members members, Edit edit) {
         String leader = members.leader();
+        payWithoutTheSecondFollower(members, leader, edit);
+        startAs(members, members.others(leader).get(1), edit);
+        return leader;
+    }
+
+    private static void payWithoutTheSecondFollower(Members members, String leader, Edit editOfTheFirst) {
         List<String> followers = members.others(leader);
         assertThat(ledger(members, leader).pay(10)).isEqualTo(10);
-        deploy(members, followers.get(0), edit);
+        deploy(members, followers.get(0), editOfTheFirst);
         members.stop(followers.get(1));
 
         assertThat(ledger(members, leader).pay(100)).isEqualTo(110);
-        startAs(members, followers.get(1), edit);
-        return leader;
     }
 
     @Test
@@ -453,20 +462,21 @@ class EditedCommandTests {
 
     record Account(long total) {}
 
+    /** Hides its setting from the startup check, so that it does not count as another build. */
     static class OriginalLedger implements Ledger {
-        private final String rule;
+        private final AtomicReference<String> rule = new AtomicReference<>();
 
         @ReplicatedState
         private final Map<String, Account> accounts = new HashMap<>();
 
         OriginalLedger(String rule) {
-            this.rule = rule;
+            this.rule.set(rule);
         }
 
         @Override
         @ReplicatedCommand("ledger.pay")
         public long pay(long amount) {
-            accounts.put("shop", new Account(total() + booked(rule, amount)));
+            accounts.put("shop", new Account(total() + booked(requireNonNull(rule.get()), amount)));
             return total();
         }
 

@@ -89,6 +89,34 @@ class NonDeterministicCommandTests {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"till.issue", "till.stamp"})
+    void followerNeverAnswersWithItsOwnRandomValue(String command) {
+        try (Members members = new Members(3, directory, Faulty.class).start()) {
+            String leader = members.leader();
+            List<String> followers = members.others(leader);
+
+            call(till(members, followers.get(0)), command);
+
+            Map<String, String> answered = till(members, leader).currentReceipts();
+            assertNoneContradicts(members, followers, answered);
+            awaitAllServe(members, answered);
+            assertDisabled(members, command);
+        }
+    }
+
+    @Test
+    void commandWhoseClockReachesNoStateFailsNoQuery() {
+        try (Members members = new Members(3, directory, Faulty.class).start()) {
+            for (int round = 0; round < 20; round++) {
+                for (String id : members.ids()) {
+                    till(members, id).time("order " + round);
+                    assertThat(till(members, id).currentReceipts()).hasSize(round + 1);
+                }
+            }
+        }
+    }
+
     @Test
     void otherCommandsOnTheSameFieldKeepRunningThroughTwoMistakes() {
         try (Members members = new Members(3, directory, Faulty.class).start()) {
@@ -445,6 +473,13 @@ class NonDeterministicCommandTests {
         @ReplicatedCommand("till.stamp")
         public void stamp(String order) {
             receipts.put(order, Long.toString(System.nanoTime()));
+        }
+
+        /** Only its result differs. */
+        @ReplicatedCommand("till.time")
+        public long time(String order) {
+            receipts.put(order, "");
+            return System.nanoTime();
         }
 
         /** Differs on one member, and the determinism check cannot see that. */

@@ -67,7 +67,11 @@ class DataLayoutTests {
             directory(named(DataLayout.SNAPSHOTS), SNAPSHOT),
             directory(
                     named(DataLayout.TABLES), DataLayout.TABLE_FILE.pattern() + optional(DataLayout.LMDB_LOCK_SUFFIX)),
-            directory(named(DataLayout.REPLAY), DataLayout.REPLAY_FILE.pattern(), named(DataLayout.REPLAY_STATE)),
+            directory(
+                    named(DataLayout.REPLAY),
+                    DataLayout.REPLAY_FILE.pattern(),
+                    named(DataLayout.REPLAY_STATE),
+                    named(DataLayout.SHARED_SETTINGS) + optional(DataLayout.NEW_SUFFIX)),
             directory(
                     named(DataLayout.DIVERGED),
                     named(DataLayout.DIVERGENCE_NOTE),

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * snapshots/snapshot_INDEX/  state, tables, raftify_seal, __raft_snapshot_meta
  * snapshots/temp/            a snapshot that is being written or received
  * tables/                    GENERATION.lmdb
- * replay/                    NUMBER.v1, state.v1
+ * replay/                    NUMBER.v1, state.v1, shared-settings
  * diverged/                  not-serving.txt, disabled-commands
  * repair/NUMBER/             cause.txt and the files from before a repair
  * repair/incoming/           snapshot_INDEX/, former/
@@ -25,7 +25,7 @@ public final class DataLayout {
     /** Ends the name of a snapshot file or table file that is incomplete or scratch space. */
     public static final String TEMPORARY_SUFFIX = ".tmp";
 
-    /** Ends the name under which {@link #IDENTITY}, {@link #LMDB_LOG} and {@link #DISABLED_COMMANDS} are created. */
+    /** Ends the name under which {@link #IDENTITY}, {@link #LMDB_LOG}, {@link #SHARED_SETTINGS} and {@link #DISABLED_COMMANDS} are created. */
     public static final String NEW_SUFFIX = ".new";
 
     // The top level
@@ -115,6 +115,9 @@ public final class DataLayout {
 
     /** A copy of a small state, which erasure must delete. */
     public static final String REPLAY_STATE = "state.v1";
+
+    /** Hashes of the settings that commands read, as all members once had them. */
+    public static final String SHARED_SETTINGS = "shared-settings";
 
     // In the other directories
 

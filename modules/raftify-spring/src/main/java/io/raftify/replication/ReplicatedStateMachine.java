@@ -139,7 +139,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         this.digests = new StateDigests(applicationState);
         this.checkpoints =
                 new Checkpoints(digests, divergence, task -> HASHING.execute(DaemonThreads.withCurrentLoader(task)));
-        this.origin = new StateOrigin(checkpoints, gate.verification());
+        this.origin = new StateOrigin(checkpoints, gate.verification(), answers);
         this.image = new StateImage(applicationState, List.of(appliedCommands, origin));
     }
 
@@ -155,7 +155,6 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         if (deployments.isEnabled() && answers.isActive()) {
             Deployment deployment = new Deployment(
                     member,
-                    guarded.version().identity(),
                     gate.verification(),
                     answers,
                     checkpoints,
@@ -369,6 +368,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         rejectedEntries.before(
                 committed.index(), envelope, formatLevel, decides || (history != null && history.isUnverified()));
         ReplicatedMethod method = command.method();
+        answers.running(committed.index(), method.command());
         appliedCommands.add(
                 new Applied(method.command(), envelope.getVersion(), envelope.getCodec(), method.beanName()),
                 committed.index());
@@ -490,7 +490,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         if (another) {
             clearCaches.run();
         }
-        answers.restored(origin.lastCommand(), snapshot.peerTables() != null);
+        answers.restored(origin.lastCommand(), origin.lastFollowed(), snapshot.peerTables() != null);
         if (history != null) {
             history.restored(snapshot.peerTables() != null);
         }

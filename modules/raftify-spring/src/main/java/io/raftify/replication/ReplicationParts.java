@@ -31,6 +31,7 @@ import io.raftify.replication.deploy.Deployments;
 import io.raftify.replication.divergence.Answers;
 import io.raftify.replication.divergence.Checkpoints;
 import io.raftify.replication.divergence.Divergence;
+import io.raftify.replication.divergence.SharedSettings;
 import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.events.AfterApply;
 import io.raftify.replication.events.HeldEvents;
@@ -196,6 +197,7 @@ final class ReplicationParts {
         ConfigurableListableBeanFactory beanFactory = context.beanFactory();
         BeanCatalog.Contents found = discovery.discover();
         retired = RetiredBeans.of(beanFactory, found.beans());
+        answers.distrust(discovery.erraticCommands(found.beans()));
         exits.begin(found.beans(), beanFactory);
         CommandAnalysis commands = new CommandAnalysis(found.beans(), files, discovery.doubtfulCommands());
         AtomicScopes scopes = new AtomicScopes(state, found.beans(), commands);
@@ -282,7 +284,10 @@ final class ReplicationParts {
                 digests,
                 checkpoints,
                 answers,
-                fingerprint -> buildCode().identity(fingerprint, deployments.revision()));
+                fingerprint -> new SharedSettings(
+                        buildCode().identity(fingerprint, deployments.revision()),
+                        discovery.settingValues(),
+                        historySettings().directory()));
     }
 
     private BuildCode buildCode() {

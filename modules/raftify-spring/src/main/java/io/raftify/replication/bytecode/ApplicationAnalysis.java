@@ -44,9 +44,11 @@ public final class ApplicationAnalysis {
     private final Findings findings = new Findings();
     private final Set<String> inspectedValues = new HashSet<>();
     private final Set<Method> doubtfulCommands = new HashSet<>();
+    private final Set<Method> erraticCommands = new HashSet<>();
     private final Set<String> unread = new LinkedHashSet<>();
     private final Map<Class<?>, List<String>> unfitDerivedFields = new HashMap<>();
     private final List<NestedCall> nestedCalls = new ArrayList<>();
+    private Map<String, String> settingValues = Map.of();
 
     /** @param ownForm the interface of beans that serialize themselves */
     public ApplicationAnalysis(ClassFiles files, Class<?> ownForm) {
@@ -74,11 +76,14 @@ public final class ApplicationAnalysis {
             Map<Signature, Method> entries = entries(application, Application.Bean::commands);
             Reach commands = collaborators.reachOf(Stream.concat(entries.keySet().stream(), constructors(state))
                     .toList());
-            InputRule inputs = new InputRule(commands, application, code, state, findings);
+            Settings settings = new Settings(commands, application, code);
+            InputRule inputs = new InputRule(commands, application, code, state, settings, findings);
             commands.sites().forEach(inputs::check);
             commands.sites().forEach(new WriteRule(commands, state, findings)::checkInCommand);
             commands.leadingTo(findings.sites())
                     .forEach(node -> Stream.ofNullable(entries.get(node)).forEach(doubtfulCommands::add));
+            commands.leadingTo(findings.erraticSites())
+                    .forEach(node -> Stream.ofNullable(entries.get(node)).forEach(erraticCommands::add));
             Set<Node> external = commands.leadingTo(inputs.externalCalls());
             commands.sites()
                     .filter(Call.class::isInstance)
@@ -98,6 +103,7 @@ public final class ApplicationAnalysis {
             Stream.of(commands, queries)
                     .forEach(reach -> reach.sites().forEach(new ConstantRule(reach, state, findings)::check));
             checkDerivedFields(state, commands, queries);
+            settingValues = new SettingValues(commands, application, code, state, settings).read();
         } catch (RuntimeException | LinkageError unreadable) {
             unread.add(Collaborators.describe(unreadable));
         }
@@ -183,6 +189,16 @@ public final class ApplicationAnalysis {
     /** The commands that run code with a finding. */
     public Set<Method> doubtfulCommands() {
         return Set.copyOf(doubtfulCommands);
+    }
+
+    /** Those of them that read a clock or draw random values. */
+    public Set<Method> erraticCommands() {
+        return Set.copyOf(erraticCommands);
+    }
+
+    /** This member's values of the settings that commands read, by name. They may be secrets. */
+    public Map<String, String> settingValues() {
+        return settingValues;
     }
 
     public List<NestedCall> nestedCalls() {

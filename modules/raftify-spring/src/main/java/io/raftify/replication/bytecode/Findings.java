@@ -15,11 +15,15 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class Findings {
 
+    private static final Set<Cause> ERRATIC =
+            Set.of(Cause.CLOCK, Cause.RANDOM, Cause.KOTLIN_RANDOM, Cause.UUID, Cause.IDENTITY);
+
     private final Map<String, Finding> found = new LinkedHashMap<>();
     private final Set<String> cleared = new HashSet<>();
     private final Set<String> confirmed = new HashSet<>();
     private final Map<Class<?>, Class<?>> users = new HashMap<>();
     private final List<Site> sites = new ArrayList<>();
+    private final List<Site> erratic = new ArrayList<>();
 
     static String keyOf(Cause cause, Site site) {
         Cause kind = switch (cause) {
@@ -39,6 +43,9 @@ final class Findings {
         Signature entry = reach.entryTo(site);
         if (entry != null) {
             sites.add(site);
+            if (ERRATIC.contains(cause)) {
+                erratic.add(site);
+            }
             confirmed.add(keyOf(cause, site));
             found.putIfAbsent(keyOf(cause, site), placeOf(entry, site).finding(cause.describe(detail)));
         }
@@ -73,6 +80,11 @@ final class Findings {
 
     List<Site> sites() {
         return sites;
+    }
+
+    /** The sites that give another value on every member. */
+    List<Site> erraticSites() {
+        return erratic;
     }
 
     List<Finding> all() {

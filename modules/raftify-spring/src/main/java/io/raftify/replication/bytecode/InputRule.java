@@ -75,13 +75,19 @@ final class InputRule {
     private final Map<Signature, Optional<Cause>> causes = new HashMap<>();
     private final List<Site> external = new ArrayList<>();
 
-    InputRule(Reach reach, Application application, ApplicationCode code, StateFields state, Findings findings) {
+    InputRule(
+            Reach reach,
+            Application application,
+            ApplicationCode code,
+            StateFields state,
+            Settings settings,
+            Findings findings) {
         this.reach = reach;
         this.application = application;
         this.code = code;
         this.state = state;
         this.findings = findings;
-        this.settings = new Settings(reach, application, code);
+        this.settings = settings;
     }
 
     /** The checked calls that do I/O or run unknown code, also those in {@code @Deterministic} methods. */

@@ -78,22 +78,47 @@ final class Settings {
 
     /** The method that passed a property on to the field before any command ran. */
     Optional<Code> copierOf(Field field) {
+        return copierOf(field, false);
+    }
+
+    /** Whether a property was passed on to the field, also by a {@code @Deterministic} method. */
+    boolean isCopy(Field field) {
+        return copierOf(field, true).isPresent();
+    }
+
+    private Optional<Code> copierOf(Field field, boolean reviewedToo) {
         return copierOf(
                 reach.assignments(field).stream().filter(reach::isOutside).map(assignment -> assignment.operand(0)),
-                field.getDeclaringClass());
+                field.getDeclaringClass(),
+                reviewedToo);
     }
 
     /** The {@code @Bean} method in which the lambda captured a property. */
     Optional<Code> copierOf(Call lambda) {
-        Class<?> configuration = factories.get(lambda.code());
-        return configuration != null ? copierOf(lambda.arguments().stream(), configuration) : Optional.empty();
+        return copierOf(lambda, false);
     }
 
-    private Optional<Code> copierOf(Stream<SourceValue> values, Class<?> user) {
+    /** Whether the lambda captured a property, also in a {@code @Deterministic} method. */
+    boolean isCopy(Call lambda) {
+        return copierOf(lambda, true).isPresent();
+    }
+
+    private Optional<Code> copierOf(Call lambda, boolean reviewedToo) {
+        Class<?> configuration = factories.get(lambda.code());
+        return configuration != null
+                ? copierOf(lambda.arguments().stream(), configuration, reviewedToo)
+                : Optional.empty();
+    }
+
+    static boolean looksUpProperty(Call call) {
+        return call.is(READS_PROPERTY);
+    }
+
+    private Optional<Code> copierOf(Stream<SourceValue> values, Class<?> user, boolean reviewedToo) {
         Set<Site> seen = new HashSet<>();
         Deque<Site> pending = new ArrayDeque<>(values.flatMap(reach::sources).toList());
         for (Site site = pending.poll(); site != null; site = pending.poll()) {
-            if (seen.add(site) && !site.code().isReviewed()) {
+            if (seen.add(site) && (reviewedToo || !site.code().isReviewed())) {
                 if (readsProperty(site, factories.getOrDefault(site.code(), user))) {
                     return Optional.of(site.code());
                 }

@@ -288,7 +288,7 @@ public final class QueryCaller {
             boolean current = wanted.consistency() == ReadConsistency.LINEARIZABLE
                     || wanted.consistency() == ReadConsistency.LEADER_LEASE;
             if (current
-                    && (gate.verification().isSuspect() || gate.verification().isDisputed())
+                    && gate.verification().holdsQueries()
                     && observed.isAnswered()
                     && !deployments.test(Deployment::isInDoubt)) {
                 Waiting.blocking(() -> {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,12 +26,14 @@ final class Builds {
     private final Announced<BuildReport> reports = new Announced<>(PART, HEARD_PART, Builds::parse);
     private final RaftNode member;
     private final Supplier<Standby.Host> host;
+    private final LongSupplier build;
     private volatile BuildReport own;
 
-    Builds(RaftNode member, Supplier<Standby.Host> host, long build) {
+    Builds(RaftNode member, Supplier<Standby.Host> host, LongSupplier build) {
         this.member = member;
         this.host = host;
-        this.own = BuildReport.newBuilder().setBuild(build).build();
+        this.build = build;
+        this.own = BuildReport.newBuilder().setBuild(own()).build();
     }
 
     /** Tells the peers that this member can stand by. */
@@ -43,7 +46,7 @@ final class Builds {
     }
 
     long own() {
-        return own.getBuild();
+        return build.getAsLong();
     }
 
     synchronized void announce(BuildReport.Builder report) {
@@ -96,8 +99,8 @@ final class Builds {
     }
 
     boolean runsOtherBuild(String peer) {
-        long build = of(peer).getBuild();
-        return build != 0 && build != own();
+        long theirs = of(peer).getBuild();
+        return theirs != 0 && theirs != own();
     }
 
     boolean isMixed() {

@@ -66,7 +66,6 @@ public final class Deployment implements Standby, Rollout, AutoCloseable {
      */
     public Deployment(
             RaftNode member,
-            long build,
             Verification verification,
             Answers answers,
             Checkpoints checkpoints,
@@ -77,7 +76,7 @@ public final class Deployment implements Standby, Rollout, AutoCloseable {
         this.verification = verification;
         this.state = state;
         this.releaseEvents = releaseEvents;
-        this.builds = new Builds(member, this::host, build);
+        this.builds = new Builds(member, this::host, answers::build);
         this.copier = new StateCopier(member, this::host, builds, verification, answers, state);
         this.confirmation = new Confirmation(this::host, verification, checkpoints, versions, state);
         this.buildSwitch = new BuildSwitch(member, this::host, builds, verification, answers, confirmation, copier);
@@ -174,6 +173,13 @@ public final class Deployment implements Standby, Rollout, AutoCloseable {
         }
         copying.wake();
         switching.wake();
+    }
+
+    @Override
+    public void refreshPeers() {
+        if (host != null) {
+            host().refreshPeers();
+        }
     }
 
     private long copy() {

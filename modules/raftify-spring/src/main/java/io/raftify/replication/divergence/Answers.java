@@ -77,11 +77,13 @@ public final class Answers implements LeaderNotes {
     /** Whether every unverified command has matched a record that its deciding build wrote. */
     private boolean recorded;
 
+    /** The commands whose code reads a clock or draws random values. */
+    private volatile Set<String> erratic = Set.of();
+
     private boolean ownEntry;
     private long lastTerm;
     private long lastResult;
     private long lastFollowed;
-    private long lastRestored;
     private long lastInherited;
     private int lastEvents;
 
@@ -95,6 +97,17 @@ public final class Answers implements LeaderNotes {
         this.build = build;
     }
 
+    /** Corrects the build before the first command. */
+    void runs(long corrected) {
+        build = corrected;
+        disabled.runs(corrected);
+    }
+
+    /** Identifies the code and the settings that run here; 0 until this object is active. */
+    public long build() {
+        return build;
+    }
+
     public void use(Rollout rollout) {
         this.rollout = rollout;
     }
@@ -105,6 +118,11 @@ public final class Answers implements LeaderNotes {
 
     public long lastDecider() {
         return lastDecider;
+    }
+
+    /** Sets the commands whose first effects on a follower count only once a digest has matched the leader's. */
+    public void distrust(Set<String> commands) {
+        erratic = Set.copyOf(commands);
     }
 
     public void acceptResultsThrough(long index) {
@@ -326,6 +344,17 @@ public final class Answers implements LeaderNotes {
         }
     }
 
+    /** Called after {@link #applying}, and also before the command touches the state. */
+    public void running(long index, String command) {
+        if (erratic.contains(command)) {
+            synchronized (this) {
+                if (!ownEntry && isActive() && decidingBuild == build) {
+                    verification.untried(index, command);
+                }
+            }
+        }
+    }
+
     private boolean isMixed() {
         Context known = context;
         return known != null && known.anyPeerRunsOtherCode();
@@ -371,13 +400,8 @@ public final class Answers implements LeaderNotes {
     }
 
     /** The last command in the state whose caller was not answered from this state. */
-    synchronized long lastFollowed() {
+    public synchronized long lastFollowed() {
         return lastFollowed;
-    }
-
-    /** Whether this member has applied another leader's command since it loaded a snapshot, which does not say who answered. */
-    synchronized boolean hasFollowed() {
-        return lastFollowed > lastRestored;
     }
 
     /** The last command that another build decided. Once the state is verified, it agrees with the answers up to there. */
@@ -393,8 +417,8 @@ public final class Answers implements LeaderNotes {
     }
 
     /** The state was replaced by a snapshot, whose last command has that index. */
-    public synchronized void restored(long lastCommand, boolean standbyCopy) {
-        lastFollowed = lastRestored = lastCommand;
+    public synchronized void restored(long lastCommand, long followed, boolean standbyCopy) {
+        lastFollowed = followed;
         lastInherited = standbyCopy ? lastCommand : 0;
         recorded = false;
         lastDecider = 0;

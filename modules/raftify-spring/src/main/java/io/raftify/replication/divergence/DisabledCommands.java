@@ -67,6 +67,11 @@ public final class DisabledCommands {
         announce();
     }
 
+    synchronized void runs(long build) {
+        own = own.toBuilder().setBuild(build).build();
+        announce();
+    }
+
     private DisabledList load() {
         try {
             if (file != null && Files.exists(file)) {

@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiPredicate;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -143,13 +144,18 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
      * Tells the other members which version runs here, and starts to verify this state against the deciding one. To be called once,
      * before the member starts.
      */
-    public void runs(CodeVersion version, List<FieldForm> looseForms, KeyOrders keyOrders, LongSupplier lastCommand) {
-        if (!versions.announce(version, looseForms, keyOrders)) {
+    public void runs(
+            Supplier<CodeVersion> version,
+            SharedSettings settings,
+            List<FieldForm> looseForms,
+            KeyOrders keyOrders,
+            LongSupplier lastCommand) {
+        if (!versions.announce(version.get(), looseForms, keyOrders)) {
             return;
         }
         this.lastCommand = lastCommand;
-        repair.start(version.identity(), judge::neverVotes);
-        answers.activate(version.identity(), new Answers.Context() {
+        repair.start(settings.build(), judge::neverVotes);
+        answers.activate(settings.build(), new Answers.Context() {
             @Override
             public boolean anyPeerRunsOtherCode() {
                 return versions.anyOtherBuild();
@@ -165,6 +171,10 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
                 later(Duration.ZERO, DivergenceWatch.this::checkTakeover);
             }
         });
+        settings.start(member, () -> {
+            answers.runs(settings.build());
+            versions.replace(version.get());
+        });
         member.addWarning("leaderUnverified", takeover::warning);
         announceOwn();
         var unused = comparing.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
@@ -174,6 +184,9 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
         try {
             boolean everySecond = ++ticks % TICKS_PER_SECOND == 0;
             answers.rollout().check();
+            if (verification.takeAwaited()) {
+                answers.rollout().refreshPeers();
+            }
             if (exchange.isOutdated()) {
                 announceOwn();
             } else if (postponed && everySecond) {
@@ -340,7 +353,7 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
                     boolean othersVerified = standings.entrySet().stream()
                             .anyMatch(each -> peers.contains(each.getKey())
                                     && each.getValue().verified() >= mine.getIndex());
-                    dispute = new Dispute(mine, peers, vote.fields(), othersVerified && answers.hasFollowed());
+                    dispute = new Dispute(mine, peers, vote.fields(), othersVerified);
                 } else if (dispute != null && mine.getIndex() >= dispute.mine().getIndex()) {
                     dispute = null;
                 }

@@ -83,6 +83,14 @@ public final class PeerVersions {
         return announced;
     }
 
+    /** Corrects the build of the announced version. */
+    void replace(CodeVersion version) {
+        Own before = Objects.requireNonNull(own);
+        own = new Own(version, before.loose, before.keyOrders);
+        member.announce(PART, version.toBytes());
+        versions.heard().keySet().forEach(this::hear);
+    }
+
     private void hear(String peer) {
         if (otherBuild(peer) == 0) {
             otherBuilds.remove(peer);

@@ -19,6 +19,9 @@ public interface Rollout {
     /** This member has become the leader, or its state was contradicted. Must not block. */
     default void wake() {}
 
+    /** Exchanges announcements with the peers now. */
+    default void refreshPeers() {}
+
     /** Why this leader may not append commands although its state is verified, as a clause; null if it may. */
     default @Nullable String refusal(long term) {
         return null;

@@ -6,19 +6,17 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * How far this member's state is known to be the one from which callers were answered. That ends at a command which another build
- * decided, or whose result here is not the leader's, and moves on when a digest matches that of a member which knows more.
- * Thread-safe.
+ * decided, whose result here is not the leader's, or that may not be deterministic and has not been compared yet. It moves on when a
+ * digest matches that of a member which knows more. Thread-safe.
  */
 public final class Verification {
 
@@ -47,7 +45,7 @@ public final class Verification {
     private CompletableFuture<?> request = CompletableFuture.completedFuture(null);
     private long comparedAt = System.nanoTime() - COMPARISON_PAUSE_NANOS;
 
-    /** Meaningful while one of the following three indexes is higher. */
+    /** Meaningful while one of the following four indexes is higher. */
     private long verified;
 
     /** The last command that another build decided. */
@@ -59,11 +57,14 @@ public final class Verification {
     /** The last command whose result here is not the leader's. */
     private long lastMismatch;
 
-    /** By command, the first entry that had another value under the same build, until a digest shows what that means. */
-    private final Map<String, Long> otherValues = new HashMap<>();
+    /** The last command that is on trial for its code. */
+    private long lastUntried;
 
-    /** The commands whose values differ between members of one build although their states do not. */
-    private final Set<String> varying = new HashSet<>();
+    /** The commands that had another value under the same build. That is harmless if the state is the same. */
+    private final Trials otherValues = new Trials();
+
+    /** The commands whose code may give every member another state. */
+    private final Trials erratic = new Trials();
 
     /** Whether a peer has verified commands of another build since the last snapshot. A restart would doubt them again. */
     private boolean verifiedByPeer;
@@ -89,6 +90,9 @@ public final class Verification {
     private long matchedAt;
 
     private volatile long lastOtherEvents;
+
+    /** Whether a query has waited for a digest since {@link #takeAwaited}. */
+    private final AtomicBoolean awaited = new AtomicBoolean();
 
     /**
      * Shows that this member's code does not give the deciding build's state. No digest resolves that, only another state.
@@ -198,6 +202,15 @@ public final class Verification {
         disputedAfter = index;
     }
 
+    /** Whether a linearizable query has to {@link #awaitConfirmation}. */
+    public boolean holdsQueries() {
+        return unverified || isDisputed();
+    }
+
+    boolean takeAwaited() {
+        return awaited.getAndSet(false);
+    }
+
     /** Whether there is any doubt, including another value from the same build. */
     boolean isUnverified() {
         return unverified;
@@ -213,7 +226,7 @@ public final class Verification {
             return null;
         }
         return firstMismatch.isEmpty()
-                ? "a command had another outcome on the leader"
+                ? "a command may have had another outcome on the leader"
                 : "the command '" + firstMismatch + "' at entry " + firstMismatchIndex
                         + " had another outcome on the leader";
     }
@@ -237,12 +250,9 @@ public final class Verification {
         changed();
     }
 
-    synchronized void mismatch(long index, String command, boolean affectsQueries) {
-        if (!affectsQueries) {
-            if (varying.contains(command)) {
-                return;
-            }
-            otherValues.putIfAbsent(command, index);
+    synchronized void mismatch(long index, String command, boolean contradicts) {
+        if (!contradicts && !otherValues.begin(command, index)) {
+            return;
         }
         if (lastMismatch <= verified || !unverified) {
             firstMismatch = command;
@@ -250,10 +260,19 @@ public final class Verification {
         }
         doubt(index);
         lastMismatch = Math.max(lastMismatch, index);
-        if (affectsQueries) {
+        if (contradicts) {
             lastUnmatched = Math.max(lastUnmatched, index);
         }
         changed();
+    }
+
+    /** A follower is about to run a command whose code may not be deterministic. That is a doubt until it has once had the leader's effect. */
+    synchronized void untried(long index, String command) {
+        if (erratic.begin(command, index)) {
+            doubt(index);
+            lastUntried = index;
+            changed();
+        }
     }
 
     private void doubt(long index) {
@@ -278,12 +297,13 @@ public final class Verification {
     synchronized void verifiedThrough(long index) {
         if (unverified && index > verified && contradiction == null) {
             verified = index;
-            otherValues.forEach((command, first) -> {
-                if (first <= index) {
-                    varying.add(command);
-                }
-            });
-            otherValues.keySet().removeAll(varying);
+            // Later runs of a command that has passed need no digest of their own.
+            if (otherValues.passThrough(index) && lastUnmatched <= index) {
+                lastMismatch = Math.min(lastMismatch, index);
+            }
+            if (erratic.passThrough(index)) {
+                lastUntried = 0;
+            }
             changed();
         }
     }
@@ -297,8 +317,9 @@ public final class Verification {
     public synchronized boolean accept() {
         contradiction = null;
         boolean before = unverified;
-        verified = lastForeign = lastUnmatched = lastMismatch = 0;
-        otherValues.clear();
+        verified = lastForeign = lastUnmatched = lastMismatch = lastUntried = 0;
+        otherValues.abandon();
+        erratic.abandon();
         changed();
         return before;
     }
@@ -311,7 +332,7 @@ public final class Verification {
     private void changed() {
         foreignDoubt = lastForeign > verified;
         suspect = Math.max(lastForeign, lastUnmatched) > verified;
-        unverified = suspect || lastMismatch > verified;
+        unverified = suspect || Math.max(lastMismatch, lastUntried) > verified;
         notifyAll();
     }
 
@@ -348,7 +369,7 @@ public final class Verification {
         long deadline = System.nanoTime() + timeout.toNanos();
         long seen;
         synchronized (this) {
-            seen = Math.max(lastForeign, lastUnmatched);
+            seen = Math.max(lastForeign, lastInNeedOfADigest());
         }
         try {
             while (!isConfirmed(seen)) {
@@ -358,8 +379,8 @@ public final class Verification {
                 }
                 if (System.nanoTime() - deadline >= 0) {
                     throw new ReadUnavailableException("The query was not answered: this member's results are not"
-                            + " yet known to match the leader's, which runs other code or settings. Retry, or ask"
-                            + " the leader.");
+                            + " yet known to match the leader's, because it runs other code or settings, or a command"
+                            + " may not be deterministic. Retry, or ask the leader.");
                 }
                 if (!isDisputed()) {
                     requestConfirmation();
@@ -377,14 +398,20 @@ public final class Verification {
     }
 
     private synchronized boolean isConfirmed(long index) {
-        return !isDisputed() && (!suspect || verified >= index || (checked >= index && lastUnmatched <= verified));
+        return !isDisputed()
+                && (!unverified || verified >= index || (checked >= index && lastInNeedOfADigest() <= verified));
+    }
+
+    private long lastInNeedOfADigest() {
+        return Math.max(lastUnmatched, Math.max(lastMismatch, lastUntried));
     }
 
     private void requestConfirmation() {
         boolean compare;
         synchronized (this) {
-            compare = lastUnmatched > verified;
+            compare = lastInNeedOfADigest() > verified;
             if (compare) {
+                awaited.set(true);
                 if (System.nanoTime() - comparedAt < COMPARISON_PAUSE_NANOS || !request.isDone()) {
                     return;
                 }
@@ -407,7 +434,7 @@ public final class Verification {
             out.writeLong(lastForeign);
             // The results that wait for the leader's are not stored.
             out.writeLong(lastForeign > checked ? Math.max(lastUnmatched, lastForeign) : lastUnmatched);
-            out.writeLong(lastMismatch);
+            out.writeLong(Math.max(lastMismatch, lastUntried));
         } else if (padded) {
             out.write(new byte[STORED_BYTES]);
         }
@@ -420,8 +447,10 @@ public final class Verification {
         lastUnmatched = stored.getLong();
         lastMismatch = stored.getLong();
         checked = Long.MAX_VALUE;
+        lastUntried = 0;
         firstMismatch = "";
-        otherValues.clear();
+        otherValues.abandon();
+        erratic.abandon();
         contradiction = null;
         verifiedByPeer = false;
         changed();

@@ -12,6 +12,7 @@ import io.raftify.replication.divergence.Checkpoints;
 import io.raftify.replication.divergence.CpuBudget;
 import io.raftify.replication.divergence.DigestSampler;
 import io.raftify.replication.divergence.DivergenceWatch;
+import io.raftify.replication.divergence.SharedSettings;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.model.StateGate;
 import io.raftify.replication.state.ApplicationState;
@@ -26,8 +27,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
-import java.util.function.LongUnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,7 +49,8 @@ public final class History {
     private final StateDigests digests;
     private final Checkpoints checkpoints;
     private final Answers answers;
-    private final CodeVersion version;
+    private final CodeVersion code;
+    private final SharedSettings shared;
 
     /** The commands of raftify's own library beans. Only a format level changes their effect. */
     private final Set<String> ownCommands;
@@ -78,7 +80,7 @@ public final class History {
             StateDigests digests,
             Checkpoints checkpoints,
             Answers answers,
-            LongUnaryOperator identity) {
+            LongFunction<SharedSettings> identity) {
         answers.acceptResultsThrough(settings.acceptThrough());
         this.answers = answers;
         this.state = state;
@@ -90,8 +92,8 @@ public final class History {
         this.copies = new StateCopies(state, gate, dataLoss, digests);
         long fingerprint = CodeFingerprint.of(
                 beans.stream().<Class<?>>map(ReplicatedBean::type).toList());
-
-        this.version = new CodeVersion(fingerprint, digests.forms(), identity.applyAsLong(fingerprint));
+        this.code = new CodeVersion(fingerprint, digests.forms());
+        this.shared = identity.apply(fingerprint);
         this.ownCommands = beans.stream()
                 .filter(bean -> ReplicatedBean.isLibrary(bean.type()))
                 .flatMap(bean -> bean.commands().values().stream())
@@ -102,7 +104,7 @@ public final class History {
     }
 
     public CodeVersion version() {
-        return version;
+        return new CodeVersion(code.fingerprint(), code.fields(), shared.build());
     }
 
     public void addWarningsTo(RaftNode node) {
@@ -114,7 +116,7 @@ public final class History {
 
     /** Lets members of other versions compare their state with this one's. */
     public void announce(DivergenceWatch watch, LongSupplier lastCommand) {
-        watch.runs(version, digests.looseForms(), keyOrders.all(), lastCommand);
+        watch.runs(this::version, shared, digests.looseForms(), keyOrders.all(), lastCommand);
         checkpoints.compareSizesFor(watch.versions());
     }
 
@@ -130,6 +132,7 @@ public final class History {
 
     /** Called before a command touches the state. */
     public void applying(CommittedCommand command) {
+        shared.fix();
         Path directory = settings.directory();
         if (record == null && directory != null) {
             open(directory, command);
@@ -139,6 +142,7 @@ public final class History {
 
     private void open(Path directory, CommittedCommand first) {
         try {
+            CodeVersion version = version();
             ReplayRecord opened = new ReplayRecord(directory, version);
             ReplayCheck replay = new ReplayCheck(opened, first.index(), version, digests, copies, settings.discard());
             if (replay.lastIndex() >= first.index()) {
@@ -309,7 +313,7 @@ public final class History {
     /** Different initial values of a new field can still be fixed by a deployment; {@code CommandAdmission} reports them. */
     private Map<String, byte[]> withoutUnusedNewFields(Map<String, byte[]> fields) {
         Map<String, byte[]> kept = new LinkedHashMap<>(fields);
-        for (FieldForm field : version.fields()) {
+        for (FieldForm field : code.fields()) {
             if (state.isNew(field.name()) && StateDigests.shortened(fields.get(field.name())) == field.initial()) {
                 kept.remove(field.name());
             }

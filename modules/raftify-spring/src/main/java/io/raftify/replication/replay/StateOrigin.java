@@ -1,5 +1,6 @@
 package io.raftify.replication.replay;
 
+import io.raftify.replication.divergence.Answers;
 import io.raftify.replication.divergence.Verification;
 import io.raftify.replication.state.LibraryState;
 import java.io.DataInputStream;
@@ -9,13 +10,14 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * The last command in the state, and the code that wrote the snapshot it came from. Stored after another library section,
+ * The last command in the state, who answered it, and the code that wrote the snapshot it came from. Stored after another library section,
  * because earlier releases ignore trailing bytes there but reject an unknown section.
  */
 public final class StateOrigin implements LibraryState {
 
     private final LibraryState host;
     private final Verification verification;
+    private final Answers answers;
     private volatile long lastCommand;
     private volatile long ownCode;
     private volatile long snapshotCode;
@@ -23,8 +25,12 @@ public final class StateOrigin implements LibraryState {
     /** Whether a build has dropped data of this state, and has decided no command since. The deciding build still has that data. */
     private boolean incomplete;
 
-    public StateOrigin(LibraryState host, Verification verification) {
+    /** How many entries before the last command the restored state began to answer callers; 0 if it did not, or that is unknown. */
+    private long answeredEntries;
+
+    public StateOrigin(LibraryState host, Verification verification, Answers answers) {
         this.host = host;
+        this.answers = answers;
         this.verification = verification;
     }
 
@@ -54,6 +60,11 @@ public final class StateOrigin implements LibraryState {
         return lastCommand;
     }
 
+    /** Right after a restore, the last command whose caller was not answered from that state. */
+    public long lastFollowed() {
+        return lastCommand - answeredEntries;
+    }
+
     public boolean isSnapshotOfOtherCode() {
         return snapshotCode != 0 && snapshotCode != ownCode;
     }
@@ -68,16 +79,19 @@ public final class StateOrigin implements LibraryState {
         host.write(out);
         out.writeLong(lastCommand);
         out.writeLong(ownCode);
-        verification.write(out, incomplete);
-        if (incomplete) {
-            out.writeBoolean(true);
+        long answered = answers.isActive() ? Math.max(0, lastCommand - answers.lastFollowed()) : 0;
+        boolean continued = incomplete || answered > 0;
+        verification.write(out, continued);
+        if (continued) {
+            out.writeBoolean(incomplete);
+            out.writeLong(answered);
         }
     }
 
     @Override
     public Runnable read(DataInputStream in) throws IOException {
         Runnable restoreHost = host.read(in);
-        int size = 2 * Long.BYTES + Verification.STORED_BYTES + 1;
+        int size = 3 * Long.BYTES + Verification.STORED_BYTES + 1;
         ByteBuffer trailer = ByteBuffer.wrap(Arrays.copyOf(in.readNBytes(size), size));
         return () -> {
             restoreHost.run();
@@ -85,6 +99,7 @@ public final class StateOrigin implements LibraryState {
             snapshotCode = trailer.getLong(Long.BYTES);
             verification.restore(trailer.position(2 * Long.BYTES));
             incomplete = trailer.get() != 0;
+            answeredEntries = trailer.getLong();
         };
     }
 }

@@ -4,6 +4,7 @@ import io.raftify.node.RaftNode;
 import io.raftify.node.StateMachine;
 import io.raftify.replication.DeterminismCheck;
 import io.raftify.replication.ReplicatedBeanException;
+import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.ReplicationSettings;
 import io.raftify.replication.StreamedState;
 import io.raftify.replication.advice.NestedAdvice;
@@ -31,6 +32,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -60,6 +62,8 @@ public final class BeanDiscovery {
     private final NestedAdvice advice;
     private final Class<? extends StateMachine> stateMachineType;
     private Set<Method> doubtfulCommands = Set.of();
+    private Set<Method> erraticCommands = Set.of();
+    private Map<String, String> settingValues = Map.of();
 
     /** @param stateMachineType applies the commands of the beans; a state machine of another type would replace it */
     public BeanDiscovery(
@@ -161,6 +165,8 @@ public final class BeanDiscovery {
             Collection<ReplicatedBean> beans,
             ApplicationAnalysis analysis) {
         doubtfulCommands = analysis.doubtfulCommands();
+        erraticCommands = analysis.erraticCommands();
+        settingValues = analysis.settingValues();
         List<Finding> findings = new ArrayList<>(analysis.findings());
         findings.addAll(HeapReads.check(beans, files, this::checkSkipped));
 
@@ -185,6 +191,20 @@ public final class BeanDiscovery {
     /** The commands that run code with a finding. Known after {@link #discover()}. */
     public Set<Method> doubtfulCommands() {
         return doubtfulCommands;
+    }
+
+    /** The names of the commands that read a clock or draw random values. */
+    public Set<String> erraticCommands(Collection<ReplicatedBean> beans) {
+        return beans.stream()
+                .flatMap(bean -> bean.commands().values().stream())
+                .filter(command -> erraticCommands.contains(command.method()))
+                .map(ReplicatedMethod::command)
+                .collect(Collectors.toSet());
+    }
+
+    /** See {@link ApplicationAnalysis#settingValues()}. Known after {@link #discover()}. */
+    public Map<String, String> settingValues() {
+        return settingValues;
     }
 
     private void checkSkipped(String message) {

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
@@ -71,17 +72,19 @@ class AnswersTests {
     }
 
     @Test
-    void exceptionOnOneSideStopsReadsButAnotherValueFromTheSameBuildDoesNot() {
+    void anotherOutcomeStopsReadsButOnlyAnExceptionOnOneSideMakesTheStateSuspect() {
         Member follower = new Member(1);
 
         command(follower, OK, OTHER_VALUE);
         note(follower);
         assertThat(follower.verification.standing().verified()).isZero();
-        assertThat(follower.mayRead()).isTrue();
+        assertThat(follower.mayRead()).isFalse();
+        assertThat(follower.verification.isSuspect()).isFalse();
 
         command(follower, OK, Answers.THREW);
         note(follower);
         assertThat(follower.mayRead()).isFalse();
+        assertThat(follower.verification.isSuspect()).isTrue();
         assertThat(follower.verification.mismatch()).contains("'pay' at entry 1");
     }
 
@@ -99,6 +102,30 @@ class AnswersTests {
         command(follower, OK, Answers.THREW);
         note(follower);
         assertThat(follower.verification.isSuspect()).isTrue();
+    }
+
+    @Test
+    void erraticCommandStopsReadsUntilItHasOnceHadTheLeadersEffect() throws IOException {
+        Member follower = new Member(1);
+        leader.answers.distrust(Set.of("pay"));
+        follower.answers.distrust(Set.of("pay"));
+        command(follower, OK, OK);
+        command(follower, OK, OK);
+        note(follower);
+        Member copy = new Member(1);
+        copy.verification.restore(ByteBuffer.wrap(stored(follower)));
+
+        assertThat(leader.mayRead()).isTrue();
+        assertThat(follower.mayRead()).isFalse();
+        assertThat(copy.mayRead()).isFalse();
+
+        follower.verification.matched(Standing.FULL.at(1));
+        command(follower, OK, OK);
+        assertThat(follower.mayRead()).isTrue();
+
+        command(follower, OK, OTHER_VALUE);
+        note(follower);
+        assertThat(follower.mayRead()).isFalse();
     }
 
     @Test
@@ -249,6 +276,7 @@ class AnswersTests {
         void apply(long term, byte[] note, long index, long result) {
             answers.received(term, note, false);
             answers.applying(index);
+            answers.running(index, "pay");
             answers.applied(index, "pay", result);
         }
 
