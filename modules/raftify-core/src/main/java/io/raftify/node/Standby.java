@@ -55,6 +55,9 @@ public interface Standby {
         /** Whether the state comes from a copy that no snapshot includes yet. */
         boolean hasUnsavedCopy();
 
+        /** Whether the rows of the last snapshot are still being moved into the table file. */
+        boolean isMerging();
+
         /** The state no longer descends from one that the peers had, so they must copy all of it. */
         void forgetChanges();
 

@@ -201,6 +201,11 @@ public final class StandbyHost implements Standby.Host, AutoCloseable {
     }
 
     @Override
+    public boolean isMerging() {
+        return applier.checkpoints().tables().isMerging();
+    }
+
+    @Override
     public void forgetChanges() {
         applier.forgetChanges();
     }

@@ -18,25 +18,19 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Connects the parts of a deployment to the member and to the calls of the application. Thread-safe. */
 public final class Deployment implements Standby, Rollout, AutoCloseable {
-
-    private static final Logger log = LoggerFactory.getLogger(Deployment.class);
 
     private static final long SOON_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final int LONGEST_OBSTACLE = 1_000;
     private static final String UNFIT = "it is parked, because its build cannot hold the state. Deploy the deciding"
             + " build on it, or declare the schema change that its log names.";
 
-    private final RaftNode member;
     private final Verification verification;
     private final LocalState state;
     private final BooleanSupplier releaseEvents;
@@ -44,6 +38,7 @@ public final class Deployment implements Standby, Rollout, AutoCloseable {
     private final StateCopier copier;
     private final Confirmation confirmation;
     private final BuildSwitch buildSwitch;
+    private final CopySnapshots snapshots;
     private final Progress progress;
     private final Loop copying = new Loop("raftify-standby", this::copy);
     private final Loop switching = new Loop("raftify-switch", this::advance);
@@ -57,7 +52,6 @@ public final class Deployment implements Standby, Rollout, AutoCloseable {
     private volatile boolean triedOtherBuild;
     private volatile boolean quiet;
     private volatile boolean wasOn;
-    private CompletableFuture<?> saving = CompletableFuture.completedFuture(null);
 
     /**
      * To be called before the member starts.
@@ -72,7 +66,6 @@ public final class Deployment implements Standby, Rollout, AutoCloseable {
             PeerVersions versions,
             LocalState state,
             BooleanSupplier releaseEvents) {
-        this.member = member;
         this.verification = verification;
         this.state = state;
         this.releaseEvents = releaseEvents;
@@ -80,6 +73,7 @@ public final class Deployment implements Standby, Rollout, AutoCloseable {
         this.copier = new StateCopier(member, this::host, builds, verification, answers, state);
         this.confirmation = new Confirmation(this::host, verification, checkpoints, versions, state);
         this.buildSwitch = new BuildSwitch(member, this::host, builds, verification, answers, confirmation, copier);
+        this.snapshots = new CopySnapshots(member, this::host, builds, verification, copier);
         this.progress = new Progress(this::host, builds);
         member.addWarning(DeploymentStatus.WARNING, () -> status().waitingFor());
     }
@@ -193,25 +187,9 @@ public final class Deployment implements Standby, Rollout, AutoCloseable {
 
     private long advance() {
         boolean commandsWait = isOn() && buildSwitch.run();
-        save();
+        snapshots.run();
         announce();
         return commandsWait && copier.obstacle() == null ? SOON_NANOS : Loop.DONE;
-    }
-
-    /** No replay could produce a copied state again, so it is on the disk before this build decides anything. */
-    private void save() {
-        Standby.Host now = host();
-        if (now.hasUnsavedCopy() && !now.isStopped() && saving.isDone() && builds.leaderRunsOwn()) {
-            saving = member.snapshot()
-                    // A second snapshot needs a new entry.
-                    .thenCompose(index -> now.hasUnsavedCopy()
-                            ? verification.appendBarrier().thenRun(() -> {})
-                            : CompletableFuture.<Void>completedFuture(null))
-                    .exceptionallyCompose(failure -> {
-                        log.debug("No snapshot of the copied state yet", failure);
-                        return new CompletableFuture<Void>().completeOnTimeout(null, 1, TimeUnit.SECONDS);
-                    });
-        }
     }
 
     /** Whether this member can read neither its own snapshot nor a copy from the deciding build. */
@@ -231,7 +209,9 @@ public final class Deployment implements Standby, Rollout, AutoCloseable {
         builds.announce(BuildReport.newBuilder()
                 .setStandby(copier.standsBy())
                 .setLeaving(closing)
-                .setPrepared(caughtUp && !closing && (copier.standsBy() ? copier.isCurrent() : comparable))
+                .setPrepared(caughtUp
+                        && !closing
+                        && (copier.standsBy() ? copier.isCurrent() && !snapshots.delaysSwitch() : comparable))
                 .setSettled(
                         ownLeader && !verification.hasForeignDoubt() && !host().isStopped() && !host().hasUnsavedCopy())
                 .setObstacle(obstacle.substring(0, Math.min(obstacle.length(), LONGEST_OBSTACLE)))
