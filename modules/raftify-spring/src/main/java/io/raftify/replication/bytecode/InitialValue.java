@@ -4,6 +4,7 @@ import io.raftify.replication.kotlin.KotlinTypes;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
@@ -72,21 +73,39 @@ public enum InitialValue {
 
     /** The clock or random value, such as {@code Instant.now()}, that a Java constructor without parameters assigns; null if none is found. */
     public static @Nullable String clockOrChance(Class<?> type, Field field) {
+        return clocksOrChances(type, field, false).stream()
+                .flatMap(Optional::stream)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** As {@link #clockOrChance}, if the field gets such a value whichever constructor runs. */
+    public static @Nullable String clockOrChanceInEveryConstructor(Class<?> type, Field field) {
+        List<Optional<String>> found = clocksOrChances(type, field, true);
+        return found.isEmpty() || found.contains(Optional.<String>empty())
+                ? null
+                : found.get(0).orElseThrow();
+    }
+
+    /** One element for each assignment. */
+    private static List<Optional<String>> clocksOrChances(Class<?> type, Field field, boolean withParameters) {
         String owner = Type.getInternalName(field.getDeclaringClass());
-        InitializerCode code = new InitializerCode(type, true);
+        List<Optional<String>> found = new ArrayList<>();
         try {
-            for (MethodNode method : runByConstructors(type, false)) {
+            for (MethodNode method : runByConstructors(type, withParameters)) {
                 for (List<AbstractInsnNode> statements :
                         InitializerCode.assignments(InitializerCode.instructions(method), owner, field.getName())) {
                     int receiver =
                             statements.stream().map(InitialValue::word).toList().lastIndexOf(SELF);
+                    InitializerCode code = new InitializerCode(type, true);
                     code.add(statements.subList(receiver + 1, statements.size()));
+                    found.add(Optional.ofNullable(code.nondeterminism()));
                 }
             }
-            return code.nondeterminism();
         } catch (UnknownReachException unknown) {
-            return null;
+            found.add(Optional.empty());
         }
+        return found;
     }
 
     /** The constructors, and the methods of the class and its superclasses that they call. */

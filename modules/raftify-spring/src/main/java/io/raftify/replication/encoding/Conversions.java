@@ -1,8 +1,10 @@
 package io.raftify.replication.encoding;
 
+import io.raftify.replication.bytecode.InitialValue;
 import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.types.SealedTypes;
 import io.raftify.replication.types.ValueType;
+import java.lang.reflect.Field;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -39,13 +41,15 @@ public final class Conversions {
     private final CborFormat format;
     private final ObjectReader trees;
     private final boolean numberedContainers;
+    private final boolean rows;
     private final Map<ValueType, Target> targets = new ConcurrentHashMap<>();
 
     public Conversions(CborFormat format) {
-        this(format, false);
+        this(format, false, false);
     }
 
-    private Conversions(CborFormat format, boolean numberedContainers) {
+    private Conversions(CborFormat format, boolean numberedContainers, boolean rows) {
+        this.rows = rows;
         this.format = format;
         this.trees = format.treeReader();
         this.numberedContainers = numberedContainers;
@@ -53,7 +57,12 @@ public final class Conversions {
 
     /** For {@link CborFormat#forFormerState()}, where each container is an array of its kind and its content. */
     public static Conversions ofFormerState(CborFormat former) {
-        return new Conversions(former, true);
+        return new Conversions(former, true, false);
+    }
+
+    /** For the rows of a stored map, which each member converts at its own time. Rejects an added field that depends on that time. */
+    public static Conversions ofRows(CborFormat format) {
+        return new Conversions(format, false, true);
     }
 
     /** The values of one type. Its methods throw {@link UnfitValueException} if the type would change a value. */
@@ -210,6 +219,13 @@ public final class Conversions {
                 JsonNode field = stored.get(name);
                 if (field != null) {
                     part.target().check(field, new Place(place, name, 0, part.label()), origin);
+                } else if (rows) {
+                    part.clockOrChance().get().ifPresent(source -> {
+                        throw new UnfitValueException(
+                                "the field " + part.label()
+                                        + " has no stored value, and its initializer uses " + source
+                                        + ", so members would differ; initialize an added field with a constant, and set it in a command");
+                    });
                 }
             });
         }
@@ -275,6 +291,13 @@ public final class Conversions {
             return new UnfitValueException(stored + " that " + raw.getTypeName() + " would not keep unchanged");
         }
 
+        private Optional<String> clockOrChance(@Nullable Field field) {
+            return Optional.ofNullable(
+                    field == null || raw.isRecord() || KotlinTypes.isKotlin(field.getDeclaringClass())
+                            ? null
+                            : InitialValue.clockOrChanceInEveryConstructor(raw, field));
+        }
+
         private Target content() {
             return part(CONTENT);
         }
@@ -297,7 +320,12 @@ public final class Conversions {
                     for (ValueType.Part field : type.treeParts()) {
                         String label = raw.getSimpleName()
                                 + (field.field() != null ? "." + field.field().getName() : "");
-                        known.putIfAbsent(field.name(), new Part(to(field.type()), label));
+                        known.putIfAbsent(
+                                field.name(),
+                                new Part(
+                                        to(field.type()),
+                                        label,
+                                        SingletonSupplier.of(() -> clockOrChance(field.field()))));
                     }
                 } else {
                     known.put(CONTENT, new Part(to(type.content()), ""));
@@ -314,7 +342,11 @@ public final class Conversions {
         }
     }
 
-    private record Part(Target target, String label) {}
+    private record Part(Target target, String label, Supplier<Optional<String>> clockOrChance) {
+        Part(Target target, String label) {
+            this(target, label, Optional::empty);
+        }
+    }
 
     private static void requireAll(int stored, int kept, Place place) {
         if (kept != stored) {

@@ -19,6 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +41,8 @@ final class Blueprint {
 
     /** Null unless Kotlin compiled the class. */
     private final @Nullable MissingProperties missing;
+
+    private final Set<Field> sameInitialValue = ConcurrentHashMap.newKeySet();
 
     Blueprint(Class<?> type, List<Part> fields) {
         this.type = type;
@@ -95,6 +99,9 @@ final class Blueprint {
             return;
         }
         Field field = part.ofObject();
+        if (sameInitialValue.contains(field)) {
+            return;
+        }
         // Two objects do not show a clock that ticks slowly.
         String source = InitialValue.clockOrChance(type, field);
         if (source != null || differsBetweenObjects(field)) {
@@ -104,6 +111,7 @@ final class Blueprint {
                     + ", so members would differ; initialize an added field with a constant, and set it in a command"
                     + " or in a constructor with parameters");
         }
+        sameInitialValue.add(field);
     }
 
     private boolean differsBetweenObjects(Field field) {

@@ -43,7 +43,7 @@ final class MapConversion {
         this.format = format;
         this.source = source;
         this.tables = tables;
-        Conversions conversions = new Conversions(format.cbor());
+        Conversions conversions = Conversions.ofRows(format.cbor());
         this.keys = conversions.to(format.keyType());
         this.values = conversions.to(format.valueType());
         this.hasClasses = format.hasClasses();
@@ -142,7 +142,7 @@ final class MapConversion {
         return Map.entry(newKey == null ? key : Keys.encodeBounded(newKey), value);
     }
 
-    /** An added field with a time or a random number as its initial value would differ between members. */
+    /** An added field whose initial value varies, such as a serial number, would differ between members. */
     private void requireRepeatable(Object converted, byte[] stored) {
         String difference = Differences.between(converted, values.read(stored));
         if (difference != null) {

@@ -93,7 +93,7 @@ public final class TableReference {
     /** Deserializes the entries into the given types, by the rules of heap state. */
     public Iterator<Map.Entry<Object, Object>> entries(
             StateTables tables, CborFormat cbor, ResolvableType keyType, ResolvableType valueType) {
-        Conversions conversions = new Conversions(cbor);
+        Conversions conversions = Conversions.ofRows(cbor);
         Conversions.Target keyReader = conversions.to(keyType);
         Conversions.Target valueReader = conversions.to(valueType);
         return new FullScan<>(

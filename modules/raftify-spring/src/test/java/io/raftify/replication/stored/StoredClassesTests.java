@@ -14,6 +14,7 @@ import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.stored.keys.Keys;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -373,6 +374,17 @@ class StoredClassesTests {
         }
     }
 
+    static final class Dated {
+        final String row;
+        final int number;
+        final LocalDate day = LocalDate.now(ZoneId.of("UTC"));
+
+        Dated(String row, int number) {
+            this.row = row;
+            this.number = number;
+        }
+    }
+
     private static MapTable convertSeats(Class<?> type) {
         RowFormat before = new RowFormat(forClass(Long.class), forClass(Seat.class), CBOR);
         MapTable table = MapTable.empty(StateTables.inMemory(), "bean.map");
@@ -397,6 +409,12 @@ class StoredClassesTests {
     @Test
     void addedFieldWithARandomInitializerIsRefused() {
         assertThatThrownBy(() -> convertSeats(Stamped.class)).hasMessageContainingAll("stamp", "with a constant");
+    }
+
+    @Test
+    void addedFieldWithTodaysDateIsRefused() {
+        assertThatThrownBy(() -> convertSeats(Dated.class))
+                .hasMessageContainingAll("Dated.day", "LocalDate.now", "with a constant");
     }
 
     @Test
