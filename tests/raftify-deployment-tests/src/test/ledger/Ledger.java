@@ -9,6 +9,7 @@ import io.raftify.replication.StoredMap;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.stereotype.Component;
 
 /** Append-only books of lines that start with a call's id. A line marked +EDIT is compiled only with that edit, and -EDIT only without. */
@@ -36,6 +37,9 @@ public class Ledger {
     @ReplicatedState
     private final List<String> reminders = new ArrayList<>();
 
+    @Value("${ledger.note-suffix:}")
+    private String noteSuffix;
+
     @ReplicatedCommand("ledger.pay") // -VERSION
     @ReplicatedCommand(value = "ledger.pay", version = 2) // +VERSION
     public String pay(Payment payment) {
@@ -59,7 +63,7 @@ public class Ledger {
     @ReplicatedCommand("ledger.note")
     public void note(String line) {
         line += ":SILENT_HEAP"; // +SILENT_HEAP
-        notes.add(row(line));
+        notes.add(row(line + noteSuffix));
     }
 
     @ReplicatedCommand("ledger.stamp")

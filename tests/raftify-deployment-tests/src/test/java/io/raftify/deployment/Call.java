@@ -30,7 +30,7 @@ record Call(
         return switch (edit) {
             case LIMIT -> verb == Verb.PAY && amount > 50 && !answer.failed();
             case FEE, RESULT -> verb == Verb.PAY && answer.returned();
-            case SILENT_HEAP -> verb == Verb.NOTE && answer.returned();
+            case SILENT_HEAP, SETTING -> verb == Verb.NOTE && answer.returned();
             case SILENT_STORED -> verb == Verb.STAMP && answer.returned();
             default -> false;
         };

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class DeploymentFaultTests {
 
     private static final List<Edit> VISIBLE =
-            List.of(Edit.LIMIT, Edit.FEE, Edit.RESULT, Edit.SILENT_HEAP, Edit.SILENT_STORED);
+            List.of(Edit.LIMIT, Edit.FEE, Edit.RESULT, Edit.SILENT_HEAP, Edit.SILENT_STORED, Edit.SETTING);
     private static final List<Moment> MOMENTS = List.of(Moment.STOPPING, Moment.JOINED, Moment.READY);
 
     private enum Fault {
@@ -47,7 +47,8 @@ class DeploymentFaultTests {
         Random random = new Random(new SplittableRandom(seed).nextLong());
         Edit visible = VISIBLE.get(Math.floorMod(seed, VISIBLE.size()));
         Set<Edit> edits = EnumSet.of(visible);
-        for (int more = random.nextInt(4); more > 0; more--) {
+        // Any other edit would make another build by itself.
+        for (int more = visible == Edit.SETTING ? 0 : random.nextInt(4); more > 0; more--) {
             edits.add(pick(List.of(Edit.values()), random));
         }
         String snapshots = "raftify.snapshot.entries=" + (random.nextBoolean() ? 200 : 100_000);

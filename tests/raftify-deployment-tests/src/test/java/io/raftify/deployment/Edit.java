@@ -1,6 +1,6 @@
 package io.raftify.deployment;
 
-/** A change of the ledger's source. Those that change behavior put their name into the answer or the booked line. */
+/** A change of the ledger's source or settings. Those that change behavior put their name into the answer or the booked line. */
 enum Edit {
     /** Payments above 50 throw. */
     LIMIT,
@@ -12,6 +12,8 @@ enum Edit {
     SILENT_HEAP,
     /** A void command writes another key and value to a stored map. */
     SILENT_STORED,
+    /** The same code reads another setting, so that a void command changes the heap differently. */
+    SETTING,
     /** A timer books another line, and schedules another effect. */
     TIMER,
     ARGUMENT_FIELD,

@@ -61,6 +61,9 @@ final class Instance {
                 "com.example.ledger.LedgerApplication",
                 "--ledger.port=" + port));
         properties.forEach(property -> command.add("--" + property));
+        if (next.has(Edit.SETTING)) {
+            command.add("--ledger.note-suffix=:SETTING");
+        }
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().put("CLASSPATH", libraries() + File.pathSeparator + next.classes());
         process.start(builder);
