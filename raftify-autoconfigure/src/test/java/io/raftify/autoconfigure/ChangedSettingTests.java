@@ -15,9 +15,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongFunction;
 import java.util.function.LongUnaryOperator;
 import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.NullMarked;
@@ -26,6 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -69,7 +74,7 @@ class ChangedSettingTests {
     void feeAppliesFromTheSwitchAndEndsWithTheRollback() {
         deploy(first, "shop.fee=1");
         payEverywhere(0);
-        assertThat(node(first).deployment().standbys()).containsExactly(first);
+        awaitStandby(first);
         deploy(second, "shop.fee=1");
         payEverywhere(1);
         deploy(leader, "shop.fee=1");
@@ -92,12 +97,17 @@ class ChangedSettingTests {
                 "shop.reviewed-fee=1",
                 "shop.captured-fee=1",
                 "shop.looked-up-fee=1",
-                "shop.bound.tariffs.card.fee=1")) {
+                "shop.bound.tariffs.card.fee=1",
+                "shop.built-fee=1",
+                "shop.listed-fees=100",
+                "shop.tier=basic",
+                "shop.atomic-fee=1",
+                "spring.profiles.active=costly")) {
             deploy(first, setting);
 
             pay(leader, 0);
 
-            assertThat(node(first).deployment().standbys()).as(setting).containsExactly(first);
+            awaitStandby(first);
         }
     }
 
@@ -139,7 +149,7 @@ class ChangedSettingTests {
 
         members.ids().forEach(this::awaitReady);
         payEverywhere(0);
-        assertThat(node(first).deployment().standbys()).containsExactly(first);
+        awaitStandby(first);
     }
 
     private void deploy(String id, String... settings) {
@@ -154,6 +164,11 @@ class ChangedSettingTests {
                 () -> assertThat(Readiness.of(members.status(id)).ready())
                         .as("%s %s", members.status(id), node(id).deployment())
                         .isTrue());
+    }
+
+    private void awaitStandby(String id) {
+        PATIENTLY.untilAsserted(
+                () -> assertThat(node(id).deployment().standbys()).containsExactly(id));
     }
 
     private void payEverywhere(long fee) {
@@ -199,12 +214,43 @@ class ChangedSettingTests {
         }
 
         @Bean
-        Ledger ledger(Reviewed reviewed, LongUnaryOperator afterFee, Tariffs tariffs, Environment environment) {
-            return new Ledger(reviewed, afterFee, tariffs, environment);
+        Surcharge surcharge(@Value("${shop.built-fee:0}") long fee) {
+            return new SurchargeBuilder().fee(fee).build(Surcharge::new);
+        }
+
+        @Bean
+        Ledger ledger(
+                Reviewed reviewed,
+                LongUnaryOperator afterFee,
+                Tariffs tariffs,
+                Surcharge surcharge,
+                Environment environment) {
+            return new Ledger(reviewed, afterFee, tariffs, surcharge, environment);
         }
     }
 
     record Reviewed(long fee) {}
+
+    static class SurchargeBuilder {
+        private long fee;
+
+        SurchargeBuilder fee(long amount) {
+            fee = amount;
+            return this;
+        }
+
+        Surcharge build(LongFunction<Surcharge> factory) {
+            return factory.apply(fee);
+        }
+    }
+
+    static class Surcharge {
+        final long fee;
+
+        Surcharge(long fee) {
+            this.fee = fee;
+        }
+    }
 
     @ConfigurationProperties("shop.bound")
     static class Tariffs {
@@ -227,7 +273,15 @@ class ChangedSettingTests {
         }
     }
 
-    static class Ledger {
+    static class Ledger implements InitializingBean {
+        /** Outlasts a restart, as the probes of an application's own tests do. */
+        private static final List<Long> SEEN = new CopyOnWriteArrayList<>();
+
+        private final List<Long> seen = SEEN;
+        private final long startedOn = System.currentTimeMillis() / 2_000;
+        private final Set<Long> listed = new HashSet<>();
+        private final AtomicLong atomicFee = new AtomicLong();
+        private final Surcharge surcharge;
         private final Reviewed reviewed;
         private final LongUnaryOperator afterFee;
         private final Tariffs tariffs;
@@ -242,24 +296,49 @@ class ChangedSettingTests {
         @Value("${shop.greeting:Hello}")
         private String greeting = "";
 
+        private long tierFee;
+
         @ReplicatedState
         private final List<Long> booked = new ArrayList<>();
 
-        Ledger(Reviewed reviewed, LongUnaryOperator afterFee, Tariffs tariffs, Environment environment) {
+        Ledger(
+                Reviewed reviewed,
+                LongUnaryOperator afterFee,
+                Tariffs tariffs,
+                Surcharge surcharge,
+                Environment environment) {
+            this.surcharge = surcharge;
             this.reviewed = reviewed;
             this.afterFee = afterFee;
             this.tariffs = tariffs;
             this.environment = environment;
         }
 
+        @Override
+        public void afterPropertiesSet() {
+            for (long amount : environment.getProperty("shop.listed-fees", long[].class, new long[0])) {
+                listed.add(amount);
+            }
+            if (environment.getProperty("shop.tier", "gold").equals("basic")) {
+                tierFee = 1;
+            }
+            atomicFee.set(environment.getProperty("shop.atomic-fee", Long.class, 0L));
+        }
+
         @ReplicatedCommand("ledger.pay")
         public void pay(long amount) {
             if (amount < 0) {
-                throw new IllegalArgumentException("Rejected by " + till);
+                throw new IllegalArgumentException("Rejected by " + till + " of " + startedOn);
             }
+            seen.add(amount);
             booked.add(afterFee.applyAsLong(amount)
                     - fee
                     - reviewed.fee()
+                    - surcharge.fee
+                    - tierFee
+                    - atomicFee.get()
+                    - (listed.contains(amount) ? 1 : 0)
+                    - (environment.matchesProfiles("costly") ? 1 : 0)
                     - environment.getProperty("shop.looked-up-fee", Long.class, 0L)
                     - tariffs.getTariffs().getOrDefault("card", new Tariff()).getFee());
         }

@@ -189,8 +189,9 @@ class EditedCommandTests {
     /** Returns the leader, which has acknowledged a total of 110. */
     private static String payWhileBothFollowersAreEdited(Members members, Edit edit) {
         String leader = members.leader();
+        String second = members.others(leader).get(1);
         payWithoutTheSecondFollower(members, leader, edit);
-        startAs(members, members.others(leader).get(1), edit);
+        startAs(members, second, edit);
         return leader;
     }
 
@@ -462,7 +463,7 @@ class EditedCommandTests {
 
     record Account(long total) {}
 
-    /** Hides its setting from the startup check, so that it does not count as another build. */
+    /** Its setting looks like one that changes at runtime, and so does not count as another build. */
     static class OriginalLedger implements Ledger {
         private final AtomicReference<String> rule = new AtomicReference<>();
 

@@ -106,6 +106,25 @@ class NonDeterministicCommandTests {
     }
 
     @Test
+    void followerNeverAnswersWithARandomValueOfARareBranch() {
+        try (Members members = new Members(3, directory, Faulty.class).start()) {
+            String leader = members.leader();
+            for (int round = 0; round < 20; round++) {
+                till(members, leader).draw("order " + round, false);
+                for (String id : members.ids()) {
+                    assertThat(till(members, id).currentReceipts()).hasSize(round + 1);
+                }
+            }
+
+            till(members, leader).draw("winner", true);
+
+            Map<String, String> answered = till(members, leader).currentReceipts();
+            assertNoneContradicts(members, members.others(leader), answered);
+            awaitAllServe(members, answered);
+        }
+    }
+
+    @Test
     void commandWhoseClockReachesNoStateFailsNoQuery() {
         try (Members members = new Members(3, directory, Faulty.class).start()) {
             for (int round = 0; round < 20; round++) {
@@ -473,6 +492,11 @@ class NonDeterministicCommandTests {
         @ReplicatedCommand("till.stamp")
         public void stamp(String order) {
             receipts.put(order, Long.toString(System.nanoTime()));
+        }
+
+        @ReplicatedCommand("till.draw")
+        public void draw(String order, boolean wins) {
+            receipts.put(order, wins ? UUID.randomUUID().toString() : "");
         }
 
         /** Only its result differs. */

@@ -197,7 +197,7 @@ final class ReplicationParts {
         ConfigurableListableBeanFactory beanFactory = context.beanFactory();
         BeanCatalog.Contents found = discovery.discover();
         retired = RetiredBeans.of(beanFactory, found.beans());
-        answers.distrust(discovery.erraticCommands(found.beans()));
+        answers.distrust(discovery.distrustedCommands());
         exits.begin(found.beans(), beanFactory);
         CommandAnalysis commands = new CommandAnalysis(found.beans(), files, discovery.doubtfulCommands());
         AtomicScopes scopes = new AtomicScopes(state, found.beans(), commands);

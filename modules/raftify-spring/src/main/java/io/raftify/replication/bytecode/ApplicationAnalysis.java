@@ -45,6 +45,7 @@ public final class ApplicationAnalysis {
     private final Set<String> inspectedValues = new HashSet<>();
     private final Set<Method> doubtfulCommands = new HashSet<>();
     private final Set<Method> erraticCommands = new HashSet<>();
+    private final Set<Method> randomCommands = new HashSet<>();
     private final Set<String> unread = new LinkedHashSet<>();
     private final Map<Class<?>, List<String>> unfitDerivedFields = new HashMap<>();
     private final List<NestedCall> nestedCalls = new ArrayList<>();
@@ -82,8 +83,10 @@ public final class ApplicationAnalysis {
             commands.sites().forEach(new WriteRule(commands, state, findings)::checkInCommand);
             commands.leadingTo(findings.sites())
                     .forEach(node -> Stream.ofNullable(entries.get(node)).forEach(doubtfulCommands::add));
-            commands.leadingTo(findings.erraticSites())
+            commands.leadingTo(findings.sitesOf(Cause.CLOCK, Cause.IDENTITY, Cause.ORDER))
                     .forEach(node -> Stream.ofNullable(entries.get(node)).forEach(erraticCommands::add));
+            commands.leadingTo(findings.sitesOf(Cause.RANDOM, Cause.KOTLIN_RANDOM, Cause.UUID))
+                    .forEach(node -> Stream.ofNullable(entries.get(node)).forEach(randomCommands::add));
             Set<Node> external = commands.leadingTo(inputs.externalCalls());
             commands.sites()
                     .filter(Call.class::isInstance)
@@ -103,7 +106,7 @@ public final class ApplicationAnalysis {
             Stream.of(commands, queries)
                     .forEach(reach -> reach.sites().forEach(new ConstantRule(reach, state, findings)::check));
             checkDerivedFields(state, commands, queries);
-            settingValues = new SettingValues(commands, application, code, state, settings).read();
+            settingValues = new SettingValues(files, commands, application, code, state, settings).read();
         } catch (RuntimeException | LinkageError unreadable) {
             unread.add(Collaborators.describe(unreadable));
         }
@@ -191,7 +194,12 @@ public final class ApplicationAnalysis {
         return Set.copyOf(doubtfulCommands);
     }
 
-    /** Those of them that read a clock or draw random values. */
+    /** Those of them that draw random values. */
+    public Set<Method> randomCommands() {
+        return Set.copyOf(randomCommands);
+    }
+
+    /** Those of them that use a clock, an identity or the order of a hash table, which is often harmless. */
     public Set<Method> erraticCommands() {
         return Set.copyOf(erraticCommands);
     }

@@ -2,6 +2,7 @@ package io.raftify.replication.bytecode;
 
 import io.raftify.replication.bytecode.CallGraph.Signature;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -9,21 +10,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Collects the findings of an application: one of a kind on a line, however many beans run that line. */
 @NullMarked
 final class Findings {
 
-    private static final Set<Cause> ERRATIC =
-            Set.of(Cause.CLOCK, Cause.RANDOM, Cause.KOTLIN_RANDOM, Cause.UUID, Cause.IDENTITY);
-
     private final Map<String, Finding> found = new LinkedHashMap<>();
     private final Set<String> cleared = new HashSet<>();
     private final Set<String> confirmed = new HashSet<>();
     private final Map<Class<?>, Class<?>> users = new HashMap<>();
-    private final List<Site> sites = new ArrayList<>();
-    private final List<Site> erratic = new ArrayList<>();
+    private final Map<Cause, List<Site>> sites = new EnumMap<>(Cause.class);
 
     static String keyOf(Cause cause, Site site) {
         Cause kind = switch (cause) {
@@ -42,10 +40,7 @@ final class Findings {
     void add(Reach reach, Cause cause, Site site, String detail) {
         Signature entry = reach.entryTo(site);
         if (entry != null) {
-            sites.add(site);
-            if (ERRATIC.contains(cause)) {
-                erratic.add(site);
-            }
+            sites.computeIfAbsent(cause, none -> new ArrayList<>()).add(site);
             confirmed.add(keyOf(cause, site));
             found.putIfAbsent(keyOf(cause, site), placeOf(entry, site).finding(cause.describe(detail)));
         }
@@ -79,12 +74,13 @@ final class Findings {
     }
 
     List<Site> sites() {
-        return sites;
+        return sitesOf(Cause.values());
     }
 
-    /** The sites that give another value on every member. */
-    List<Site> erraticSites() {
-        return erratic;
+    List<Site> sitesOf(Cause... causes) {
+        return Stream.of(causes)
+                .flatMap(cause -> sites.getOrDefault(cause, List.of()).stream())
+                .toList();
     }
 
     List<Finding> all() {

@@ -1,87 +1,108 @@
 package io.raftify.replication.bytecode;
 
-import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
-import java.util.Collection;
+import java.time.temporal.Temporal;
+import java.util.Date;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.StringJoiner;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.tree.LdcInsnNode;
-import org.springframework.aop.framework.Advised;
-import org.springframework.aop.framework.AopProxyUtils;
-import org.springframework.beans.BeanUtils;
-import org.springframework.core.env.PropertyResolver;
-import org.springframework.util.ClassUtils;
-import org.springframework.util.ReflectionUtils;
+import org.springframework.core.env.Environment;
 
-/** Reads the values that this member has for the settings which its commands use, also in {@code @Deterministic} methods. */
+/**
+ * Reads this member's values of the settings that its commands use, also in {@code @Deterministic} methods. A property can reach a field in
+ * too many ways to follow, so every field outside the state counts unless it seems to change by itself.
+ */
 @NullMarked
 final class SettingValues {
 
-    /** Ends a cycle. */
-    private static final int MAX_DEPTH = 8;
+    private static final Pattern LOOKS_UP = Pattern.compile(
+            "org/springframework/core/env/\\w+ (get\\w*|contains)Property|java/lang/(System get(env|Property)|Integer getInteger|Long getLong|Boolean getBoolean)");
+    private static final Pattern ASKS_FOR_PROFILES = Pattern.compile("org/springframework/core/env/\\w+ \\w+Profiles");
+    private static final Pattern ONLY_READS = Pattern.compile(
+            "get(?!And)\\w*|contains\\w*|is\\w+|size|stream|iterator|forEach|keySet|values|entrySet|indexOf|toArray|\\w+Value|(floor|ceiling|lower|higher|first|last)\\w*|(head|tail|sub)\\w+");
+    private static final Pattern SHARED_BY_THREADS =
+            Pattern.compile("java\\.util\\.(concurrent\\..*|Collections\\$(Synchronized|SetFromMap).*)");
 
+    /** These usually record the start, unless they are known to come from a property. */
+    private static final List<Class<?>> MOMENTS = List.of(Temporal.class, Date.class, UUID.class);
+
+    private final ClassFiles files;
     private final Reach reach;
     private final Application application;
-    private final ApplicationCode code;
     private final StateFields state;
     private final Settings settings;
+    private final ValueText text;
+    private final Set<Field> assigned = new HashSet<>();
 
-    SettingValues(Reach reach, Application application, ApplicationCode code, StateFields state, Settings settings) {
+    /** The fields on whose objects a command calls a method that may change them. */
+    private final Set<Field> changed = new HashSet<>();
+
+    SettingValues(
+            ClassFiles files,
+            Reach reach,
+            Application application,
+            ApplicationCode code,
+            StateFields state,
+            Settings settings) {
+        this.files = files;
         this.reach = reach;
         this.application = application;
-        this.code = code;
         this.state = state;
         this.settings = settings;
+        this.text = new ValueText(application, code);
     }
 
-    /** By the name of a field or property, a text that is the same in every process with that value. */
+    /** By the name of a field or property. */
     SortedMap<String, String> read() {
         SortedMap<String, String> values = new TreeMap<>();
-        List<Call> calls = reach.sites()
-                .filter(Call.class::isInstance)
-                .map(Call.class::cast)
-                .toList();
-        calls.stream()
-                .filter(Settings::looksUpProperty)
-                .flatMap(call -> call.passed().stream().limit(1))
-                .flatMap(key -> Trace.origins(reach, key, site -> null).stream())
-                .forEach(key -> {
-                    if (key.instruction() instanceof LdcInsnNode constant && constant.cst instanceof String name) {
-                        values.put(name, property(name));
-                    }
-                });
-        boolean captured = calls.stream().anyMatch(settings::isCopy);
-        reach.sites()
-                .filter(site -> site.opcode() == Opcodes.GETFIELD || site.opcode() == Opcodes.GETSTATIC)
-                .flatMap(site -> Stream.ofNullable(reach.field(site)))
-                .distinct()
-                .filter(field -> !field.isSynthetic() && !state.contains(field))
-                .forEach(field -> {
-                    String text = valueOf(field, captured);
-                    if (text != null) {
-                        values.put(field.getDeclaringClass().getName() + "." + field.getName(), text);
-                    }
-                });
+        Set<Field> read = new HashSet<>();
+        reach.sites().forEach(site -> {
+            Field field = reach.field(site);
+            if (site instanceof Call call) {
+                addLookup(call, values);
+                noteChange(call);
+            } else if (field != null && !field.isSynthetic() && !state.contains(field)) {
+                boolean reads = site.opcode() == Opcodes.GETFIELD || site.opcode() == Opcodes.GETSTATIC;
+                (reads ? read : assigned).add(field);
+            }
+        });
+        for (Field field : read) {
+            String value = valueOf(field);
+            if (value != null) {
+                values.put(field.getDeclaringClass().getName() + "." + field.getName(), value);
+            }
+        }
         return values;
     }
 
-    private String property(String name) {
-        for (Object environment : application.beansOf(PropertyResolver.class)) {
-            if (environment instanceof PropertyResolver resolver) {
+    private void addLookup(Call call, SortedMap<String, String> values) {
+        if (call.is(ASKS_FOR_PROFILES)) {
+            values.put("the active profiles", ask(all -> String.join(",", all.getActiveProfiles())));
+        } else if (call.is(LOOKS_UP) && !call.passed().isEmpty()) {
+            for (Site key : Trace.origins(reach, call.passed().get(0), site -> null)) {
+                if (key.instruction() instanceof LdcInsnNode constant && constant.cst instanceof String name) {
+                    values.put(name, ask(all -> all.getProperty(name)));
+                }
+            }
+        }
+    }
+
+    private String ask(Function<Environment, @Nullable String> question) {
+        for (Object bean : application.beansOf(Environment.class)) {
+            if (bean instanceof Environment environment) {
                 try {
-                    return text(resolver.getProperty(name), false, 0);
+                    return String.valueOf(question.apply(environment));
                 } catch (RuntimeException unresolvable) {
                     return "";
                 }
@@ -90,71 +111,58 @@ final class SettingValues {
         return "";
     }
 
+    private void noteChange(Call call) {
+        if (call.isVirtual()
+                && call.owner().startsWith("java/util/")
+                && !ONLY_READS.matcher(call.name()).matches()) {
+            reach.sources(call.receiver())
+                    .flatMap(source -> Stream.ofNullable(reach.field(source)))
+                    .forEach(changed::add);
+        }
+    }
+
     /** Null unless the field holds a setting. */
-    private @Nullable String valueOf(Field field, boolean captured) {
+    private @Nullable String valueOf(Field field) {
         Class<?> owner = field.getDeclaringClass();
-        // Reading a static field of any other class might run its initializer early.
-        if (!reach.objects().hasObjectsOf(owner) && application.beansOf(owner).isEmpty()) {
+        boolean isStatic = Modifier.isStatic(field.getModifiers());
+        if (!reach.objects().hasObjectsOf(owner) && !(isStatic && isInitialized(owner))) {
             return null;
         }
-        boolean property = settings.isProperty(field);
-        List<Object> held = Modifier.isStatic(field.getModifiers())
+        List<Object> held = isStatic
                 ? Stream.ofNullable(HeldObjects.valueOf(field, owner)).toList()
                 : reach.objects().valuesOf(field);
-        boolean isSetting = property
-                || settings.isCopy(field)
-                || (captured && held.stream().anyMatch(value -> value.getClass().isHidden()));
-        return isSetting ? join(held.stream(), true, property, 0) : null;
+        boolean property = settings.isProperty(field);
+        return property || settings.isCopy(field) || isStable(field, held) ? text.of(held, property) : null;
     }
 
-    /** @param bound whether Spring has bound the value, so that all objects in it are settings */
-    private String text(@Nullable Object value, boolean bound, int depth) {
-        if (value == null || depth > MAX_DEPTH) {
-            return "";
+    /** Whether a static field can be read without running an initializer early. */
+    private boolean isInitialized(Class<?> owner) {
+        return !application.beansOf(owner).isEmpty()
+                || (owner.getSuperclass() == Object.class
+                        && files.of(owner).methods.stream().noneMatch(method -> method.name.equals("<clinit>")));
+    }
+
+    /** Whether the field will have the same value at the next start with the same configuration. */
+    private boolean isStable(Field field, List<Object> held) {
+        int modifiers = field.getModifiers();
+        if ((Modifier.isStatic(modifiers) && Modifier.isFinal(modifiers))
+                || state.isStreamed(field)
+                || MOMENTS.stream().anyMatch(type -> type.isAssignableFrom(field.getType()))
+                || assigned.contains(field)
+                || (changed.contains(field)
+                        && !held.stream().allMatch(value -> value.getClass().isHidden()))) {
+            return false;
         }
-        if (value instanceof Advised) {
-            return text(AopProxyUtils.getSingletonTarget(value), bound, depth + 1);
-        }
-        Class<?> type = ClassUtils.getUserClass(value);
-        if (type.isArray()) {
-            return join(
-                    IntStream.range(0, Array.getLength(value)).mapToObj(i -> Array.get(value, i)), false, bound, depth);
-        } else if (value instanceof Enum<?> constant) {
-            return constant.name();
-        } else if (type.isHidden() || type.isRecord() || code.contains(type)) {
-            boolean isValue = type.isHidden()
-                    || hasEquals(type)
-                    || (bound && application.beansOf(type).isEmpty());
-            return isValue ? fields(value, type, bound, depth) : "?";
-        } else if (value instanceof Optional<?> optional) {
-            return text(optional.orElse(null), bound, depth + 1);
-        } else if (value instanceof Map.Entry<?, ?> entry) {
-            return join(Stream.of(entry.getKey(), entry.getValue()), false, bound, depth);
-        } else if (value instanceof Map<?, ?> map) {
-            return text(map.entrySet(), bound, depth);
-        } else if (value instanceof Collection<?> elements) {
-            return join(elements.stream(), elements instanceof Set, bound, depth);
-        }
-        String scalar = BeanUtils.isSimpleValueType(type) || hasEquals(type) ? value.toString() : "?";
-        return scalar.length() + ":" + scalar;
+        boolean changesAtRuntime = Modifier.isVolatile(modifiers)
+                || held.stream()
+                        .anyMatch(value -> SHARED_BY_THREADS
+                                .matcher(value.getClass().getName())
+                                .matches());
+        return (!changesAtRuntime || isBesideAProperty(field)) && !settings.isFromClockOrChance(field);
     }
 
-    private static boolean hasEquals(Class<?> type) {
-        return ClassUtils.getMethod(type, "equals", Object.class).getDeclaringClass() != Object.class;
-    }
-
-    private String fields(Object value, Class<?> type, boolean bound, int depth) {
-        StringJoiner texts = new StringJoiner(",", "(", ")");
-        ReflectionUtils.doWithFields(
-                type,
-                field -> texts.add(text(HeldObjects.valueOf(field, value), bound, depth + 1)),
-                field -> !Modifier.isStatic(field.getModifiers())
-                        && !field.getName().startsWith("this$"));
-        return texts.toString();
-    }
-
-    private String join(Stream<?> values, boolean unordered, boolean bound, int depth) {
-        Stream<String> texts = values.map(value -> text(value, bound, depth + 1));
-        return (unordered ? texts.sorted() : texts).collect(Collectors.joining(",", "[", "]"));
+    private boolean isBesideAProperty(Field field) {
+        return !Modifier.isStatic(field.getModifiers())
+                && Stream.of(field.getDeclaringClass().getDeclaredFields()).anyMatch(settings::isProperty);
     }
 }

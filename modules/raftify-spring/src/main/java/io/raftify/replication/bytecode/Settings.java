@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -78,48 +79,49 @@ final class Settings {
 
     /** The method that passed a property on to the field before any command ran. */
     Optional<Code> copierOf(Field field) {
-        return copierOf(field, false);
-    }
-
-    /** Whether a property was passed on to the field, also by a {@code @Deterministic} method. */
-    boolean isCopy(Field field) {
-        return copierOf(field, true).isPresent();
-    }
-
-    private Optional<Code> copierOf(Field field, boolean reviewedToo) {
-        return copierOf(
-                reach.assignments(field).stream().filter(reach::isOutside).map(assignment -> assignment.operand(0)),
-                field.getDeclaringClass(),
-                reviewedToo);
+        return copierOf(initialValues(field), field.getDeclaringClass());
     }
 
     /** The {@code @Bean} method in which the lambda captured a property. */
     Optional<Code> copierOf(Call lambda) {
-        return copierOf(lambda, false);
-    }
-
-    /** Whether the lambda captured a property, also in a {@code @Deterministic} method. */
-    boolean isCopy(Call lambda) {
-        return copierOf(lambda, true).isPresent();
-    }
-
-    private Optional<Code> copierOf(Call lambda, boolean reviewedToo) {
         Class<?> configuration = factories.get(lambda.code());
-        return configuration != null
-                ? copierOf(lambda.arguments().stream(), configuration, reviewedToo)
-                : Optional.empty();
+        return configuration != null ? copierOf(lambda.arguments().stream(), configuration) : Optional.empty();
     }
 
-    static boolean looksUpProperty(Call call) {
-        return call.is(READS_PROPERTY);
+    private Optional<Code> copierOf(Stream<SourceValue> values, Class<?> user) {
+        return origin(values, false, site -> readsProperty(site, factories.getOrDefault(site.code(), user)));
     }
 
-    private Optional<Code> copierOf(Stream<SourceValue> values, Class<?> user, boolean reviewedToo) {
+    /** Whether a property was passed on to the field, also by a {@code @Deterministic} method. */
+    boolean isCopy(Field field) {
+        return origin(
+                        initialValues(field),
+                        true,
+                        site -> readsProperty(site, factories.getOrDefault(site.code(), field.getDeclaringClass())))
+                .isPresent();
+    }
+
+    boolean isFromClockOrChance(Field field) {
+        return origin(
+                        initialValues(field),
+                        true,
+                        site -> site instanceof Call call
+                                && Stream.of(Cause.CLOCK, Cause.RANDOM, Cause.UUID)
+                                        .anyMatch(cause -> cause.has(call.key())))
+                .isPresent();
+    }
+
+    private Stream<SourceValue> initialValues(Field field) {
+        return reach.assignments(field).stream().filter(reach::isOutside).map(assignment -> assignment.operand(0));
+    }
+
+    /** The method of the first wanted instruction that the values are computed from. */
+    private Optional<Code> origin(Stream<SourceValue> values, boolean reviewedToo, Predicate<Site> wanted) {
         Set<Site> seen = new HashSet<>();
         Deque<Site> pending = new ArrayDeque<>(values.flatMap(reach::sources).toList());
         for (Site site = pending.poll(); site != null; site = pending.poll()) {
             if (seen.add(site) && (reviewedToo || !site.code().isReviewed())) {
-                if (readsProperty(site, factories.getOrDefault(site.code(), user))) {
+                if (wanted.test(site)) {
                     return Optional.of(site.code());
                 }
                 inputsOf(site).flatMap(reach::sources).forEach(pending::add);

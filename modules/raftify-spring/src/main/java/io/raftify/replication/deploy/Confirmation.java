@@ -103,6 +103,14 @@ final class Confirmation {
         }
     }
 
+    /** Spares the queries that wait for a doubt within one build the exchange of announcements. Called on the apply thread. */
+    void compareWithLeader() {
+        String leader = host.get().leader();
+        if (leader != null && !leader.equals(host.get().self())) {
+            compareWith(leader);
+        }
+    }
+
     /** Returns whether the peer has had a verified digest of the current state. */
     boolean compareWith(String peer) {
         long index = state.lastCommand();

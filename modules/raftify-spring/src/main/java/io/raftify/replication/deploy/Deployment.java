@@ -170,6 +170,11 @@ public final class Deployment implements Standby, Rollout, AutoCloseable {
     }
 
     @Override
+    public boolean comparesCheaply() {
+        return wasOn && !state.isLarge();
+    }
+
+    @Override
     public void refreshPeers() {
         if (host != null) {
             host().refreshPeers();
@@ -249,6 +254,9 @@ public final class Deployment implements Standby, Rollout, AutoCloseable {
         if (host != null) {
             var unused = releaseEvents.getAsBoolean();
             confirmation.atComparison();
+            if (verification.isAwaited() && !verification.isSuspect() && comparesCheaply() && builds.leaderRunsOwn()) {
+                confirmation.compareWithLeader();
+            }
         }
     }
 

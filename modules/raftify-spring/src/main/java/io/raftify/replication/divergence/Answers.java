@@ -43,6 +43,14 @@ public final class Answers implements LeaderNotes {
         void leadsUnverified();
     }
 
+    /** Which runs of a command count on a follower only once a digest has matched the leader's. */
+    public enum Distrust {
+        /** Those before the first match. */
+        UNTIL_TRIED,
+        /** All, while digests are cheap. */
+        ALWAYS
+    }
+
     private record Result(long index, long hash, int events, String command, boolean foreign) {}
 
     private final Verification verification;
@@ -77,8 +85,7 @@ public final class Answers implements LeaderNotes {
     /** Whether every unverified command has matched a record that its deciding build wrote. */
     private boolean recorded;
 
-    /** The commands whose code reads a clock or draws random values. */
-    private volatile Set<String> erratic = Set.of();
+    private volatile Map<String, Distrust> distrusted = Map.of();
 
     private boolean ownEntry;
     private long lastTerm;
@@ -120,9 +127,8 @@ public final class Answers implements LeaderNotes {
         return lastDecider;
     }
 
-    /** Sets the commands whose first effects on a follower count only once a digest has matched the leader's. */
-    public void distrust(Set<String> commands) {
-        erratic = Set.copyOf(commands);
+    public void distrust(Map<String, Distrust> commands) {
+        distrusted = Map.copyOf(commands);
     }
 
     public void acceptResultsThrough(long index) {
@@ -346,10 +352,12 @@ public final class Answers implements LeaderNotes {
 
     /** Called after {@link #applying}, and also before the command touches the state. */
     public void running(long index, String command) {
-        if (erratic.contains(command)) {
+        Distrust distrust = distrusted.get(command);
+        if (distrust != null) {
+            boolean always = distrust == Distrust.ALWAYS && rollout.comparesCheaply();
             synchronized (this) {
                 if (!ownEntry && isActive() && decidingBuild == build) {
-                    verification.untried(index, command);
+                    verification.untried(index, command, always);
                 }
             }
         }

@@ -184,7 +184,7 @@ public final class DivergenceWatch implements RaftNodeListener, AutoCloseable {
         try {
             boolean everySecond = ++ticks % TICKS_PER_SECOND == 0;
             answers.rollout().check();
-            if (verification.takeAwaited()) {
+            if (verification.isAwaited()) {
                 answers.rollout().refreshPeers();
             }
             if (exchange.isOutdated()) {

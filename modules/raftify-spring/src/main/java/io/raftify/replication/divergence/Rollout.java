@@ -19,6 +19,11 @@ public interface Rollout {
     /** This member has become the leader, or its state was contradicted. Must not block. */
     default void wake() {}
 
+    /** Whether a follower can compare its state with the leader's within milliseconds. Must not block. */
+    default boolean comparesCheaply() {
+        return false;
+    }
+
     /** Exchanges announcements with the peers now. */
     default void refreshPeers() {}
 

@@ -90,6 +90,7 @@ public final class SharedSettings {
         if (own.isEmpty()) {
             return;
         }
+        log.info("Commands read these settings, so a change of one counts as another build: {}", own.keySet());
         logChanges();
         announce(member);
         member.addWarning("checkSkipped", () -> warning);

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +60,9 @@ public final class Verification {
     /** The last command that is on trial for its code. */
     private long lastUntried;
 
+    /** The last of those that no earlier trial excuses. */
+    private long lastRandom;
+
     /** The commands that had another value under the same build. That is harmless if the state is the same. */
     private final Trials otherValues = new Trials();
 
@@ -91,8 +94,8 @@ public final class Verification {
 
     private volatile long lastOtherEvents;
 
-    /** Whether a query has waited for a digest since {@link #takeAwaited}. */
-    private final AtomicBoolean awaited = new AtomicBoolean();
+    /** The queries in {@link #awaitConfirmation}. */
+    private final AtomicInteger waiting = new AtomicInteger();
 
     /**
      * Shows that this member's code does not give the deciding build's state. No digest resolves that, only another state.
@@ -126,10 +129,16 @@ public final class Verification {
      * @param fields those that differ, or cannot be compared
      */
     public synchronized void compared(long index, String peer, Set<String> fields) {
-        if (!foreignDoubt || index <= verified) {
+        if (!unverified || index <= verified) {
             return;
         }
-        if (fields.isEmpty()) {
+        if (!foreignDoubt) {
+            // Within one build, only the vote decides a difference.
+            if (fields.isEmpty() && !suspect) {
+                verifiedThrough(index);
+                comparedAt = System.nanoTime() - COMPARISON_PAUSE_NANOS;
+            }
+        } else if (fields.isEmpty()) {
             matchedAt = index;
             matched(Standing.FULL.at(index));
         } else {
@@ -207,8 +216,9 @@ public final class Verification {
         return unverified || isDisputed();
     }
 
-    boolean takeAwaited() {
-        return awaited.getAndSet(false);
+    /** Whether a query waits for a doubt to end. */
+    public boolean isAwaited() {
+        return unverified && waiting.get() > 0;
     }
 
     /** Whether there is any doubt, including another value from the same build. */
@@ -266,10 +276,11 @@ public final class Verification {
         changed();
     }
 
-    /** A follower is about to run a command whose code may not be deterministic. That is a doubt until it has once had the leader's effect. */
-    synchronized void untried(long index, String command) {
-        if (erratic.begin(command, index)) {
+    /** A follower is about to run a command whose code may not be deterministic. That is a doubt until it has once had the leader's effect, or always. */
+    synchronized void untried(long index, String command, boolean always) {
+        if (erratic.begin(command, index) || always) {
             doubt(index);
+            lastRandom = always ? index : lastRandom;
             lastUntried = index;
             changed();
         }
@@ -302,7 +313,7 @@ public final class Verification {
                 lastMismatch = Math.min(lastMismatch, index);
             }
             if (erratic.passThrough(index)) {
-                lastUntried = 0;
+                lastUntried = lastRandom;
             }
             changed();
         }
@@ -317,7 +328,7 @@ public final class Verification {
     public synchronized boolean accept() {
         contradiction = null;
         boolean before = unverified;
-        verified = lastForeign = lastUnmatched = lastMismatch = lastUntried = 0;
+        verified = lastForeign = lastUnmatched = lastMismatch = lastUntried = lastRandom = 0;
         otherValues.abandon();
         erratic.abandon();
         changed();
@@ -371,6 +382,7 @@ public final class Verification {
         synchronized (this) {
             seen = Math.max(lastForeign, lastInNeedOfADigest());
         }
+        waiting.incrementAndGet();
         try {
             while (!isConfirmed(seen)) {
                 String reason = broken.get();
@@ -394,6 +406,8 @@ public final class Verification {
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new ReadUnavailableException("The caller was interrupted before the state could be read.");
+        } finally {
+            waiting.decrementAndGet();
         }
     }
 
@@ -411,7 +425,6 @@ public final class Verification {
         synchronized (this) {
             compare = lastInNeedOfADigest() > verified;
             if (compare) {
-                awaited.set(true);
                 if (System.nanoTime() - comparedAt < COMPARISON_PAUSE_NANOS || !request.isDone()) {
                     return;
                 }
@@ -447,7 +460,7 @@ public final class Verification {
         lastUnmatched = stored.getLong();
         lastMismatch = stored.getLong();
         checked = Long.MAX_VALUE;
-        lastUntried = 0;
+        lastUntried = lastRandom = 0;
         firstMismatch = "";
         otherValues.abandon();
         erratic.abandon();

@@ -4,7 +4,6 @@ import io.raftify.node.RaftNode;
 import io.raftify.node.StateMachine;
 import io.raftify.replication.DeterminismCheck;
 import io.raftify.replication.ReplicatedBeanException;
-import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.ReplicationSettings;
 import io.raftify.replication.StreamedState;
 import io.raftify.replication.advice.NestedAdvice;
@@ -13,6 +12,7 @@ import io.raftify.replication.bytecode.ApplicationAnalysis;
 import io.raftify.replication.bytecode.ClassFiles;
 import io.raftify.replication.bytecode.Finding;
 import io.raftify.replication.codec.Codecs;
+import io.raftify.replication.divergence.Answers;
 import io.raftify.replication.model.BeanCatalog;
 import io.raftify.replication.model.CheckedBean;
 import io.raftify.replication.model.ReplicatedBean;
@@ -32,7 +32,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -62,7 +61,7 @@ public final class BeanDiscovery {
     private final NestedAdvice advice;
     private final Class<? extends StateMachine> stateMachineType;
     private Set<Method> doubtfulCommands = Set.of();
-    private Set<Method> erraticCommands = Set.of();
+    private final Map<String, Answers.Distrust> distrusted = new TreeMap<>();
     private Map<String, String> settingValues = Map.of();
 
     /** @param stateMachineType applies the commands of the beans; a state machine of another type would replace it */
@@ -165,7 +164,8 @@ public final class BeanDiscovery {
             Collection<ReplicatedBean> beans,
             ApplicationAnalysis analysis) {
         doubtfulCommands = analysis.doubtfulCommands();
-        erraticCommands = analysis.erraticCommands();
+        distrust(beans, analysis.erraticCommands(), Answers.Distrust.UNTIL_TRIED);
+        distrust(beans, analysis.randomCommands(), Answers.Distrust.ALWAYS);
         settingValues = analysis.settingValues();
         List<Finding> findings = new ArrayList<>(analysis.findings());
         findings.addAll(HeapReads.check(beans, files, this::checkSkipped));
@@ -188,18 +188,21 @@ public final class BeanDiscovery {
         });
     }
 
+    private void distrust(Collection<ReplicatedBean> beans, Set<Method> methods, Answers.Distrust how) {
+        beans.stream()
+                .flatMap(bean -> bean.commands().values().stream())
+                .filter(command -> methods.contains(command.method()))
+                .forEach(command -> distrusted.put(command.command(), how));
+    }
+
     /** The commands that run code with a finding. Known after {@link #discover()}. */
     public Set<Method> doubtfulCommands() {
         return doubtfulCommands;
     }
 
-    /** The names of the commands that read a clock or draw random values. */
-    public Set<String> erraticCommands(Collection<ReplicatedBean> beans) {
-        return beans.stream()
-                .flatMap(bean -> bean.commands().values().stream())
-                .filter(command -> erraticCommands.contains(command.method()))
-                .map(ReplicatedMethod::command)
-                .collect(Collectors.toSet());
+    /** By name, the commands whose effect on a follower may not be the leader's. Known after {@link #discover()}. */
+    public Map<String, Answers.Distrust> distrustedCommands() {
+        return Map.copyOf(distrusted);
     }
 
     /** See {@link ApplicationAnalysis#settingValues()}. Known after {@link #discover()}. */

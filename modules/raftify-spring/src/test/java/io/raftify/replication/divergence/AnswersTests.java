@@ -13,8 +13,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
-import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
@@ -107,8 +107,8 @@ class AnswersTests {
     @Test
     void erraticCommandStopsReadsUntilItHasOnceHadTheLeadersEffect() throws IOException {
         Member follower = new Member(1);
-        leader.answers.distrust(Set.of("pay"));
-        follower.answers.distrust(Set.of("pay"));
+        leader.answers.distrust(Map.of("pay", Answers.Distrust.UNTIL_TRIED));
+        follower.answers.distrust(Map.of("pay", Answers.Distrust.UNTIL_TRIED));
         command(follower, OK, OK);
         command(follower, OK, OK);
         note(follower);
