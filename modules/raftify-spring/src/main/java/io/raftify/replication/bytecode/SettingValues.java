@@ -158,11 +158,7 @@ final class SettingValues {
                         .anyMatch(value -> SHARED_BY_THREADS
                                 .matcher(value.getClass().getName())
                                 .matches());
-        return (!changesAtRuntime || isBesideAProperty(field)) && !settings.isFromClockOrChance(field);
-    }
-
-    private boolean isBesideAProperty(Field field) {
-        return !Modifier.isStatic(field.getModifiers())
-                && Stream.of(field.getDeclaringClass().getDeclaredFields()).anyMatch(settings::isProperty);
+        boolean configured = !Modifier.isStatic(modifiers) && settings.receivesProperty(field.getDeclaringClass());
+        return (!changesAtRuntime || configured) && !settings.isFromClockOrChance(field);
     }
 }

@@ -77,6 +77,14 @@ final class Settings {
                         .anyMatch(Settings::isValueArgument);
     }
 
+    /** Whether Spring supplies a field, or a parameter of a constructor, of the class. */
+    boolean receivesProperty(Class<?> type) {
+        return Stream.of(type.getDeclaredFields()).anyMatch(this::isProperty)
+                || Stream.of(type.getDeclaredConstructors())
+                        .flatMap(constructor -> Stream.of(constructor.getParameters()))
+                        .anyMatch(parameter -> MergedAnnotations.from(parameter).isPresent(VALUE));
+    }
+
     /** The method that passed a property on to the field before any command ran. */
     Optional<Code> copierOf(Field field) {
         return copierOf(initialValues(field), field.getDeclaringClass());
