@@ -6,8 +6,8 @@ import java.time.temporal.Temporal;
 import java.util.Date;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
@@ -64,8 +64,8 @@ final class SettingValues {
     }
 
     /** By the name of a field or property. */
-    SortedMap<String, String> read() {
-        SortedMap<String, String> values = new TreeMap<>();
+    Map<String, String> read() {
+        Map<String, String> values = new TreeMap<>();
         Set<Field> read = new HashSet<>();
         reach.sites().forEach(site -> {
             Field field = reach.field(site);
@@ -86,7 +86,7 @@ final class SettingValues {
         return values;
     }
 
-    private void addLookup(Call call, SortedMap<String, String> values) {
+    private void addLookup(Call call, Map<String, String> values) {
         if (call.is(ASKS_FOR_PROFILES)) {
             values.put("the active profiles", ask(all -> String.join(",", all.getActiveProfiles())));
         } else if (call.is(LOOKS_UP) && !call.passed().isEmpty()) {

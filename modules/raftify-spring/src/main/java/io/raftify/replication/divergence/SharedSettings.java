@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -38,10 +37,10 @@ public final class SharedSettings {
     private final long code;
     private final @Nullable Path file;
 
-    /** Hashes by name, like the next field. */
-    private final SortedMap<String, Integer> own = new TreeMap<>();
+    /** Hashes in the order of their names, like the next field. */
+    private final Map<String, Integer> own = new TreeMap<>();
 
-    private final SortedMap<String, Integer> shared = new TreeMap<>();
+    private final Map<String, Integer> shared = new TreeMap<>();
 
     private volatile long build;
     private volatile boolean fixed;
@@ -164,21 +163,21 @@ public final class SharedSettings {
         }
     }
 
-    private SortedMap<String, Integer> changedSettings() {
-        SortedMap<String, Integer> changed = new TreeMap<>(shared);
+    private Map<String, Integer> changedSettings() {
+        Map<String, Integer> changed = new TreeMap<>(shared);
         changed.entrySet().removeAll(own.entrySet());
         return changed;
     }
 
     /** Includes the earlier values, so that the displayed name of a build is no hash of one secret. */
     private long identity() {
-        SortedMap<String, Integer> earlier = changedSettings();
-        return earlier.isEmpty()
-                ? code
-                : Math.max(
-                        1,
-                        Integer.toUnsignedLong(hash(code + " " + earlier
-                                + earlier.keySet().stream().map(own::get).toList())));
+        Map<String, Integer> earlier = changedSettings();
+        if (earlier.isEmpty()) {
+            return code;
+        }
+        List<Integer> current =
+                earlier.keySet().stream().map(name -> own.getOrDefault(name, 0)).toList();
+        return Math.max(1, Integer.toUnsignedLong(hash(code + " " + earlier + current)));
     }
 
     private static int hash(String text) {
