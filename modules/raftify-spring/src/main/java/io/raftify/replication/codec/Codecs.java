@@ -41,7 +41,7 @@ public final class Codecs {
 
     /** @param primary writes; @param others read what they wrote before */
     public Codecs(CommandCodec primary, List<CommandCodec> others) {
-        this(primary, others, Compatibility.PREVIEW_4);
+        this(primary, others, Compatibility.PREVIEW_5);
     }
 
     public Codecs(CommandCodec primary, List<CommandCodec> others, Compatibility compatibility) {

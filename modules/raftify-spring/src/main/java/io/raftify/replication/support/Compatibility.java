@@ -14,7 +14,8 @@ import org.springframework.core.env.PropertyResolver;
 @NullMarked
 public enum Compatibility {
     PREVIEW_3,
-    PREVIEW_4;
+    PREVIEW_4,
+    PREVIEW_5;
 
     public static final String PROPERTY = "raftify.compatibility";
 
@@ -29,18 +30,24 @@ public enum Compatibility {
     public static Compatibility of(PropertyResolver environment) {
         String value = environment.getProperty(PROPERTY, "").strip();
         return switch (value.toLowerCase(Locale.ROOT).replaceAll("[-_]", "")) {
-            case "", "preview4" -> PREVIEW_4;
+            case "", "preview5" -> PREVIEW_5;
+            case "preview4" -> PREVIEW_4;
             case "preview3" -> PREVIEW_3;
             default ->
                 throw new InvalidSettingException(
                         PROPERTY,
                         "The value '" + value + "' of " + PROPERTY
-                                + " names no release whose behavior is available. Write preview-3 for the behavior of that"
-                                + " release, or remove the property for the default, preview-4.");
+                                + " names no release whose behavior is available. Write preview-3 or preview-4 for the behavior"
+                                + " of that release, or remove the property for the default, preview-5.");
         };
     }
 
     public boolean isPreview3() {
         return this == PREVIEW_3;
+    }
+
+    /** Whether the behavior that preview 5 changed is restored. The value {@code preview-3} includes that. */
+    public boolean isBeforePreview5() {
+        return this != PREVIEW_5;
     }
 }
