@@ -7,7 +7,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>raftify-benchmarks</artifactId>
-  <name>raftify: side-by-side measurements</name>
+  <name>raftify: benchmarks</name>
   <description>Measures a cluster of ours, its parts, and what people use today, interleaved in one run</description>
 
   <properties>

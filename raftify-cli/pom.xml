@@ -7,7 +7,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>raftify-cli</artifactId>
-  <name>raftify: the command line</name>
+  <name>raftify: CLI</name>
   <description>Shows and changes a cluster through the actuator of any member</description>
 
   <properties>

@@ -7,7 +7,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>raftify-spring-boot-starter</artifactId>
-  <name>raftify: starter</name>
+  <name>raftify: Spring Boot starter</name>
   <description>Everything a Spring Boot application needs to hold replicated state: a member, its auto-configuration, no code</description>
 
   <dependencies>

@@ -7,7 +7,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>sample-app</artifactId>
-  <name>raftify: the box office sample</name>
+  <name>raftify: sample application</name>
   <description>Sells numbered seats on three members and never sells one twice</description>
 
   <properties>

@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>sample-kotlin</artifactId>
-  <name>raftify: sample in Kotlin</name>
+  <name>raftify: Kotlin sample</name>
   <description>A Kotlin application as start.spring.io sets it up</description>
 
   <properties>

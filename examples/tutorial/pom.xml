@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>tutorial</artifactId>
-  <name>raftify: the tutorial's service</name>
+  <name>raftify: tutorial</name>
   <description>The code of docs/tutorial.md: version 1 in src/main, and the files that version 2 changes in src/version-2</description>
 
   <properties>

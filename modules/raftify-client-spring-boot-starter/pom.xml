@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>raftify-client-spring-boot-starter</artifactId>
-  <name>raftify: client starter</name>
+  <name>raftify: Spring Boot client starter</name>
   <description>Lets a Spring Boot application call the replicated beans of another one, without the consensus engine and LMDB</description>
 
   <dependencies>

@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>raftify-client</artifactId>
-  <name>raftify: a client</name>
+  <name>raftify: gRPC client</name>
   <description>Calls replicated beans from other programs: the gRPC service's proto, and a Java client. No member, no Spring.</description>
 
   <dependencies>

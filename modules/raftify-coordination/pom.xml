@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>raftify-coordination</artifactId>
-  <name>raftify: coordination</name>
+  <name>raftify: locks and rate limits</name>
   <description>Fair locks with leases and fencing tokens, and adapters for Spring Integration, ShedLock and Bucket4j</description>
 
   <properties>

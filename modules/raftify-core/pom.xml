@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>raftify-core</artifactId>
-  <name>raftify: a member</name>
+  <name>raftify: core</name>
   <description>Runs one member of a Raft cluster: engine, log, gRPC transport. No Spring.</description>
 
   <dependencies>

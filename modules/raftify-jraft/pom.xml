@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>raftify-jraft</artifactId>
-  <name>raftify: the consensus engine</name>
+  <name>raftify: repackaged SOFAJRaft</name>
   <description>SOFAJRaft as published, with its protobuf classes generated anew for protobuf 4 and without its Bolt transport</description>
 
   <dependencies>

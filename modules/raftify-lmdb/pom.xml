@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>raftify-lmdb</artifactId>
-  <name>raftify: storage in LMDB</name>
+  <name>raftify: LMDB storage</name>
   <description>Stored maps, idempotency keys, and the log store for raftify.storage.type=lmdb. Included in the starter.</description>
 
   <dependencies>

@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>raftify-rocksdb</artifactId>
-  <name>raftify: the log in RocksDB</name>
+  <name>raftify: RocksDB log store</name>
   <description>For raftify.storage.type=rocksdb. Brings 87 MB, so nothing else depends on it.</description>
 
   <properties>

@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>raftify-spring</artifactId>
-  <name>raftify: replicated beans</name>
+  <name>raftify: Spring integration</name>
   <description>From annotated beans to the log and back, with Spring Framework alone</description>
 
   <dependencies>

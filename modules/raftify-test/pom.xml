@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>raftify-test</artifactId>
-  <name>raftify: for users' tests</name>
+  <name>raftify: test kit</name>
   <description>Clusters of real applications in one JVM that can be cut, paused and killed; a slice with one member; the assertion that a bean is deterministic</description>
 
   <dependencies>

@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>raftify-chaos</artifactId>
-  <name>raftify: the proof</name>
+  <name>raftify: fault injection tests</name>
   <description>Recorded histories, a linearizability checker, and rigs that break members on purpose. Not published.</description>
 
   <properties>

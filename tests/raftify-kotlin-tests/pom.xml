@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>raftify-kotlin-tests</artifactId>
-  <name>raftify: tests of Kotlin support</name>
+  <name>raftify: Kotlin tests</name>
   <description>Kotlin types, suspending functions and startup checks, compiled as start.spring.io sets it up</description>
 
   <properties>
