@@ -19,6 +19,7 @@
   <modules>
     <module>modules/raftify-bom</module>
     <module>modules/raftify-jraft</module>
+    <module>modules/raftify-asm</module>
     <module>modules/raftify-core</module>
     <module>modules/raftify-client</module>
     <module>modules/raftify-rocksdb</module>
@@ -115,6 +116,11 @@
       <dependency>
         <groupId>io.raftify</groupId>
         <artifactId>raftify-jraft</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftify</groupId>
+        <artifactId>raftify-asm</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -638,42 +644,55 @@
             </executions>
           </plugin>
           <plugin>
-            <!-- An SBOM lists only dependencies. This adds what raftify-jraft contains to each one that names that module. -->
+            <!-- An SBOM lists only dependencies. This adds what raftify-jraft and raftify-asm contain to each one that names those modules. -->
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-antrun-plugin</artifactId>
             <executions>
               <execution>
-                <id>engine-in-sbom</id>
+                <id>repackaged-in-sbom</id>
                 <phase>package</phase>
                 <goals>
                   <goal>run</goal>
                 </goals>
                 <configuration>
                   <target name="sbom">
-                    <fileset id="sbom" dir="${project.build.directory}" includes="bom.json" erroronmissingdir="false">
-                      <contains text="pkg:maven/io.raftify/raftify-jraft@"/>
-                    </fileset>
                     <macrodef name="contained">
+                      <attribute name="module"/>
+                      <attribute name="group"/>
                       <attribute name="artifact"/>
                       <attribute name="version"/>
-                      <attribute name="purl" default="pkg:maven/com.alipay.sofa/@{artifact}@@@{version}?type=jar"/>
-                      <attribute name="description"/>
+                      <attribute name="license"/>
+                      <attribute name="purl" default="pkg:maven/@{group}/@{artifact}@@@{version}?type=jar"/>
+                      <!-- An application may also have the published artifact, whose reference is its purl. -->
+                      <attribute name="ref" default="@{purl}"/>
+                      <attribute name="description" default="Repackaged in @{module}; see NOTICE"/>
                       <sequential>
+                        <fileset id="sbom" dir="${project.build.directory}" includes="bom.json" erroronmissingdir="false">
+                          <contains text="pkg:maven/io.raftify/@{module}@@"/>
+                        </fileset>
                         <replaceregexp encoding="UTF-8" flags="m" match='^ {2}"components" : \[' replace='\0 {
-                            "type" : "library", "bom-ref" : "@{purl}", "purl" : "@{purl}",
-                            "group" : "com.alipay.sofa", "name" : "@{artifact}", "version" : "@{version}",
+                            "type" : "library", "bom-ref" : "@{ref}", "purl" : "@{purl}",
+                            "group" : "@{group}", "name" : "@{artifact}", "version" : "@{version}",
                             "description" : "@{description}", "scope" : "required",
-                            "licenses" : [ { "license" : { "id" : "Apache-2.0" } } ] },'>
+                            "licenses" : [ { "license" : { "id" : "@{license}" } } ] },'>
                           <fileset refid="sbom"/>
                         </replaceregexp>
-                        <replaceregexp encoding="UTF-8" replace='\0 "@{purl}",'
-                                       match='"ref" : "pkg:maven/io.raftify/raftify-jraft@[^"]+",\s+"dependsOn" : \['>
+                        <replaceregexp encoding="UTF-8" replace='\0 "@{ref}",'
+                                       match='"ref" : "pkg:maven/io.raftify/@{module}@@[^"]+",\s+"dependsOn" : \['>
                           <fileset refid="sbom"/>
                         </replaceregexp>
                       </sequential>
                     </macrodef>
-                    <contained artifact="bolt" version="${bolt.version}" description="Only its class StringUtils, in raftify-jraft"/>
-                    <contained artifact="jraft-core" version="${jraft.version}" description="Repackaged in raftify-jraft; see NOTICE"/>
+                    <contained module="raftify-jraft" group="com.alipay.sofa" artifact="bolt" version="${bolt.version}" license="Apache-2.0"
+                               description="Only its class StringUtils, in raftify-jraft"/>
+                    <contained module="raftify-jraft" group="com.alipay.sofa" artifact="jraft-core" version="${jraft.version}" license="Apache-2.0"/>
+                    <contained module="raftify-asm" group="org.ow2.asm" artifact="asm" version="${asm.version}" license="BSD-3-Clause" ref="raftify-asm/asm"/>
+                    <contained module="raftify-asm" group="org.ow2.asm" artifact="asm-tree" version="${asm.version}" license="BSD-3-Clause" ref="raftify-asm/asm-tree"/>
+                    <contained module="raftify-asm" group="org.ow2.asm" artifact="asm-analysis" version="${asm.version}" license="BSD-3-Clause" ref="raftify-asm/asm-analysis"/>
+                    <!-- A module without dependencies had empty lists, so a comma now ends them. -->
+                    <replaceregexp encoding="UTF-8" flags="g" match=",(\s*\])" replace="\1">
+                      <fileset dir="${project.build.directory}" includes="bom.json" erroronmissingdir="false"/>
+                    </replaceregexp>
                   </target>
                 </configuration>
               </execution>

@@ -51,6 +51,11 @@
       </dependency>
       <dependency>
         <groupId>io.raftify</groupId>
+        <artifactId>raftify-asm</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftify</groupId>
         <artifactId>raftify-lmdb</artifactId>
         <version>${project.version}</version>
       </dependency>

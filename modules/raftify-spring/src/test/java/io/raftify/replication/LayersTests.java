@@ -158,13 +158,23 @@ class LayersTests {
     }
 
     @Test
+    void classFilesAreNotReadWithTheApplicationsAsm() {
+        noClasses()
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("org.objectweb.asm..")
+                .because("the application's dependencies choose its version, which may be too old for the JDK")
+                .check(MODULE);
+    }
+
+    @Test
     void onlyBytecodeReadsClassFilesAndItDoesNotUseTheMember() {
         noClasses()
                 .that()
                 .resideOutsideOfPackage(ROOT + ".bytecode")
                 .should()
                 .dependOnClassesThat()
-                .resideInAPackage("org.objectweb.asm..")
+                .resideInAPackage("io.raftify.asm..")
                 .check(MODULE);
         noClasses()
                 .that()

@@ -31,6 +31,7 @@ import tools.jackson.databind.json.JsonMapper;
 class PublicationTests {
 
     private static final List<String> MODULES = Stream.of(
+                    "asm",
                     "autoconfigure",
                     "cli",
                     "client",
@@ -91,7 +92,8 @@ class PublicationTests {
                         .as("%s in %s", name, module)
                         .isEqualTo(Files.readAllBytes(Path.of("../..", name)));
             }
-            if (!module.endsWith("-starter")) {
+            boolean hasSources = !module.endsWith("-starter") && !module.equals("raftify-asm");
+            if (hasSources) {
                 assertThat(files.keySet()).as(module).anyMatch(name -> name.endsWith(content));
             }
         }
@@ -136,6 +138,23 @@ class PublicationTests {
     void engineJarIdentifiesTheEngine() throws IOException {
         assertThat(Archives.read(workspace.artifact("raftify-jraft", ".jar"), name -> true))
                 .containsKey("META-INF/maven/com.alipay.sofa/jraft-core/pom.properties");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raftify-asm", "raftify-spring", "raftify-client-spring-boot-starter"})
+    void sbomsNameTheRelocatedAsm(String module) throws IOException {
+        assertThat(sbom(module).path("components").findValuesAsString("purl"))
+                .filteredOn(purl -> purl.startsWith("pkg:maven/org.ow2.asm/"))
+                .map(purl -> purl.replaceAll(".*/|@.*", ""))
+                .containsExactlyInAnyOrder("asm", "asm-tree", "asm-analysis");
+    }
+
+    @Test
+    void relocatedAsmHasItsLicenseAndNoClassInThePublishedPackage() throws IOException {
+        assertThat(Archives.read(workspace.artifact("raftify-asm", ".jar"), name -> true)
+                        .keySet())
+                .contains("io/raftify/asm/tree/analysis/Analyzer.class", "META-INF/LICENSE-ASM")
+                .noneMatch(name -> name.startsWith("org/"));
     }
 
     @Test

@@ -12,8 +12,10 @@ import java.util.Map;
 final class UpgradedClassPath {
 
     /** The dependencies that a module has gained since a release. */
-    private static final Map<String, String> GAINED =
-            Map.of("raftify-autoconfigure", "raftify-spring", "raftify-spring-boot-starter", "raftify-lmdb");
+    private static final Map<String, String> GAINED = Map.of(
+            "raftify-autoconfigure", "raftify-spring",
+            "raftify-spring", "raftify-asm",
+            "raftify-spring-boot-starter", "raftify-lmdb");
 
     private final ReleaseBuild build;
     private final Map<String, Path> modules = new HashMap<>();

@@ -1,6 +1,7 @@
 package io.raftify.replication.bytecode;
 
 import io.raftify.annotation.Derived;
+import io.raftify.asm.Type;
 import io.raftify.replication.bytecode.CallGraph.Body;
 import io.raftify.replication.bytecode.CallGraph.Node;
 import io.raftify.replication.bytecode.CallGraph.Signature;
@@ -19,7 +20,6 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.objectweb.asm.Type;
 import org.springframework.util.ReflectionUtils;
 
 /**

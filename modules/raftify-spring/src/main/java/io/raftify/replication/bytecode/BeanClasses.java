@@ -1,6 +1,12 @@
 package io.raftify.replication.bytecode;
 
 import io.raftify.annotation.ReplicatedState;
+import io.raftify.asm.Opcodes;
+import io.raftify.asm.Type;
+import io.raftify.asm.tree.AnnotationNode;
+import io.raftify.asm.tree.ClassNode;
+import io.raftify.asm.tree.FieldInsnNode;
+import io.raftify.asm.tree.FieldNode;
 import java.lang.reflect.Method;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -17,12 +23,6 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.objectweb.asm.Opcodes;
-import org.objectweb.asm.Type;
-import org.objectweb.asm.tree.AnnotationNode;
-import org.objectweb.asm.tree.ClassNode;
-import org.objectweb.asm.tree.FieldInsnNode;
-import org.objectweb.asm.tree.FieldNode;
 
 /**
  * The class files that are looked into: those of the bean's own classes, which are its class and what that inherits from, of

@@ -1,16 +1,16 @@
 package io.raftify.replication.bytecode;
 
+import io.raftify.asm.Handle;
+import io.raftify.asm.Opcodes;
+import io.raftify.asm.Type;
+import io.raftify.asm.tree.AbstractInsnNode;
+import io.raftify.asm.tree.InvokeDynamicInsnNode;
+import io.raftify.asm.tree.MethodInsnNode;
+import io.raftify.asm.tree.analysis.Frame;
+import io.raftify.asm.tree.analysis.SourceValue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
-import org.objectweb.asm.Handle;
-import org.objectweb.asm.Opcodes;
-import org.objectweb.asm.Type;
-import org.objectweb.asm.tree.AbstractInsnNode;
-import org.objectweb.asm.tree.InvokeDynamicInsnNode;
-import org.objectweb.asm.tree.MethodInsnNode;
-import org.objectweb.asm.tree.analysis.Frame;
-import org.objectweb.asm.tree.analysis.SourceValue;
 
 /**
  * A call, or a lambda or method reference, which is a call to come.

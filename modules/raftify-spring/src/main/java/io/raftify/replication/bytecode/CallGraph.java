@@ -1,5 +1,16 @@
 package io.raftify.replication.bytecode;
 
+import io.raftify.asm.ConstantDynamic;
+import io.raftify.asm.Handle;
+import io.raftify.asm.Opcodes;
+import io.raftify.asm.Type;
+import io.raftify.asm.tree.AbstractInsnNode;
+import io.raftify.asm.tree.FieldInsnNode;
+import io.raftify.asm.tree.InvokeDynamicInsnNode;
+import io.raftify.asm.tree.LdcInsnNode;
+import io.raftify.asm.tree.MethodInsnNode;
+import io.raftify.asm.tree.MethodNode;
+import io.raftify.asm.tree.TypeInsnNode;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -19,17 +30,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.objectweb.asm.ConstantDynamic;
-import org.objectweb.asm.Handle;
-import org.objectweb.asm.Opcodes;
-import org.objectweb.asm.Type;
-import org.objectweb.asm.tree.AbstractInsnNode;
-import org.objectweb.asm.tree.FieldInsnNode;
-import org.objectweb.asm.tree.InvokeDynamicInsnNode;
-import org.objectweb.asm.tree.LdcInsnNode;
-import org.objectweb.asm.tree.MethodInsnNode;
-import org.objectweb.asm.tree.MethodNode;
-import org.objectweb.asm.tree.TypeInsnNode;
 
 /**
  * All code that some methods can run, by rapid type analysis: a virtual call leads to every class known to have an instance. It

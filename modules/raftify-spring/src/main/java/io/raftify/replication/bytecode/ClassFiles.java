@@ -1,5 +1,10 @@
 package io.raftify.replication.bytecode;
 
+import io.raftify.asm.ClassReader;
+import io.raftify.asm.Opcodes;
+import io.raftify.asm.Type;
+import io.raftify.asm.tree.ClassNode;
+import io.raftify.asm.tree.FieldNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -12,11 +17,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.objectweb.asm.ClassReader;
-import org.objectweb.asm.Opcodes;
-import org.objectweb.asm.Type;
-import org.objectweb.asm.tree.ClassNode;
-import org.objectweb.asm.tree.FieldNode;
 
 /** The parsed class files that the analyses of one application context share while it starts. Thread-safe. */
 @NullMarked

@@ -1,25 +1,25 @@
 package io.raftify.replication.bytecode;
 
 import io.raftify.annotation.Deterministic;
+import io.raftify.asm.Opcodes;
+import io.raftify.asm.Type;
+import io.raftify.asm.tree.AbstractInsnNode;
+import io.raftify.asm.tree.AnnotationNode;
+import io.raftify.asm.tree.ClassNode;
+import io.raftify.asm.tree.MethodInsnNode;
+import io.raftify.asm.tree.MethodNode;
+import io.raftify.asm.tree.VarInsnNode;
+import io.raftify.asm.tree.analysis.Analyzer;
+import io.raftify.asm.tree.analysis.AnalyzerException;
+import io.raftify.asm.tree.analysis.Frame;
+import io.raftify.asm.tree.analysis.SourceInterpreter;
+import io.raftify.asm.tree.analysis.SourceValue;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.objectweb.asm.Opcodes;
-import org.objectweb.asm.Type;
-import org.objectweb.asm.tree.AbstractInsnNode;
-import org.objectweb.asm.tree.AnnotationNode;
-import org.objectweb.asm.tree.ClassNode;
-import org.objectweb.asm.tree.MethodInsnNode;
-import org.objectweb.asm.tree.MethodNode;
-import org.objectweb.asm.tree.VarInsnNode;
-import org.objectweb.asm.tree.analysis.Analyzer;
-import org.objectweb.asm.tree.analysis.AnalyzerException;
-import org.objectweb.asm.tree.analysis.Frame;
-import org.objectweb.asm.tree.analysis.SourceInterpreter;
-import org.objectweb.asm.tree.analysis.SourceValue;
 
 /** One method. */
 final class Code {

@@ -1,13 +1,13 @@
 package io.raftify.replication.bytecode;
 
+import io.raftify.asm.Opcodes;
+import io.raftify.asm.tree.TypeInsnNode;
+import io.raftify.asm.tree.analysis.SourceValue;
 import io.raftify.replication.kotlin.KotlinTypes;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
-import org.objectweb.asm.Opcodes;
-import org.objectweb.asm.tree.TypeInsnNode;
-import org.objectweb.asm.tree.analysis.SourceValue;
 import org.springframework.util.ClassUtils;
 
 /** Deserialization finds a constant only in a final field of its class, a supertype or the enclosing class. */

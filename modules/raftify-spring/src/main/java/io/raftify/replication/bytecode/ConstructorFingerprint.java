@@ -1,5 +1,16 @@
 package io.raftify.replication.bytecode;
 
+import io.raftify.asm.ClassReader;
+import io.raftify.asm.ClassWriter;
+import io.raftify.asm.Handle;
+import io.raftify.asm.Opcodes;
+import io.raftify.asm.Type;
+import io.raftify.asm.tree.AbstractInsnNode;
+import io.raftify.asm.tree.ClassNode;
+import io.raftify.asm.tree.FieldInsnNode;
+import io.raftify.asm.tree.InvokeDynamicInsnNode;
+import io.raftify.asm.tree.MethodInsnNode;
+import io.raftify.asm.tree.MethodNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayDeque;
@@ -16,17 +27,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
-import org.objectweb.asm.ClassReader;
-import org.objectweb.asm.ClassWriter;
-import org.objectweb.asm.Handle;
-import org.objectweb.asm.Opcodes;
-import org.objectweb.asm.Type;
-import org.objectweb.asm.tree.AbstractInsnNode;
-import org.objectweb.asm.tree.ClassNode;
-import org.objectweb.asm.tree.FieldInsnNode;
-import org.objectweb.asm.tree.InvokeDynamicInsnNode;
-import org.objectweb.asm.tree.MethodInsnNode;
-import org.objectweb.asm.tree.MethodNode;
 
 /**
  * Hashes the code that decides what a stored record is deserialized to: its constructors, and everything outside the JDK that they

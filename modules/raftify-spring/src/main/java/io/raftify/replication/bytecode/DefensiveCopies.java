@@ -1,16 +1,16 @@
 package io.raftify.replication.bytecode;
 
+import io.raftify.asm.Opcodes;
+import io.raftify.asm.tree.AbstractInsnNode;
+import io.raftify.asm.tree.ClassNode;
+import io.raftify.asm.tree.FieldInsnNode;
+import io.raftify.asm.tree.MethodInsnNode;
+import io.raftify.asm.tree.MethodNode;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.util.HashMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
-import org.objectweb.asm.Opcodes;
-import org.objectweb.asm.tree.AbstractInsnNode;
-import org.objectweb.asm.tree.ClassNode;
-import org.objectweb.asm.tree.FieldInsnNode;
-import org.objectweb.asm.tree.MethodInsnNode;
-import org.objectweb.asm.tree.MethodNode;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,6 +1,9 @@
 package io.raftify.replication.bytecode;
 
 import io.raftify.annotation.Derived;
+import io.raftify.asm.Opcodes;
+import io.raftify.asm.tree.AbstractInsnNode;
+import io.raftify.asm.tree.JumpInsnNode;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
@@ -16,9 +19,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.objectweb.asm.Opcodes;
-import org.objectweb.asm.tree.AbstractInsnNode;
-import org.objectweb.asm.tree.JumpInsnNode;
 
 /** A {@link Derived} field is empty in a restored object, and members do not compare it, so nothing else would notice its misuse. */
 @NullMarked

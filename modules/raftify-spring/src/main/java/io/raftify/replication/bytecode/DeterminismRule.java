@@ -1,11 +1,11 @@
 package io.raftify.replication.bytecode;
 
+import io.raftify.asm.Opcodes;
+import io.raftify.asm.tree.FieldNode;
+import io.raftify.asm.tree.analysis.SourceValue;
 import io.raftify.replication.bytecode.Entry.Kind;
 import java.util.Set;
 import java.util.regex.Pattern;
-import org.objectweb.asm.Opcodes;
-import org.objectweb.asm.tree.FieldNode;
-import org.objectweb.asm.tree.analysis.SourceValue;
 
 /** What commands and everything they use must not do, since it would come out differently on another member. */
 final class DeterminismRule {

@@ -1,5 +1,6 @@
 package io.raftify.replication.bytecode;
 
+import io.raftify.asm.Opcodes;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
@@ -9,7 +10,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.objectweb.asm.Opcodes;
 
 /**
  * A method by which calls come into the bean from outside, and all that runs then. A public or package-private method always

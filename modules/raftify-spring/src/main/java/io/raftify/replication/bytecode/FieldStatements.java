@@ -1,19 +1,19 @@
 package io.raftify.replication.bytecode;
 
+import io.raftify.asm.Opcodes;
+import io.raftify.asm.Type;
+import io.raftify.asm.tree.AbstractInsnNode;
+import io.raftify.asm.tree.FieldInsnNode;
+import io.raftify.asm.tree.MethodNode;
+import io.raftify.asm.tree.analysis.Analyzer;
+import io.raftify.asm.tree.analysis.AnalyzerException;
+import io.raftify.asm.tree.analysis.BasicInterpreter;
+import io.raftify.asm.tree.analysis.Frame;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.objectweb.asm.Opcodes;
-import org.objectweb.asm.Type;
-import org.objectweb.asm.tree.AbstractInsnNode;
-import org.objectweb.asm.tree.FieldInsnNode;
-import org.objectweb.asm.tree.MethodNode;
-import org.objectweb.asm.tree.analysis.Analyzer;
-import org.objectweb.asm.tree.analysis.AnalyzerException;
-import org.objectweb.asm.tree.analysis.BasicInterpreter;
-import org.objectweb.asm.tree.analysis.Frame;
 
 /** Finds the statements that give a field its content. A statement begins where the operand stack is empty. */
 @NullMarked

@@ -1,10 +1,10 @@
 package io.raftify.replication.bytecode;
 
+import io.raftify.asm.tree.ClassNode;
+import io.raftify.asm.tree.InvokeDynamicInsnNode;
 import java.io.IOException;
 import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
-import org.objectweb.asm.tree.ClassNode;
-import org.objectweb.asm.tree.InvokeDynamicInsnNode;
 
 /**
  * Tells the {@code equals} method that the compiler generates for a record from a handwritten one, which reflection cannot.

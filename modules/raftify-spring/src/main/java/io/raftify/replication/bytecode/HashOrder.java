@@ -1,14 +1,14 @@
 package io.raftify.replication.bytecode;
 
+import io.raftify.asm.tree.AbstractInsnNode;
+import io.raftify.asm.tree.MethodInsnNode;
+import io.raftify.asm.tree.TypeInsnNode;
+import io.raftify.asm.tree.analysis.SourceValue;
 import java.util.List;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.objectweb.asm.tree.AbstractInsnNode;
-import org.objectweb.asm.tree.MethodInsnNode;
-import org.objectweb.asm.tree.TypeInsnNode;
-import org.objectweb.asm.tree.analysis.SourceValue;
 
 /**
  * The order of the elements of a hash table: which containers have it, which calls hand it on, and which make something of it

@@ -1,5 +1,8 @@
 package io.raftify.replication.bytecode;
 
+import io.raftify.asm.Opcodes;
+import io.raftify.asm.tree.FieldInsnNode;
+import io.raftify.asm.tree.MethodInsnNode;
 import io.raftify.replication.bytecode.CallGraph.Access;
 import io.raftify.replication.bytecode.CallGraph.Node;
 import java.lang.reflect.Field;
@@ -20,9 +23,6 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.objectweb.asm.Opcodes;
-import org.objectweb.asm.tree.FieldInsnNode;
-import org.objectweb.asm.tree.MethodInsnNode;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.util.ClassUtils;

@@ -1,5 +1,13 @@
 package io.raftify.replication.bytecode;
 
+import io.raftify.asm.Handle;
+import io.raftify.asm.Opcodes;
+import io.raftify.asm.tree.AbstractInsnNode;
+import io.raftify.asm.tree.ClassNode;
+import io.raftify.asm.tree.FieldInsnNode;
+import io.raftify.asm.tree.InvokeDynamicInsnNode;
+import io.raftify.asm.tree.MethodInsnNode;
+import io.raftify.asm.tree.MethodNode;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -13,14 +21,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.objectweb.asm.Handle;
-import org.objectweb.asm.Opcodes;
-import org.objectweb.asm.tree.AbstractInsnNode;
-import org.objectweb.asm.tree.ClassNode;
-import org.objectweb.asm.tree.FieldInsnNode;
-import org.objectweb.asm.tree.InvokeDynamicInsnNode;
-import org.objectweb.asm.tree.MethodInsnNode;
-import org.objectweb.asm.tree.MethodNode;
 
 /** Searches the instructions of an initializer, and the code that they reach, for anything that may differ between members. */
 @NullMarked

@@ -1,11 +1,11 @@
 package io.raftify.replication.bytecode;
 
+import io.raftify.asm.tree.ClassNode;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.objectweb.asm.tree.ClassNode;
 import org.springframework.core.KotlinDetector;
 
 /** Recognizes what the Kotlin compiler generates. */

@@ -1,5 +1,10 @@
 package io.raftify.replication.bytecode;
 
+import io.raftify.asm.Opcodes;
+import io.raftify.asm.Type;
+import io.raftify.asm.tree.FieldInsnNode;
+import io.raftify.asm.tree.FieldNode;
+import io.raftify.asm.tree.analysis.SourceValue;
 import io.raftify.replication.bytecode.Entry.Kind;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -7,11 +12,6 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.objectweb.asm.Opcodes;
-import org.objectweb.asm.Type;
-import org.objectweb.asm.tree.FieldInsnNode;
-import org.objectweb.asm.tree.FieldNode;
-import org.objectweb.asm.tree.analysis.SourceValue;
 
 /** The mistakes that only Kotlin code can make. */
 final class KotlinRule {

@@ -1,5 +1,7 @@
 package io.raftify.replication.bytecode;
 
+import io.raftify.asm.Opcodes;
+import io.raftify.asm.tree.FieldNode;
 import io.raftify.replication.bytecode.Entry.Kind;
 import io.raftify.replication.bytecode.Inspection.Refusal;
 import java.util.HashSet;
@@ -9,8 +11,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.objectweb.asm.Opcodes;
-import org.objectweb.asm.tree.FieldNode;
 
 /** Finds a read of the replicated state outside commands and queries. On a client it would return the initial value. */
 public final class LocalReads {

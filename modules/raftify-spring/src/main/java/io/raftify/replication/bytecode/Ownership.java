@@ -1,6 +1,10 @@
 package io.raftify.replication.bytecode;
 
 import io.raftify.annotation.Derived;
+import io.raftify.asm.Opcodes;
+import io.raftify.asm.tree.FieldInsnNode;
+import io.raftify.asm.tree.VarInsnNode;
+import io.raftify.asm.tree.analysis.SourceValue;
 import io.raftify.replication.bytecode.Trace.Step;
 import java.lang.reflect.Field;
 import java.util.LinkedHashSet;
@@ -10,10 +14,6 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
-import org.objectweb.asm.Opcodes;
-import org.objectweb.asm.tree.FieldInsnNode;
-import org.objectweb.asm.tree.VarInsnNode;
-import org.objectweb.asm.tree.analysis.SourceValue;
 
 /** Finds the long-lived fields that an object is a part of. An object that the code has just created or copied has none. */
 @NullMarked

@@ -1,5 +1,11 @@
 package io.raftify.replication.bytecode;
 
+import io.raftify.asm.Opcodes;
+import io.raftify.asm.Type;
+import io.raftify.asm.tree.AbstractInsnNode;
+import io.raftify.asm.tree.FieldInsnNode;
+import io.raftify.asm.tree.MethodNode;
+import io.raftify.asm.tree.analysis.SourceValue;
 import io.raftify.replication.bytecode.CallGraph.Access;
 import io.raftify.replication.bytecode.CallGraph.Body;
 import io.raftify.replication.bytecode.CallGraph.Instance;
@@ -22,12 +28,6 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.objectweb.asm.Opcodes;
-import org.objectweb.asm.Type;
-import org.objectweb.asm.tree.AbstractInsnNode;
-import org.objectweb.asm.tree.FieldInsnNode;
-import org.objectweb.asm.tree.MethodNode;
-import org.objectweb.asm.tree.analysis.SourceValue;
 
 /** The code that all commands, or all queries, of an application can run, with its calls in both directions. */
 @NullMarked

@@ -1,5 +1,12 @@
 package io.raftify.replication.bytecode;
 
+import io.raftify.asm.Opcodes;
+import io.raftify.asm.tree.AbstractInsnNode;
+import io.raftify.asm.tree.JumpInsnNode;
+import io.raftify.asm.tree.LookupSwitchInsnNode;
+import io.raftify.asm.tree.TableSwitchInsnNode;
+import io.raftify.asm.tree.VarInsnNode;
+import io.raftify.asm.tree.analysis.SourceValue;
 import java.lang.reflect.Field;
 import java.util.ArrayDeque;
 import java.util.Collections;
@@ -11,13 +18,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.objectweb.asm.Opcodes;
-import org.objectweb.asm.tree.AbstractInsnNode;
-import org.objectweb.asm.tree.JumpInsnNode;
-import org.objectweb.asm.tree.LookupSwitchInsnNode;
-import org.objectweb.asm.tree.TableSwitchInsnNode;
-import org.objectweb.asm.tree.VarInsnNode;
-import org.objectweb.asm.tree.analysis.SourceValue;
 
 /**
  * The paths through one method that avoid the resets of a derived field. A path ends at a condition that may only ask whether anything

@@ -1,5 +1,6 @@
 package io.raftify.replication.bytecode;
 
+import io.raftify.asm.Type;
 import java.lang.reflect.Method;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -9,7 +10,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.objectweb.asm.Type;
 import org.springframework.util.ClassUtils;
 
 /** Finds the calls by which a bean reaches its own guarded methods without passing the guard in its proxy. */

@@ -1,10 +1,10 @@
 package io.raftify.replication.bytecode;
 
-import org.objectweb.asm.tree.AbstractInsnNode;
-import org.objectweb.asm.tree.LineNumberNode;
-import org.objectweb.asm.tree.VarInsnNode;
-import org.objectweb.asm.tree.analysis.Frame;
-import org.objectweb.asm.tree.analysis.SourceValue;
+import io.raftify.asm.tree.AbstractInsnNode;
+import io.raftify.asm.tree.LineNumberNode;
+import io.raftify.asm.tree.VarInsnNode;
+import io.raftify.asm.tree.analysis.Frame;
+import io.raftify.asm.tree.analysis.SourceValue;
 
 /** An instruction in its method, or an argument of the method: all that a value can come from. */
 interface Site {

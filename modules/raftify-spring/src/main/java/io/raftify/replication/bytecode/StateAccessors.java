@@ -1,5 +1,9 @@
 package io.raftify.replication.bytecode;
 
+import io.raftify.asm.Opcodes;
+import io.raftify.asm.tree.AbstractInsnNode;
+import io.raftify.asm.tree.FieldNode;
+import io.raftify.asm.tree.analysis.SourceValue;
 import io.raftify.replication.bytecode.Entry.Kind;
 import java.lang.reflect.Method;
 import java.util.HashSet;
@@ -9,10 +13,6 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.objectweb.asm.Opcodes;
-import org.objectweb.asm.tree.AbstractInsnNode;
-import org.objectweb.asm.tree.FieldNode;
-import org.objectweb.asm.tree.analysis.SourceValue;
 
 /** Finds the methods that read a bean's replicated state although they are neither commands nor queries, such as getters. */
 public final class StateAccessors {

@@ -1,9 +1,9 @@
 package io.raftify.replication.bytecode;
 
+import io.raftify.asm.tree.LdcInsnNode;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import org.objectweb.asm.tree.LdcInsnNode;
 
 /** Finds the tasks that a bean schedules or cancels by a constant name. */
 final class TaskNames {

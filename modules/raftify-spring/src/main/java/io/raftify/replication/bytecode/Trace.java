@@ -1,5 +1,8 @@
 package io.raftify.replication.bytecode;
 
+import io.raftify.asm.Opcodes;
+import io.raftify.asm.tree.VarInsnNode;
+import io.raftify.asm.tree.analysis.SourceValue;
 import java.lang.reflect.Field;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -12,9 +15,6 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.objectweb.asm.Opcodes;
-import org.objectweb.asm.tree.VarInsnNode;
-import org.objectweb.asm.tree.analysis.SourceValue;
 
 /**
  * Follows a value backwards through arguments and results. An argument of a method that was entered through its result leads back

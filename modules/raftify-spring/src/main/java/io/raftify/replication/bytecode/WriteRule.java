@@ -1,6 +1,8 @@
 package io.raftify.replication.bytecode;
 
 import io.raftify.annotation.Derived;
+import io.raftify.asm.Opcodes;
+import io.raftify.asm.tree.analysis.SourceValue;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.LinkedHashSet;
@@ -11,8 +13,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.objectweb.asm.Opcodes;
-import org.objectweb.asm.tree.analysis.SourceValue;
 
 /** A command may change only replicated state, and a query nothing that a command depends on. */
 @NullMarked
