@@ -18,6 +18,7 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.BooleanNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -28,10 +29,11 @@ import tools.jackson.databind.node.ObjectNode;
  * <pre>
  * payload = trees graphs?
  * trees   = [ tree | NO_TREE ... ]   one for each argument
- * graphs  = [ null | bytes ... true ] one for each argument; a graph takes the place of its tree
+ * graphs  = [ null | bytes ... false? true ] one for each argument; a graph takes the place of its tree
  * </pre>
  *
- * <p>A tree beside a graph serves upcasters, and releases that ignore the graphs. Those fail at {@link #NO_TREE}.
+ * <p>A tree beside a graph serves upcasters, and releases that ignore the graphs. Those fail at {@link #NO_TREE}. The
+ * {@code false} says that such a tree lacks content that its graph has.
  *
  * @since 0.1.0
  */
@@ -100,7 +102,7 @@ public final class CallPayload {
                 && payload[payload.length - 1] == (byte) 0xff;
     }
 
-    static byte[] join(CborFormat format, byte[] trees, List<byte @Nullable []> graphs) {
+    static byte[] join(CborFormat format, byte[] trees, List<byte @Nullable []> graphs, boolean treesAreComplete) {
         if (graphs.stream().allMatch(Objects::isNull)) {
             return trees;
         }
@@ -115,6 +117,9 @@ public final class CallPayload {
                     out.writeBinary(graph);
                 }
             }
+            if (!treesAreComplete) {
+                out.writeBoolean(false);
+            }
             out.writeBoolean(true);
             out.writeEndArray();
         }
@@ -127,12 +132,14 @@ public final class CallPayload {
     }
 
     /**
-     * The payload with the arguments that the last upcaster returned. A graph follows its tree to any position.
+     * The payload with the arguments that the last upcaster returned. A graph follows its tree to any position. An edited tree replaces
+     * its graph, which adds only identities and orders to it.
      *
-     * @throws UnfitValueException if the tree of a graph was edited or taken apart, which would lose what only the graph holds
+     * @param onLoss runs if a graph was replaced
+     * @throws UnfitValueException if that would lose content
      */
     @SuppressWarnings("ReferenceEquality")
-    byte[] with(ArrayNode upcast) {
+    byte[] with(ArrayNode upcast, Runnable onLoss) {
         List<byte @Nullable []> moved = new ArrayList<>();
         boolean hasNewObjects = false;
         for (int to = 0; to < upcast.size() && !graphs.isEmpty(); to++) {
@@ -141,22 +148,23 @@ public final class CallPayload {
                     .filter(i -> originals.get(i) == argument)
                     .findFirst()
                     .orElse(-1);
-            boolean graph = graphs.path(from).isBinary();
-            if (graph && !(argument instanceof Opaque) && !argument.equals(stored.get(from))) {
-                throw notEditable();
-            }
+            boolean unchanged = argument instanceof Opaque || argument.equals(stored.path(from));
+            boolean graph = unchanged && graphs.path(from).isBinary();
             if (graph) {
                 upcast.set(to, stored.get(from));
             }
-            hasNewObjects |= argument.isContainer() && (from < 0 || (!graph && !argument.equals(stored.get(from))));
+            hasNewObjects |= argument.isContainer() && !unchanged;
             moved.add(graph ? graphs.get(from).binaryValue() : null);
         }
         if (hasNewObjects
                 && moved.stream().filter(Objects::nonNull).count()
                         < graphs.valueStream().filter(JsonNode::isBinary).count()) {
-            throw notEditable();
+            if (graphs.valueStream().anyMatch(BooleanNode.FALSE::equals)) {
+                throw notEditable();
+            }
+            onLoss.run();
         }
-        return join(format, format.writeTree(upcast), moved);
+        return join(format, format.writeTree(upcast), moved, true);
     }
 
     private static UnfitValueException notEditable() {

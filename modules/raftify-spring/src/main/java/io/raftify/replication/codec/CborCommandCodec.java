@@ -251,10 +251,10 @@ public final class CborCommandCodec implements CommandCodec {
         }
         Values type = values(method.resultType());
         Losses losses = lossesOf(type, result, payload);
+        if (losses != null && losses.isTreeComplete() && losses.omitted() != null) {
+            reportResult(method, losses.omitted());
+        }
         if (losses != null && losses.isEmpty() && losses.unsorted() == null) {
-            if (losses.omitted() != null) {
-                reportResult(method, losses.omitted());
-            }
             return ResultCheck.EXACT;
         }
         String problem = losses != null && losses.missingContent() != null ? losses.missingContent() : "";
@@ -271,7 +271,7 @@ public final class CborCommandCodec implements CommandCodec {
         }
         try {
             return new ResultCheck(
-                    problem, graphOf(type, result), type.hasTree(result) ? 0 : ValueChecksum.ofGraph(result));
+                    problem, graphOf(type, result, losses), type.hasTree(result) ? 0 : ValueChecksum.ofGraph(result));
         } catch (UnfitValueException noGraph) {
             String lost = losses == null ? null : losses.behavior() != null ? losses.behavior() : losses.unsorted();
             if (problem.isEmpty() && lost != null) {
@@ -287,7 +287,7 @@ public final class CborCommandCodec implements CommandCodec {
     /** For a result that {@link #encodeResult} rejects, and whose payload is then {@link #noTree}; null if no graph holds it either. */
     public @Nullable ResultCheck asGraphOnly(ReplicatedMethod method, @Nullable Object result) {
         try {
-            ByteString graph = graphOf(values(method.resultType()), result);
+            ByteString graph = graphOf(values(method.resultType()), result, null);
             return graph.isEmpty()
                     ? null
                     : new ResultCheck(
@@ -304,8 +304,8 @@ public final class CborCommandCodec implements CommandCodec {
         return format.mapper().writeValueAsBytes(CallPayload.NO_TREE);
     }
 
-    private ByteString graphOf(Values type, @Nullable Object result) {
-        byte[] graph = type.model().isImmutable() ? new byte[0] : resultGraphs.write(type.model(), result);
+    private ByteString graphOf(Values type, @Nullable Object result, @Nullable Losses tree) {
+        byte[] graph = type.model().isImmutable() ? new byte[0] : resultGraphs.write(type.model(), result, tree);
         return ByteString.copyFrom(graph);
     }
 

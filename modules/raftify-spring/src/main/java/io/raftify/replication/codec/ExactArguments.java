@@ -51,6 +51,7 @@ final class ExactArguments {
 
         @Nullable Object[] trees = Arrays.copyOf(arguments, arguments.length, Object[].class);
         List<byte @Nullable []> graphs = new ArrayList<>();
+        boolean treesAreComplete = true;
         for (int i = 0; i < method.argumentTypes().size(); i++) {
             Type type = method.argumentTypes().get(i);
             Losses losses = codec.lossesOfArgument(type, arguments[i]);
@@ -68,8 +69,14 @@ final class ExactArguments {
                             ? losses.difference()
                             : graphsAllowed ? losses.content() : losses.missingContent();
             try {
-                graphs.set(i, graphOf(ValueType.of(type), arguments[i], graphsAllowed));
-                trees[i] = losses == null || losses.difference() != null ? CallPayload.NO_TREE : trees[i];
+                graphs.set(i, graphOf(ValueType.of(type), arguments[i], losses, graphsAllowed));
+                if (losses == null || losses.difference() != null) {
+                    trees[i] = CallPayload.NO_TREE;
+                } else if (losses.isTreeComplete()) {
+                    report(method, i, losses.omitted());
+                } else {
+                    treesAreComplete = false;
+                }
             } catch (UnfitValueException noGraph) {
                 String obstacle = Objects.requireNonNull(noGraph.getMessage());
                 if (losses == null) {
@@ -89,7 +96,7 @@ final class ExactArguments {
                                 + (losses.content() != null ? losses.content() : losses.behavior()) + obstacle + ".");
             }
         }
-        byte[] payload = CallPayload.join(codec.format(), codec.encodeCall(method, trees), graphs);
+        byte[] payload = CallPayload.join(codec.format(), codec.encodeCall(method, trees), graphs, treesAreComplete);
         var unused = codec.decodeCall(method, payload);
         return payload;
     }
@@ -112,13 +119,13 @@ final class ExactArguments {
     }
 
     /** The message of its exception continues that about the tree. An immutable value is a tree within a graph too. */
-    private byte[] graphOf(ValueType type, @Nullable Object value, boolean allowed) {
+    private byte[] graphOf(ValueType type, @Nullable Object value, @Nullable Losses tree, boolean allowed) {
         if (type.isImmutable()) {
             throw new UnfitValueException("");
         }
         byte[] graph;
         try {
-            graph = codec.argumentGraphs().write(type, value);
+            graph = codec.argumentGraphs().write(type, value, tree);
         } catch (UnfitValueException unfit) {
             throw new UnfitValueException(". It cannot be sent as an object graph either: " + unfit.getMessage());
         }
@@ -130,13 +137,15 @@ final class ExactArguments {
     }
 
     private void reportOmissions(ReplicatedMethod method, int argument, Losses losses) {
-        for (String clause :
-                Arrays.asList(losses.omitted(), losses.split(), codec.lostSorting(method, argument, losses))) {
-            if (clause != null) {
-                codec.inexact()
-                        .add("Argument " + (argument + 1) + " of " + method + " was accepted, although " + clause
-                                + ".");
-            }
+        report(method, argument, losses.omitted());
+        report(method, argument, losses.split());
+        report(method, argument, codec.lostSorting(method, argument, losses));
+    }
+
+    private void report(ReplicatedMethod method, int argument, @Nullable String clause) {
+        if (clause != null) {
+            codec.inexact()
+                    .add("Argument " + (argument + 1) + " of " + method + " was accepted, although " + clause + ".");
         }
     }
 }

@@ -276,7 +276,15 @@ public final class Upcasters {
             }
             arguments = step.upcast(what, arguments);
         }
-        return call.with(arguments);
+        return call.with(arguments, () -> {
+            if (codec instanceof CborCommandCodec cbor) {
+                cbor.inexact()
+                        .add("An upcaster of the " + method
+                                + " has edited an argument. Constants in that argument arrive as"
+                                + " copies, and its sets and maps no longer sort or ignore case unless their declared types do."
+                                + " To keep those, rename fields with @Formerly instead.");
+            }
+        });
     }
 
     private CallPayload read(String what, byte[] payload) {

@@ -198,6 +198,9 @@ public final class Differences {
         if (mayBeInCycle) {
             enclosing().remove(original);
         }
+        if (losses != null && mayBeInCycle && difference == null) {
+            losses.noteCopy(original, copy);
+        }
         return difference;
     }
 

@@ -50,6 +50,9 @@ public final class Losses {
     private @Nullable String sorting;
     private @Nullable Set<Object> seen;
 
+    /** The copy of each object that has transient fields, by the identity of that object. */
+    private @Nullable Map<Object, Object> copies;
+
     Losses() {}
 
     /** A transient field that had a value. Existing commands may rely on its omission, so the tree still counts as exact. */
@@ -65,6 +68,38 @@ public final class Losses {
     /** A collection that would place additions differently. Its tree counts as exact, so that upcasters can still edit it. */
     public @Nullable String unsorted() {
         return unsorted;
+    }
+
+    /** Whether the tree has the whole value, so that a graph would add only an identity or an order. */
+    public boolean isTreeComplete() {
+        return difference == null && content == null;
+    }
+
+    /**
+     * The object from which a graph takes a field. Beside a complete tree, a transient field has the value that the tree would give it.
+     * Applications rely on that to keep a password out of the log.
+     */
+    public Object holderOf(Field field, Object original) {
+        Object copy = copies != null && isTreeComplete() && Modifier.isTransient(field.getModifiers())
+                ? copies.get(original)
+                : null;
+        // A value that the constructor has created again may refer to other objects, which must not become copies.
+        return copy == null
+                        || Differences.between(
+                                        ReflectionUtils.getField(field, original),
+                                        ReflectionUtils.getField(field, copy))
+                                == null
+                ? original
+                : copy;
+    }
+
+    /** Called for an object whose serialized fields are the same in its copy. */
+    void noteCopy(Object original, Object copy) {
+        ClassModel model = ClassModel.of(original.getClass());
+        if (model.treeFields().size() < model.stateFields().size()) {
+            copies = copies != null ? copies : new IdentityHashMap<>();
+            copies.put(original, copy);
+        }
     }
 
     /** Called once for each reference to an object or a container. */

@@ -2,6 +2,7 @@ package io.raftify.replication.graph;
 
 import io.raftify.replication.encoding.ContainerKind;
 import io.raftify.replication.encoding.ConvertedValues;
+import io.raftify.replication.encoding.Losses;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.graph.Shape.Part;
 import io.raftify.replication.types.SealedTypes;
@@ -75,6 +76,7 @@ public final class Capture {
 
     private final Containers containers;
     private final boolean forDigest;
+    private final @Nullable Losses tree;
 
     /** The numbers of the classes that have an object here. */
     private final BitSet used = new BitSet();
@@ -84,6 +86,12 @@ public final class Capture {
     }
 
     public Capture(Containers containers, boolean forDigest) {
+        this(containers, forDigest, null);
+    }
+
+    /** @param tree what the value loses as a tree, if it is also serialized as one */
+    Capture(Containers containers, boolean forDigest, @Nullable Losses tree) {
+        this.tree = tree;
         this.forDigest = forDigest;
         this.containers = containers;
     }
@@ -231,11 +239,12 @@ public final class Capture {
             for (int i = 0; i < parts.size(); i++) {
                 Part part = parts.get(i);
                 Field field = part.ofObject();
+                Object holder = tree == null ? object : tree.holderOf(field, object);
                 switch (part.primitive()) {
-                    case WHOLE -> tape.add(field.getLong(object));
-                    case FRACTION -> tape.add(Double.doubleToRawLongBits(field.getDouble(object)));
-                    case TRUTH -> tape.add(field.getBoolean(object) ? 1L : 0L);
-                    case NONE -> place(part.shape(), field.get(object));
+                    case WHOLE -> tape.add(field.getLong(holder));
+                    case FRACTION -> tape.add(Double.doubleToRawLongBits(field.getDouble(holder)));
+                    case TRUTH -> tape.add(field.getBoolean(holder) ? 1L : 0L);
+                    case NONE -> place(part.shape(), field.get(holder));
                 }
             }
         } catch (IllegalAccessException impossible) {
@@ -290,7 +299,7 @@ public final class Capture {
             List<Spliterator<T>> pieces = new ArrayList<>();
             split(elements, Runtime.getRuntime().availableProcessors(), pieces);
             List<Capture> captures = pieces.stream()
-                    .map(piece -> new Capture(containers, forDigest))
+                    .map(piece -> new Capture(containers, forDigest, tree))
                     .toList();
             captures.forEach(capture -> capture.starts.putAll(starts));
             count = IntStream.range(0, pieces.size())

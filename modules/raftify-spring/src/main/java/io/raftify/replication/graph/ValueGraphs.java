@@ -1,6 +1,7 @@
 package io.raftify.replication.graph;
 
 import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.Losses;
 import io.raftify.replication.encoding.Redacted;
 import io.raftify.replication.encoding.StateSchema;
 import io.raftify.replication.encoding.UnfitValueException;
@@ -63,14 +64,15 @@ public final class ValueGraphs {
     /**
      * Serializes a value, and checks that it can be deserialized.
      *
+     * @param tree what the value loses as a tree; null if it has none
      * @throws UnfitValueException if it would not come back as it is
      */
-    public byte[] write(ValueType type, @Nullable Object value) {
+    public byte[] write(ValueType type, @Nullable Object value, @Nullable Losses tree) {
         if (!supports(type)) {
             throw new UnfitValueException(problemsWith(type, null).get(0));
         }
         try {
-            Capture capture = new Capture(Containers.OF_A_CALL, false);
+            Capture capture = new Capture(Containers.OF_A_CALL, false, tree);
             capture.add(shapeOf(type), value);
             ByteArrayOutputStream out = new ByteArrayOutputStream();
             out.write(digestOf(type));
