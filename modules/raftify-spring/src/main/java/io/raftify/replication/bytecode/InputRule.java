@@ -59,6 +59,7 @@ final class InputRule {
                             "org/springframework/\\S+ContextHolder (get|current)|org/slf4j/MDC get"
                                     + "|(org/springframework|com/google/common|com/github/benmanes/caffeine)/cache/\\w*Cache (get|asMap)")));
 
+    private static final Set<Cause> VARYING_VALUES = Set.of(Cause.CLOCK, Cause.RANDOM, Cause.UUID);
     private static final Pattern READS_TIME =
             Pattern.compile("java/time/\\S+ now\\(Ljava/time/Clock;|\\S+ (instant|millis)\\(");
     private static final Pattern FORMATS = Pattern.compile("java/lang/String format");
@@ -93,6 +94,11 @@ final class InputRule {
     /** The checked calls that do I/O or run unknown code, also those in {@code @Deterministic} methods. */
     List<Site> externalCalls() {
         return external;
+    }
+
+    /** Whether the checked calls can lead to code that the analysis does not follow, such as the listeners of a Spring event. */
+    boolean leavesTheCallGraph() {
+        return causes.containsValue(Optional.of(Cause.EVENT)) || causes.containsValue(Optional.of(Cause.REFLECTION));
     }
 
     void check(Site site) {
@@ -277,6 +283,9 @@ final class InputRule {
                 || (cause == Cause.IO && isImplemented(call))
                 || (code.contains(Objects.requireNonNull(reach.signature(call)).owner())
                         && !reach.bodies(call).isEmpty())) {
+            return true;
+        }
+        if (VARYING_VALUES.contains(cause) && LoggedValues.isOnlyLogged(reach, call)) {
             return true;
         }
         if (call.is(DeterminismRule.OF_SOURCE)) {

@@ -212,6 +212,12 @@ final class Reach {
         return callers.getOrDefault(code, List.of());
     }
 
+    /** Whether the method of the instruction is neither an entry point nor called by a library. */
+    boolean isOnlyCalledDirectly(Site site) {
+        return predecessors.getOrDefault(nodes.get(site.instruction()), List.of()).stream()
+                .allMatch(from -> from instanceof Signature && !entries.contains(from));
+    }
+
     /** The instructions and arguments that a value comes from in its own method. */
     Stream<Site> sources(SourceValue value) {
         return value.insns.stream().map(analyzed::get).filter(Objects::nonNull);

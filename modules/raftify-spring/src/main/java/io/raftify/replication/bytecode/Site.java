@@ -1,10 +1,17 @@
 package io.raftify.replication.bytecode;
 
+import io.raftify.asm.Opcodes;
 import io.raftify.asm.tree.AbstractInsnNode;
+import io.raftify.asm.tree.IincInsnNode;
 import io.raftify.asm.tree.LineNumberNode;
 import io.raftify.asm.tree.VarInsnNode;
+import io.raftify.asm.tree.analysis.AnalyzerException;
 import io.raftify.asm.tree.analysis.Frame;
+import io.raftify.asm.tree.analysis.SourceInterpreter;
 import io.raftify.asm.tree.analysis.SourceValue;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
 
 /** An instruction in its method, or an argument of the method: all that a value can come from. */
 interface Site {
@@ -26,6 +33,30 @@ interface Site {
     /** What the instruction takes from the stack: 0 is what was put there last. */
     default SourceValue operand(int depth) {
         return before().getStack(before().getStackSize() - 1 - depth);
+    }
+
+    /** All values that an instruction other than a call computes with. Loads, stores and copies have none. */
+    default List<SourceValue> operands() {
+        int opcode = opcode();
+        if (opcode == Opcodes.IINC) {
+            return List.of(before().getLocal(((IincInsnNode) instruction()).var));
+        }
+        if (opcode < Opcodes.IALOAD
+                || (opcode >= Opcodes.ISTORE && opcode <= Opcodes.ASTORE)
+                || (opcode >= Opcodes.POP && opcode <= Opcodes.SWAP)) {
+            return List.of();
+        }
+        Frame<SourceValue> after = new Frame<>(before());
+        try {
+            after.execute(instruction(), new SourceInterpreter());
+        } catch (AnalyzerException malformed) {
+            throw new IllegalStateException(malformed);
+        }
+        int top = after.getStackSize() - 1;
+        int kept = top >= 0 && after.getStack(top).insns.equals(Set.of(instruction())) ? top : top + 1;
+        return IntStream.range(kept, before().getStackSize())
+                .mapToObj(before()::getStack)
+                .toList();
     }
 
     /** Whether it is the object itself in a method of the bean. */

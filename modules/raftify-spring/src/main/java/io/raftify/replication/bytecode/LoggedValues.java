@@ -1,0 +1,107 @@
+package io.raftify.replication.bytecode;
+
+import io.raftify.asm.Opcodes;
+import io.raftify.asm.tree.AbstractInsnNode;
+import io.raftify.asm.tree.VarInsnNode;
+import io.raftify.asm.tree.analysis.SourceValue;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Follows the result of a call forwards, to find out whether it only reaches a logger. Any use that is not known to be harmless counts as
+ * a way into the state.
+ */
+@NullMarked
+final class LoggedValues {
+
+    private static final Pattern LOGS = Pattern.compile(String.join(
+            "|",
+            "org/slf4j/(Logger|spi/LoggingEventBuilder) ",
+            "org/apache/(commons/logging/Log|logging/log4j/Logger) ",
+            "java/(util/logging/|lang/System\\$)Logger ",
+            "org/springframework/core/log/LogAccessor ",
+            "kotlin/jvm/internal/Intrinsics checkNotNull"));
+    private static final Pattern FILLS_LOG_CONTEXT = Pattern.compile("org/slf4j/MDC put");
+    private static final Pattern READS_LOG_CONTEXT = Pattern.compile("org/slf4j/MDC get");
+
+    /** Methods that compute a result, and neither change nor call anything else. */
+    private static final Pattern COMPUTES = Pattern.compile(
+            "java/(lang/(invoke/StringConcatFactory|String|Long|Integer|Double|Math)|util/(UUID|concurrent/(TimeUnit|ThreadLocalRandom))|time/\\S+) (?!\\S*(/function/|\\)V))");
+
+    private static final Pattern RETURNS_A_VALUE = Pattern.compile("\\S+ \\S+\\)(?!V)");
+
+    private final Reach reach;
+
+    /** The instructions and arguments that have been followed, which ends a loop or a recursion. */
+    private final Set<Object> followed = new HashSet<>();
+
+    private LoggedValues(Reach reach) {
+        this.reach = reach;
+    }
+
+    /** Whether the call only gives a result, and nothing but log messages can depend on that result. */
+    static boolean isOnlyLogged(Reach reach, Call source) {
+        return !source.isLater() && source.is(RETURNS_A_VALUE) && new LoggedValues(reach).resultIsOnlyLogged(source);
+    }
+
+    private boolean resultIsOnlyLogged(Site site) {
+        return !followed.add(site.instruction()) || areOnlyLogged(site.code(), site.instruction()::equals);
+    }
+
+    private boolean areOnlyLogged(Code code, Predicate<AbstractInsnNode> isValue) {
+        for (Site user : code.sites()) {
+            List<SourceValue> operands = user instanceof Call call ? call.arguments() : user.operands();
+            for (int i = 0; i < operands.size(); i++) {
+                if (operands.get(i).insns.stream().anyMatch(isValue) && !isHarmless(user, i)) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    private boolean isHarmless(Site user, int operand) {
+        if (user instanceof Call call) {
+            return isHarmless(call, operand);
+        }
+        int opcode = user.opcode();
+        if (opcode == Opcodes.AASTORE) {
+            // The compiler collects the arguments of a long message in a new array.
+            return reach.sources(user.operand(2))
+                    .allMatch(array -> array.opcode() == Opcodes.ANEWARRAY && resultIsOnlyLogged(array));
+        }
+        if (opcode >= Opcodes.IRETURN && opcode <= Opcodes.ARETURN) {
+            return reach.isOnlyCalledDirectly(user)
+                    && reach.callers(user.code()).stream()
+                            .allMatch(call -> !call.isLater() && resultIsOnlyLogged(call));
+        }
+        boolean arithmetic = opcode >= Opcodes.IADD && opcode <= Opcodes.I2S;
+        return opcode == Opcodes.CHECKCAST || (arithmetic && resultIsOnlyLogged(user));
+    }
+
+    private boolean isHarmless(Call call, int argument) {
+        if (call.isLater() && !call.owner().endsWith("StringConcatFactory")) {
+            return false;
+        }
+        if (call.is(COMPUTES)) {
+            return resultIsOnlyLogged(call);
+        }
+        if (call.is(FILLS_LOG_CONTEXT)) {
+            return reach.sites().noneMatch(site -> site instanceof Call other && other.is(READS_LOG_CONTEXT));
+        }
+        List<Code> targets = reach.targets(call);
+        return call.is(LOGS)
+                || (!targets.isEmpty()
+                        && !call.owner().startsWith("java/")
+                        && targets.stream().allMatch(target -> argumentIsOnlyLogged(target, argument)));
+    }
+
+    private boolean argumentIsOnlyLogged(Code method, int argument) {
+        return !followed.add(List.of(method, argument))
+                || areOnlyLogged(method, source -> source instanceof VarInsnNode given && given.var == argument);
+    }
+}
