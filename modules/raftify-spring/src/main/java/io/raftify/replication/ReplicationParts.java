@@ -115,6 +115,7 @@ final class ReplicationParts {
     final OutcomeResolver outcomes;
     final BeanStatistics statistics;
     final ClientCalls client;
+    final BeanDiscovery discovery;
 
     /** Supplies null unless the application is a client. */
     final Supplier<@Nullable RemoteCluster> remote;
@@ -131,7 +132,6 @@ final class ReplicationParts {
     private final RollbackPolicy rollback;
     private final StateExits exits;
     private final ThrownHere thrownHere;
-    private final BeanDiscovery discovery;
     private final List<Runnable> afterStart = new CopyOnWriteArrayList<>();
     private volatile RetiredBeans retired = new RetiredBeans(List.of());
     private volatile @Nullable Analysis analysis;
@@ -153,7 +153,7 @@ final class ReplicationParts {
         this.compatibility = compatibility;
         this.exits = new StateExits(gate, compatibility);
         this.caches = new CommandCaches(context.beanFactory());
-        this.advice = new NestedAdvice(gate, caches);
+        this.advice = new NestedAdvice(gate, caches, context.beanFactory()::resolveEmbeddedValue);
         this.thrownHere = new ThrownHere(exits);
         this.state = new ApplicationState(stateFormat, gate);
         this.tasks = new TaskHandlers(new TimerTable(state.storedMaps()::tables));
@@ -290,15 +290,14 @@ final class ReplicationParts {
                         historySettings().directory()));
     }
 
-    private BuildCode buildCode() {
-
+    BuildCode buildCode() {
         return new BuildCode(
                 catalog.beans().stream()
                         .map(ReplicatedBean::target)
                         .filter(bean -> !(bean instanceof TimerTable) && !ReplicatedBean.isLibrary(bean.getClass()))
                         .toList(),
                 Proxies::target,
-                new BuildContext(context.beanFactory()));
+                new BuildContext(context.beanFactory(), discovery.fieldsOfOtherCode()));
     }
 
     private CommandCaller newCommandCaller() {

@@ -16,7 +16,10 @@ enum AdviceKind {
     ASYNC("org.springframework.aop.interceptor.AsyncExecutionInterceptor"),
     LEADER_ONLY("io.raftify.leadership.LeaderOnlyAdvisor"),
     TRANSACTION("org.springframework.transaction.interceptor.TransactionInterceptor"),
-    RESILIENCE("org.springframework.resilience.", "org.springframework.aop.interceptor.ConcurrencyThrottleInterceptor"),
+    LIMIT(
+            "org.springframework.resilience.annotation.ConcurrencyLimit",
+            "org.springframework.aop.interceptor.ConcurrencyThrottleInterceptor"),
+    RETRY("org.springframework.resilience."),
     CACHE("org.springframework.cache.interceptor.CacheInterceptor"),
     VALIDATION("org.springframework.validation.beanvalidation.MethodValidationInterceptor"),
     SECURITY("org.springframework.security."),

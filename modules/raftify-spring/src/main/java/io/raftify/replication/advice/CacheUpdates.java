@@ -3,6 +3,7 @@ package io.raftify.replication.advice;
 import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -20,7 +21,7 @@ import org.springframework.core.ReactiveAdapter;
 import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.util.function.SingletonSupplier;
 
-/** Cache advice inside a command. The method always runs; evictions follow it, and cannot change its outcome. */
+/** Cache advice inside a command. The method always runs once, and the evictions cannot change its outcome. */
 final class CacheUpdates implements MethodInterceptor {
 
     private static final Logger log = LoggerFactory.getLogger(CacheUpdates.class);
@@ -41,14 +42,9 @@ final class CacheUpdates implements MethodInterceptor {
         if (operations.stream().allMatch(CacheableOperation.class::isInstance)) {
             return call.proceed();
         }
-        Finished finished;
+        SingleRun run = new SingleRun(call);
         try {
-            finished = new Finished(call.proceed(), null);
-        } catch (Exception thrown) {
-            finished = new Finished(null, thrown);
-        }
-        try {
-            Object updating = evicting.obtain().invoke(new ReplacedInvocation(call, finished::proceed));
+            Object updating = evicting.obtain().invoke(new ReplacedInvocation(call, run::proceed));
             ReactiveAdapter reactive = updating == null
                     ? null
                     : ReactiveAdapterRegistry.getSharedInstance().getAdapter(updating.getClass());
@@ -59,20 +55,30 @@ final class CacheUpdates implements MethodInterceptor {
                 return updating;
             }
         } catch (Exception failure) {
-            if (failure != finished.thrown()) {
+            if (failure != run.thrown) {
                 log.warn(
                         "The cache of {} was not updated in a command, and may be stale on this member. Clear it.",
                         call.getMethod(),
                         failure);
             }
         }
-        return finished.proceed();
+        return run.proceed();
     }
 
-    /** A put would hand out an object of the state, or a value that the command then rolls back. */
+    /** Finds nothing, and evicts instead of putting. A put would hand out an object of the state, or a value that is then rolled back. */
     @SuppressWarnings("serial")
     private CacheInterceptor evictingCopy() {
         CacheInterceptor copy = new CacheInterceptor() {
+            @Override
+            protected Cache.@Nullable ValueWrapper doGet(Cache target, Object key) {
+                return null;
+            }
+
+            @Override
+            protected @Nullable CompletableFuture<?> doRetrieve(Cache target, Object key) {
+                return null;
+            }
+
             @Override
             protected void doPut(Cache target, Object key, @Nullable Object value) {
                 doEvict(target, key, false);
@@ -94,11 +100,27 @@ final class CacheUpdates implements MethodInterceptor {
         return operations != null ? operations : List.of();
     }
 
-    /** A call that repeats its outcome instead of running again. */
-    private record Finished(
-            @Nullable Object result, @Nullable Exception thrown) {
+    /** A call that runs once, and then repeats its outcome. */
+    private static final class SingleRun {
 
-        @Nullable Object proceed() throws Exception {
+        private final MethodInvocation call;
+        private boolean started;
+        private @Nullable Object result;
+        private @Nullable Exception thrown;
+
+        SingleRun(MethodInvocation call) {
+            this.call = call;
+        }
+
+        @Nullable Object proceed() throws Throwable {
+            if (!started) {
+                started = true;
+                try {
+                    result = call.proceed();
+                } catch (Exception failure) {
+                    thrown = failure;
+                }
+            }
             if (thrown != null) {
                 throw thrown;
             }

@@ -5,10 +5,10 @@ import jakarta.validation.ConstraintViolationException;
 import jakarta.validation.Validator;
 import jakarta.validation.ValidatorFactory;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -65,12 +65,15 @@ final class CommandValidation implements MethodInterceptor {
                 throw invalid;
             }
             // The violations are ordered by identity hash codes, and a command may store the message.
-            throw new ConstraintViolationException(
-                    violations.stream()
-                            .map(each -> each.getPropertyPath() + ": " + each.getMessage())
-                            .sorted()
-                            .collect(Collectors.joining(", ")),
-                    violations);
+            List<String> parts = violations.stream()
+                    .map(each -> each.getPropertyPath() + ": " + each.getMessage())
+                    .sorted()
+                    .toList();
+            String sorted = String.join(", ", parts);
+            String message = String.valueOf(invalid.getMessage());
+            boolean isGenerated =
+                    message.length() == sorted.length() && parts.stream().allMatch(message::contains);
+            throw isGenerated ? new ConstraintViolationException(sorted, violations) : invalid;
         }
     }
 }

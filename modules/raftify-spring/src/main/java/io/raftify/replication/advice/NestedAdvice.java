@@ -20,14 +20,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.PointcutAdvisor;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.cache.interceptor.CacheInterceptor;
+import org.springframework.cache.interceptor.CacheableOperation;
 
 /**
  * Gives the advice in the application's proxies its rule inside commands, and reports the advice that no rule makes safe. The rules
@@ -35,21 +39,27 @@ import org.springframework.cache.interceptor.CacheInterceptor;
  */
 public final class NestedAdvice {
 
+    private static final Logger log = LoggerFactory.getLogger(NestedAdvice.class);
+
     private final StateGate gate;
     private final CommandCaches caches;
+    private final ConcurrencyLimits limits;
     private final Map<MethodInterceptor, Optional<MethodInterceptor>> validations = new ConcurrentHashMap<>();
 
     /** For the methods that commands are known to call: whether they use a database or anything else outside the member. */
     private final Map<Method, Boolean> external = new ConcurrentHashMap<>();
 
     private final Set<String> needingRules = new ConcurrentSkipListSet<>();
+    private final Set<String> namedAsSkipped = ConcurrentHashMap.newKeySet();
     private volatile IntSupplier formatLevel = () -> 1;
 
     /** Numbers the tasks of the running command. */
     private final Map<CommandContext, AsyncTask> starters = Collections.synchronizedMap(new WeakHashMap<>());
 
-    public NestedAdvice(StateGate gate, CommandCaches caches) {
+    /** @param placeholders resolves properties in the attributes of annotations */
+    public NestedAdvice(StateGate gate, CommandCaches caches, UnaryOperator<@Nullable String> placeholders) {
         this.caches = caches;
+        this.limits = new ConcurrencyLimits(this::appliesNow, placeholders);
         this.gate = gate;
     }
 
@@ -68,16 +78,16 @@ public final class NestedAdvice {
                     AdviceKind kind = AdviceKind.of(advisor);
                     MethodInterceptor inside = ruleFor(kind, advice, type, replicated);
                     if (inside != null) {
-                        proxy.replaceAdvisor(
-                                advisor,
-                                new CommandAwareAdvisor(
-                                        pointed,
-                                        () -> appliesNow() || (kind == AdviceKind.ASYNC && AsyncTask.current() != null),
-                                        inside));
+                        proxy.replaceAdvisor(advisor, new CommandAwareAdvisor(pointed, () -> hasRuleNow(kind), inside));
                     }
                 }
             }
         }
+    }
+
+    /** Two rules also concern other threads: those that run a command's task, and those that compete with it for a permit. */
+    private boolean hasRuleNow(AdviceKind kind) {
+        return kind == AdviceKind.LIMIT || appliesNow() || (kind == AdviceKind.ASYNC && AsyncTask.current() != null);
     }
 
     private boolean appliesNow() {
@@ -94,7 +104,8 @@ public final class NestedAdvice {
                 yield call -> (appliesNow() ? inCommand : asTask).invoke(call);
             }
             case LEADER_ONLY -> replicated.isEmpty() ? null : skipping(advice, type, replicated::contains);
-            case TRANSACTION, RESILIENCE ->
+            case LIMIT -> limits.around(advice, type, replicated);
+            case TRANSACTION, RETRY ->
                 skipping(advice, type, method -> !external.getOrDefault(method, !replicated.contains(method)));
             case CACHE ->
                 caches.unlessInDoubt(
@@ -155,12 +166,49 @@ public final class NestedAdvice {
                         && (replicated.contains(method)
                                 || (kind != AdviceKind.ASYNC && kind != AdviceKind.LEADER_ONLY))) {
                     needingRules.add(name);
+                    nameIfSkipped(name, skippedAnnotation(kind, advisor, method, type));
                 } else if (kind != AdviceKind.HARMLESS) {
                     problems.add("calls " + name + ", " + problemWith(kind, advisor));
                 }
             }
         }
         return problems;
+    }
+
+    /** The annotation that has no effect on this method inside a command; null if the advice keeps its effect. */
+    private @Nullable String skippedAnnotation(AdviceKind kind, Advisor advisor, Method method, Class<?> type) {
+        boolean usesOutside = external.getOrDefault(method, false);
+        return switch (kind) {
+            case ASYNC -> "@Async";
+            case LEADER_ONLY -> "@LeaderOnly";
+            case TRANSACTION -> usesOutside ? null : "@Transactional";
+            case RETRY -> usesOutside ? null : "@Retryable";
+            case CACHE ->
+                CacheUpdates.operations((CacheInterceptor) advisor.getAdvice(), method, type).stream()
+                                .anyMatch(CacheableOperation.class::isInstance)
+                        ? "@Cacheable"
+                        : null;
+            default -> null;
+        };
+    }
+
+    /** Warns if the skipped advice can change what the method returns or throws. */
+    private void nameIfSkipped(String method, @Nullable String annotation) {
+        if (annotation == null || !namedAsSkipped.add(annotation + method)) {
+            return;
+        }
+        String message =
+                annotation + " on " + method + " is skipped when a command calls that method, from format level "
+                        + FormatFeature.NESTED_ADVICE.level() + " on.";
+        switch (annotation) {
+            case "@Retryable" ->
+                log.warn("{} The first exception reaches the command. To try again, use a loop.", message);
+            case "@Cacheable" ->
+                log.warn(
+                        "{} The method runs each time. If it needs the cached value, pass that value to the command.",
+                        message);
+            default -> log.info("{}", message);
+        }
     }
 
     private static String problemWith(AdviceKind kind, Advisor advisor) {

@@ -50,6 +50,7 @@ public final class ApplicationAnalysis {
     private final Map<Class<?>, List<String>> unfitDerivedFields = new HashMap<>();
     private final List<NestedCall> nestedCalls = new ArrayList<>();
     private Map<String, String> settingValues = Map.of();
+    private @Nullable Set<Field> fieldsOfOtherCode;
 
     /** @param ownForm the interface of beans that serialize themselves */
     public ApplicationAnalysis(ClassFiles files, Class<?> ownForm) {
@@ -107,9 +108,27 @@ public final class ApplicationAnalysis {
                     .forEach(reach -> reach.sites().forEach(new ConstantRule(reach, state, findings)::check));
             checkDerivedFields(state, commands, queries);
             settingValues = new SettingValues(files, commands, application, code, state, settings).read();
+            if (unread.isEmpty() && !inputs.leavesTheCallGraph()) {
+                fieldsOfOtherCode = unusedFields(commands.objects(), application, code);
+            }
         } catch (RuntimeException | LinkageError unreadable) {
             unread.add(Collaborators.describe(unreadable));
         }
+    }
+
+    /** An object that implements a library's type is left out, because the library may call methods that the graph lacks. */
+    private static Set<Field> unusedFields(HeldObjects objects, Application application, ApplicationCode code) {
+        Set<Field> unused = new HashSet<>();
+        Set<Field> used = new HashSet<>(objects.usedFields());
+        for (Object held : objects.all()) {
+            boolean isCallback = application.replicatedBeans().stream()
+                            .noneMatch(bean -> bean.type().isInstance(held))
+                    && BeanClasses.withSupertypes(held.getClass())
+                            .anyMatch(type -> !code.contains(type) && type != Object.class && type != Record.class);
+            ReflectionUtils.doWithFields(held.getClass(), isCallback ? used::add : unused::add);
+        }
+        unused.removeAll(used);
+        return unused;
     }
 
     private void checkDerivedFields(StateFields state, Reach commands, Reach queries) {
@@ -207,6 +226,11 @@ public final class ApplicationAnalysis {
     /** This member's values of the settings that commands read, by name. They may be secrets. */
     public Map<String, String> settingValues() {
         return settingValues;
+    }
+
+    /** The fields of beans that no command uses, such as the mailer of an effect. Null if commands can run code that was not followed. */
+    public @Nullable Set<Field> fieldsOfOtherCode() {
+        return fieldsOfOtherCode;
     }
 
     public List<NestedCall> nestedCalls() {

@@ -66,6 +66,11 @@ public final class BuildCode {
             return Optional.empty();
         }
 
+        /** Whether the bean in this field is part of the build. */
+        default boolean follows(Field field) {
+            return true;
+        }
+
         default Stream<?> eventListeners(ApplicationCode application) {
             return Stream.empty();
         }
@@ -155,7 +160,8 @@ public final class BuildCode {
             for (Field field : type.getDeclaredFields()) {
                 boolean injectable = !Modifier.isStatic(field.getModifiers())
                         && !field.getType().isPrimitive()
-                        && !field.isAnnotationPresent(ReplicatedState.class);
+                        && !field.isAnnotationPresent(ReplicatedState.class)
+                        && context.follows(field);
                 Object value = injectable && field.trySetAccessible() ? field.get(object) : null;
                 if (value != null) {
                     addDeferred(field, value, pending);

@@ -134,6 +134,11 @@ public final class HeldObjects {
                 .toList();
     }
 
+    /** The objects whose fields were followed. */
+    List<Object> all() {
+        return owners.getOrDefault(Object.class, List.of());
+    }
+
     List<Field> usedFields() {
         return List.copyOf(used);
     }

@@ -23,6 +23,7 @@ import io.raftify.replication.support.Declarations;
 import io.raftify.replication.support.Proxies;
 import io.raftify.replication.timers.TaskHandlers;
 import io.raftify.replication.types.FinalFields;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -63,6 +64,7 @@ public final class BeanDiscovery {
     private Set<Method> doubtfulCommands = Set.of();
     private final Map<String, Answers.Distrust> distrusted = new TreeMap<>();
     private Map<String, String> settingValues = Map.of();
+    private @Nullable Set<Field> fieldsOfOtherCode;
 
     /** @param stateMachineType applies the commands of the beans; a state machine of another type would replace it */
     public BeanDiscovery(
@@ -167,6 +169,7 @@ public final class BeanDiscovery {
         distrust(beans, analysis.erraticCommands(), Answers.Distrust.UNTIL_TRIED);
         distrust(beans, analysis.randomCommands(), Answers.Distrust.ALWAYS);
         settingValues = analysis.settingValues();
+        fieldsOfOtherCode = analysis.fieldsOfOtherCode();
         List<Finding> findings = new ArrayList<>(analysis.findings());
         findings.addAll(HeapReads.check(beans, files, this::checkSkipped));
 
@@ -208,6 +211,11 @@ public final class BeanDiscovery {
     /** See {@link ApplicationAnalysis#settingValues()}. Known after {@link #discover()}. */
     public Map<String, String> settingValues() {
         return settingValues;
+    }
+
+    /** See {@link ApplicationAnalysis#fieldsOfOtherCode()}. Known after {@link #discover()}. */
+    public @Nullable Set<Field> fieldsOfOtherCode() {
+        return fieldsOfOtherCode;
     }
 
     private void checkSkipped(String message) {

@@ -3,11 +3,14 @@ package io.raftify.replication.scan;
 import io.raftify.replication.bytecode.ApplicationCode;
 import io.raftify.replication.bytecode.BuildCode;
 import io.raftify.replication.support.Proxies;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.IdentityHashMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.context.ApplicationListener;
@@ -20,10 +23,13 @@ import org.springframework.util.ReflectionUtils;
 @NullMarked
 public final class BuildContext implements BuildCode.Context {
     private final ConfigurableListableBeanFactory beans;
+    private final @Nullable Set<Field> fieldsOfOtherCode;
     private final IdentityHashMap<Object, String> singletons = new IdentityHashMap<>();
 
-    public BuildContext(ConfigurableListableBeanFactory beans) {
+    /** @param fieldsOfOtherCode the fields that no command uses; null if commands may use any field, and any event listener */
+    public BuildContext(ConfigurableListableBeanFactory beans, @Nullable Set<Field> fieldsOfOtherCode) {
         this.beans = beans;
+        this.fieldsOfOtherCode = fieldsOfOtherCode;
         for (String name : beans.getSingletonNames()) {
             Object singleton = beans.getSingleton(name);
             if (singleton != null) {
@@ -55,8 +61,15 @@ public final class BuildContext implements BuildCode.Context {
     }
 
     @Override
-    public Stream<?> eventListeners(ApplicationCode application) {
+    public boolean follows(Field field) {
+        return fieldsOfOtherCode == null || !fieldsOfOtherCode.contains(field);
+    }
 
+    @Override
+    public Stream<?> eventListeners(ApplicationCode application) {
+        if (fieldsOfOtherCode != null) {
+            return Stream.empty();
+        }
         return singletons.keySet().stream()
                 .filter(bean -> application.contains(ClassUtils.getUserClass(bean)))
                 .filter(bean -> bean instanceof ApplicationListener<?>

@@ -69,7 +69,7 @@ class BuildCodeTests {
             return new BuildCode(
                             List.of(context.getBean("till")),
                             UnaryOperator.identity(),
-                            new BuildContext(context.getBeanFactory()))
+                            new BuildContext(context.getBeanFactory(), null))
                     .identity(1, "");
         }
     }
