@@ -1,8 +1,11 @@
 package io.raftify.compatibility;
 
 import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.cli.Raftify;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.springframework.test.util.ReflectionTestUtils;
@@ -22,6 +25,15 @@ final class CliFacts {
 
     static CommandLine commandLine() {
         return requireNonNull(ReflectionTestUtils.invokeMethod(Raftify.class, "commandLine"));
+    }
+
+    /** Returns the output of a CLI command, which must succeed. */
+    static String run(String... arguments) {
+        StringWriter output = new StringWriter();
+        PrintWriter writer = new PrintWriter(output, true);
+        int exit = commandLine().setOut(writer).setErr(writer).execute(arguments);
+        assertThat(exit).as("%s", output).isZero();
+        return output.toString();
     }
 
     private static void command(String subject, CommandSpec command, Set<String> facts) {

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.InsecureChannelCredentials;
+import io.raftify.client.RaftClient;
 import io.raftify.node.ClusterChange;
 import io.raftify.node.KeyPolicy;
 import io.raftify.node.PeerAddress;
@@ -20,8 +22,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
+import org.springframework.grpc.server.lifecycle.GrpcServerLifecycle;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -45,7 +49,11 @@ final class DataRecorder {
 
     /** Adds the beans whose state is recorded at a format level with tables. */
     static String beansOption(int level) {
-        return level >= 3 ? InvoiceDesk.OPTION : Features.OPTION;
+        return switch (level) {
+            case 2 -> Features.OPTION;
+            case 3 -> InvoiceDesk.OPTION;
+            default -> Catalog.OPTION;
+        };
     }
 
     /** Records format level 1. */
@@ -54,9 +62,9 @@ final class DataRecorder {
     }
 
     /**
-     * Records a format level with tables. Each of the {@link Features}, and from level 3 the {@link InvoiceDesk}, is used before n1's
-     * last merge, before its last snapshot, and after that. Its tables file is the one from before that snapshot, as a crash before the
-     * next merge would leave it.
+     * Records a format level with tables. Each of the {@link Features}, from level 3 the {@link InvoiceDesk}, and from level 4 the
+     * {@link Catalog}, is used before n1's last merge, before its last snapshot, and after that. Its tables file is the one from before
+     * that snapshot, as a crash before the next merge would leave it.
      */
     static void recordTables(String store, int level, Path work, Path baseline) throws IOException {
         record(
@@ -65,6 +73,7 @@ final class DataRecorder {
                 level,
                 beansOption(level),
                 Courier.UNAVAILABLE,
+                "--raftify.service.enabled=true",
                 "--raftify.storage.type=" + store,
                 "--raftify.format.max-level=" + level);
     }
@@ -107,6 +116,9 @@ final class DataRecorder {
             if (level >= 3) {
                 Files.write(baseline.resolve("invoices.txt"), invoices(cluster, "n1"));
             }
+            if (level >= 4) {
+                Files.write(baseline.resolve("catalog.txt"), catalog(cluster, "n1"));
+            }
             assertThat(node.formatLevel()).isEqualTo(level);
             Ledger.Statement statement = ledger.statement();
             for (String id : LocalCluster.MEMBERS) {
@@ -138,11 +150,45 @@ final class DataRecorder {
                     .min()
                     .orElseThrow();
             files.clear();
-            // Locks and RocksDB's diagnostics describe the machine.
-            files.putAll(Archives.read(work, name -> !name.matches(".*/(member\\.lock|LOCK|LOG.*)")));
+            files.putAll(readMembers(work));
             return cluster.node("n1").status().lastIndex() == applied;
         });
         return files;
+    }
+
+    /** Leaves out locks and RocksDB's diagnostics, which describe the machine. */
+    static Map<String, byte[]> readMembers(Path work) throws IOException {
+        return Archives.read(work, name -> !name.matches(".*/(member\\.lock|LOCK|LOG.*)"));
+    }
+
+    /** Describes a member's shelves, and the stored outcomes of their commands. */
+    static List<String> catalog(LocalCluster cluster, String id) {
+        Catalog catalog = cluster.context(id).getBean(Catalog.class);
+        List<String> content = new ArrayList<>(catalog.content());
+        FEATURE_KEYS.forEach(key -> content.add("outcome " + stock(catalog, key).describe()));
+        return content;
+    }
+
+    private static Catalog.Shelf stock(Catalog catalog, String key) {
+        return catalog.stock("shelf-" + key, new Catalog.Shelf(key));
+    }
+
+    /** A client's first commands use keys. One that stores no result with a key has used the client's session. */
+    private static void useClientSession(LocalCluster cluster) {
+        RaftNode node = cluster.node("n1");
+        String address = "127.0.0.1:"
+                + cluster.context("n1").getBean(GrpcServerLifecycle.class).getPort();
+        try (RaftClient client =
+                new RaftClient(List.of(address), InsecureChannelCredentials.create(), Duration.ofMinutes(1))) {
+            Callable<Long> bytesStoredWithKey = () -> {
+                long before = node.keyBudget().resultBytes();
+                client.call("catalog.visit", "[]");
+                node.readIndex(LocalCluster.TIMEOUT).join();
+                return node.keyBudget().resultBytes() - before;
+            };
+            await().atMost(LocalCluster.TIMEOUT).until(bytesStoredWithKey, bytes -> bytes > 0);
+            await().atMost(LocalCluster.TIMEOUT).until(bytesStoredWithKey, bytes -> bytes == 0);
+        }
     }
 
     /** Describes a member's invoices, dead letters and recurring tasks, and the stored outcomes of their commands. */
@@ -164,6 +210,10 @@ final class DataRecorder {
             int used = Math.toIntExact(timers.details("invoices.remind").deadLetters());
             desk.use(key);
             await().atMost(LocalCluster.TIMEOUT).until(() -> desk.isSettled(used + 1));
+        }
+        if (level >= 4) {
+            stock(cluster.context("n1").getBean(Catalog.class), key);
+            useClientSession(cluster);
         }
     }
 

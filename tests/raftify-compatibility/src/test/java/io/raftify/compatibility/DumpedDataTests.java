@@ -25,7 +25,7 @@ class DumpedDataTests {
     private static final JsonMapper JSON = new JsonMapper();
 
     static Stream<Arguments> recordings() {
-        return StoredDataTests.withEachStore(Release.all().stream());
+        return StoredDataTests.withEachStore(Release.tested());
     }
 
     static Stream<Recording> recordingsWithInvoices() {

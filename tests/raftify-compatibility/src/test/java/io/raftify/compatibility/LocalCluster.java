@@ -20,20 +20,28 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.core.io.DefaultResourceLoader;
 
-/** Members of the ledger application in this JVM, each with a data directory named after it. */
+/** Members of an application in this JVM, each with a data directory named after it. */
 final class LocalCluster implements AutoCloseable {
 
     static final Duration TIMEOUT = Duration.ofMinutes(4);
     static final List<String> MEMBERS = List.of("n1", "n2", "n3");
 
     private final Path directory;
+    private final Class<?> source;
     private final Map<String, String> addresses = new HashMap<>();
     private final Map<String, RaftNode> nodes = new HashMap<>();
     private final Map<String, CompletableFuture<ConfigurableApplicationContext>> contexts = new LinkedHashMap<>();
 
+    /** Runs the ledger application. */
     LocalCluster(Path directory) {
+        this(directory, LedgerApplication.class);
+    }
+
+    LocalCluster(Path directory, Class<?> source) {
         this.directory = directory;
+        this.source = source;
     }
 
     /** Returns once the member runs. Its application finishes starting in the background, since that waits for a leader. */
@@ -45,7 +53,8 @@ final class LocalCluster implements AutoCloseable {
         arguments.add("--raftify.read.timeout=60s");
         peers.forEach(peer -> arguments.add("--raftify.cluster.peers." + peer + "=" + address(peer)));
         CompletableFuture<RaftNode> created = new CompletableFuture<>();
-        SpringApplication application = new SpringApplication(LedgerApplication.class);
+        SpringApplication application =
+                new SpringApplication(new DefaultResourceLoader(source.getClassLoader()), source);
         application.addInitializers((GenericApplicationContext context) -> context.registerBean(
                 SmartInitializingSingleton.class, () -> () -> created.complete(context.getBean(RaftNode.class))));
         CompletableFuture<ConfigurableApplicationContext> started = CompletableFuture.supplyAsync(
@@ -56,6 +65,11 @@ final class LocalCluster implements AutoCloseable {
                 .until(() -> started.isDone()
                         || (created.isDone() && created.join().status().role() != Role.STOPPED));
         nodes.put(id, started.isDone() ? started.join().getBean(RaftNode.class) : created.join());
+    }
+
+    /** Stops a member gracefully. It can be started again. */
+    void stop(String id) {
+        requireNonNull(contexts.remove(id)).join().close();
     }
 
     String address(String id) {

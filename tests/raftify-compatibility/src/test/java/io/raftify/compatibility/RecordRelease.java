@@ -26,7 +26,8 @@ class RecordRelease {
                 RecordRelease.class,
                 List.of(
                         baseline.toString(),
-                        JavaApi.SUPPORTED_TYPES.toAbsolutePath().toString()));
+                        JavaApi.SUPPORTED_TYPES.toAbsolutePath().toString(),
+                        Path.of("target", "test-classes").toAbsolutePath().toString()));
 
         assertThat(Jvm.succeeds(recorder.directory(work.toFile()), log))
                 .as("recorder succeeded; see %s", log)
@@ -49,5 +50,6 @@ class RecordRelease {
                         store, level, Path.of(tables), Files.createDirectories(baseline.resolve(tables)));
             }
         }
+        DisagreementRecorder.record(Path.of(arguments[2]), Path.of("disagreements"), baseline);
     }
 }

@@ -3,6 +3,7 @@ package io.raftify.compatibility;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** A release with a baseline in {@code releases/}, named by its git revision, and the highest format level that it supports. */
 record Release(String revision, int formatLevel) {
@@ -10,10 +11,17 @@ record Release(String revision, int formatLevel) {
     static final Release PREVIEW_2 = new Release("8d85181", 1);
     static final Release PREVIEW_3 = new Release("6886a1ca", 2);
     static final Release PREVIEW_4 = new Release("85fef847", 3);
+    static final Release PREVIEW_5 = new Release("303b952f", 4);
 
     /** Oldest first. Entries are never removed. */
     static List<Release> all() {
-        return List.of(PREVIEW_2, PREVIEW_3, PREVIEW_4);
+        return List.of(PREVIEW_2, PREVIEW_3, PREVIEW_4, PREVIEW_5);
+    }
+
+    /** The releases that parameterized tests run with: all, unless {@code -Draftify.release.only} names a revision. */
+    static Stream<Release> tested() {
+        String only = System.getProperty("raftify.release.only");
+        return all().stream().filter(release -> only == null || release.revision.equals(only));
     }
 
     static Release latest() {
@@ -28,6 +36,11 @@ record Release(String revision, int formatLevel) {
     /** Client mode, indexes and sealed types came in the release of format level 3. */
     boolean hasClientMode() {
         return formatLevel >= 3;
+    }
+
+    /** Standbys and disabled commands came in the release of format level 4. */
+    boolean hasStandbys() {
+        return formatLevel >= 4;
     }
 
     /** The format levels with tables that the release supports. */

@@ -25,7 +25,7 @@ class ReleasedTestsTests {
 
     @Tag("slow")
     @ParameterizedTest
-    @MethodSource("io.raftify.compatibility.Release#all")
+    @MethodSource("io.raftify.compatibility.Release#tested")
     void testsOfTheSupportedApiStillPass(Release release) throws Exception {
         ReleasedSuite suite = new ReleasedSuite(release);
 

@@ -30,7 +30,11 @@ class ReplayedDataTests {
         assertReplays(
                 work.resolve("n1"),
                 DataRecorder.FEATURE_KEYS,
-                recording.level() >= 3 ? WithInvoices.class : OtherBeans.class);
+                switch (recording.level()) {
+                    case 2 -> OtherBeans.class;
+                    case 3 -> WithInvoices.class;
+                    default -> WithCatalog.class;
+                });
     }
 
     @Test
@@ -55,6 +59,15 @@ class ReplayedDataTests {
         assertThatBean(Orders.class)
                 .with(otherBeans, CoordinationState.class)
                 .replays(data, orders -> assertThat(orders.all()).containsOnlyKeys(keys));
+    }
+
+    @Import(WithInvoices.class)
+    static class WithCatalog {
+
+        @Bean
+        Catalog catalog() {
+            return new Catalog();
+        }
     }
 
     @Import({OtherBeans.class, Reminders.class})

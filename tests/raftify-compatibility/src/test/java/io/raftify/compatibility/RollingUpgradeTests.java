@@ -47,11 +47,11 @@ class RollingUpgradeTests {
     }
 
     static Stream<Release> releasesWithOnlyMembers() {
-        return Release.all().stream().filter(release -> release.hasTables() && !release.hasClientMode());
+        return Release.tested().filter(release -> release.hasTables() && !release.hasClientMode());
     }
 
     static Stream<Release> releasesWithClients() {
-        return Release.all().stream().filter(Release::hasClientMode);
+        return Release.tested().filter(Release::hasClientMode);
     }
 
     @ParameterizedTest

@@ -27,7 +27,7 @@ class StoredDataTests {
     }
 
     static Stream<Arguments> laterRecordings() {
-        return withEachStore(Release.all().stream().skip(1));
+        return withEachStore(Release.tested().filter(Release::hasTables));
     }
 
     static Stream<Arguments> withEachStore(Stream<Release> releases) {

@@ -9,8 +9,6 @@ import io.raftify.replication.PendingTimers;
 import io.raftify.replication.UnsupportedCommandException;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,13 +28,13 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Opens the data with tables that {@link DataRecorder} recorded: stored maps, idempotency keys and the {@link Features}, and from format
- * level 3 the {@link Invoices}.
+ * level 3 the {@link Invoices}, and from level 4 the {@link Catalog}.
  */
 class StoredTablesDataTests {
 
     /** A test without any release fails, since it does not allow zero invocations. */
     static Stream<Release> releases() {
-        return Release.all().stream().filter(Release::hasTables);
+        return Release.tested().filter(Release::hasTables);
     }
 
     static Stream<Recording> recordings() {
@@ -80,9 +78,9 @@ class StoredTablesDataTests {
     @Test
     void tablesOfThisBuildCanBeRecordedAsABaseline(@TempDir Path work) throws Exception {
         Path baseline = Files.createDirectory(work.resolve("baseline"));
-        DataRecorder.recordTables("file", 3, work.resolve("recording"), baseline);
+        DataRecorder.recordTables("file", 4, work.resolve("recording"), baseline);
 
-        assertOpensWhole(baseline, 3, "file", work);
+        assertOpensWhole(baseline, 4, "file", work);
     }
 
     /** The effects fail until the end, so that they are in the snapshots and the backup of the new level. */
@@ -120,26 +118,18 @@ class StoredTablesDataTests {
         }
 
         Path restored = work.resolve("restored/n1");
-        assertThat(raftify("restore", backup.toString(), restored.toString())).contains("raftify recover");
-        assertThat(raftify("describe", "snapshot", members.resolve("n1").toString()))
+        assertThat(CliFacts.run("restore", backup.toString(), restored.toString()))
+                .contains("raftify recover");
+        assertThat(CliFacts.run("describe", "snapshot", members.resolve("n1").toString()))
                 .contains("n1");
-        raftify("describe", "log", members.resolve("n1").toString());
-        raftify("verify", members.resolve("n1").toString());
+        CliFacts.run("describe", "log", members.resolve("n1").toString());
+        CliFacts.run("verify", members.resolve("n1").toString());
         try (LocalCluster cluster = new LocalCluster(work.resolve("restored"))) {
             cluster.start("n1", LocalCluster.MEMBERS, beans);
             cluster.node("n1").recover().get(LocalCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             assertWhole(cluster, List.of("n1"), baseline, recording.level());
             assertThat(cluster.node("n1").formatLevel()).isEqualTo(4);
         }
-    }
-
-    /** Returns the output of a CLI command, which must succeed. */
-    private static String raftify(String... arguments) {
-        StringWriter output = new StringWriter();
-        PrintWriter writer = new PrintWriter(output, true);
-        int exit = CliFacts.commandLine().setOut(writer).setErr(writer).execute(arguments);
-        assertThat(exit).as("%s", output).isZero();
-        return output.toString();
     }
 
     private static void assertOpensWhole(Path baseline, int level, String store, Path work) throws Exception {
@@ -196,6 +186,16 @@ class StoredTablesDataTests {
                         .as(id)
                         .contains("buyer ann [logged-1, logged-3, merged-1, merged-3, unmerged-1, unmerged-3]")
                         .isEqualTo(Files.readAllLines(baseline.resolve("invoices.txt")));
+            }
+            if (level >= 4) {
+                assertThat(DataRecorder.catalog(cluster, id))
+                        .as(id)
+                        .filteredOn(line -> !line.startsWith("visits"))
+                        .hasSize(2 * DataRecorder.FEATURE_KEYS.size())
+                        .allMatch(line -> line.endsWith("ignores case true, shared true, cycle true, constant true"));
+                assertThat(DataRecorder.catalog(cluster, id))
+                        .as(id)
+                        .isEqualTo(Files.readAllLines(baseline.resolve("catalog.txt")));
             }
         }
         StoredDataTests.assertOnlyNewKeysAreApplied(cluster.ledger("n1"), recorded);

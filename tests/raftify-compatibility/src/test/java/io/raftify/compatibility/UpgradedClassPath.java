@@ -46,7 +46,7 @@ final class UpgradedClassPath {
 
     /** Whether users depend on a module, as opposed to a sample or a module of tests. */
     static boolean isProduct(String module) {
-        return module.startsWith("raftify-") && !module.matches("raftify-(chaos|compatibility|system-tests)");
+        return module.startsWith("raftify-") && !module.matches("raftify-(chaos|compatibility|.*-tests)");
     }
 
     List<Path> of(String module) throws IOException {
