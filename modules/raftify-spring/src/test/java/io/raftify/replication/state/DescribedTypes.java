@@ -1,5 +1,6 @@
 package io.raftify.replication.state;
 
+import io.raftify.annotation.Derived;
 import io.raftify.annotation.Formerly;
 import io.raftify.replication.encoding.SupportedValues.Fare;
 import io.raftify.replication.encoding.SupportedValues.Level;
@@ -19,6 +20,8 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -115,6 +118,36 @@ final class DescribedTypes {
         }
     }
 
+    static final class Order {
+        final List<Line> lines = new ArrayList<>();
+    }
+
+    static final class Line {
+        @Nullable Order order;
+    }
+
+    static final class Unit {
+        static final Unit PIECE = new Unit("piece");
+
+        final String name;
+
+        private Unit(String name) {
+            this.name = name;
+        }
+    }
+
+    static final class Counters {
+        final AtomicLong total = new AtomicLong(7);
+        final Map<Key, AtomicInteger> byKey = new HashMap<>();
+    }
+
+    static final class Cached {
+        long cents = 7;
+
+        @Derived
+        @Nullable String text;
+    }
+
     private static final Money MONEY = new Money(700, "é".repeat(100));
 
     final Status renamedConstant = Status.CLOSED;
@@ -151,4 +184,11 @@ final class DescribedTypes {
     final Map<Status, Money> enumMap = new EnumMap<>(Map.of(Status.CLOSED, MONEY));
     final SortedSet<Ranked> sortedClasses = new TreeSet<>(Set.of(new Ranked()));
     final PriorityQueue<Ranked> priorityQueue = new PriorityQueue<>(List.of(new Ranked()));
+
+    // Recorded with preview 5.
+    final Order linkedEntities = new Order();
+    final Unit constant = Unit.PIECE;
+    final Counters atomicNumbers = new Counters();
+    final Cached derivedField = new Cached();
+    final SortedSet<String> withComparator = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
 }

@@ -3,6 +3,7 @@ package io.raftify.replication.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.replication.StoredMap;
+import io.raftify.replication.bytecode.ClassCode;
 import io.raftify.replication.bytecode.CodeFingerprint;
 import io.raftify.replication.bytecode.ConstructorFingerprint;
 import io.raftify.replication.encoding.StateSchema;
@@ -11,6 +12,7 @@ import io.raftify.replication.encoding.ValueChecksum;
 import io.raftify.replication.encoding.WrittenForms;
 import io.raftify.replication.stored.RangeMap;
 import io.raftify.replication.stored.ValueSize;
+import io.raftify.replication.types.ValueType;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -32,7 +34,7 @@ import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
 
 /**
- * Compares the descriptions of types and the fingerprints of code with those of preview 4. Snapshots and log entries hold them, and
+ * Compares the descriptions of types and the fingerprints of code with those of previews 4 and 5. Snapshots and log entries hold them, and
  * members compare them. If one changes, old data still opens, but a rolling upgrade rejects commands, stops comparing digests or
  * rewrites stored maps.
  */
@@ -54,8 +56,11 @@ class TypeDescriptionsTests {
             DescribedTypes.Key.class);
 
     /** A stored map rejects these, so they have no widths. */
-    private static final Set<Class<?>> RECURSIVE =
-            Set.of(SupportedValues.Parcel.class, DescribedTypes.Tree.class, DescribedTypes.Team.class);
+    private static final Set<Class<?>> RECURSIVE = Set.of(
+            SupportedValues.Parcel.class,
+            DescribedTypes.Tree.class,
+            DescribedTypes.Team.class,
+            DescribedTypes.Order.class);
 
     private final List<String> lines = new ArrayList<>();
 
@@ -84,13 +89,26 @@ class TypeDescriptionsTests {
         assertRecorded("types.txt");
     }
 
+    /** Since preview 5, a digest describes a type that reaches this many classes. */
+    @Test
+    void largeTypeHasTheReleasedDigests() throws IOException, ClassNotFoundException {
+        try (URLClassLoader loader = loaderOf("model.jar")) {
+            ResolvableType type = ResolvableType.forClass(loader.loadClass("golden.Model$C0"));
+            add("ring", "schema", StateSchema.of(type));
+            add("ring", "hash of classes", WrittenForms.hash(StateSchema.classesOf(List.of(ValueType.of(type)))));
+            add("ring", "layout", StateSchema.layout(type));
+            add("ring", "loose layout", StateSchema.looseLayout(type));
+            add("ring", "form", WrittenForms.words(type.getType()));
+        }
+
+        assertRecorded("model.txt");
+    }
+
     /** The class files are committed, because each compiler writes other ones. The jar also holds their sources. */
     @Test
     void codeHasTheReleasedFingerprints() throws IOException, ClassNotFoundException {
-        Path classes = GOLDEN.resolve("classes.jar");
-        try (JarFile jar = new JarFile(classes.toFile());
-                URLClassLoader loader =
-                        new URLClassLoader(new URL[] {classes.toUri().toURL()}, ClassLoader.getPlatformClassLoader())) {
+        try (JarFile jar = new JarFile(GOLDEN.resolve("classes.jar").toFile());
+                URLClassLoader loader = loaderOf("classes.jar")) {
             for (String file : jar.stream().map(JarEntry::getName).sorted().toList()) {
                 if (file.endsWith(".class")) {
                     Class<?> type = loader.loadClass(file.replace(".class", "").replace('/', '.'));
@@ -102,6 +120,29 @@ class TypeDescriptionsTests {
         }
 
         assertRecorded("fingerprints.txt");
+    }
+
+    /** These fingerprints came with preview 5. Each converted value holds one, and so do some stored maps. */
+    @Test
+    void convertersAndArgumentsHaveTheReleasedFingerprints() throws IOException, ClassNotFoundException {
+        try (URLClassLoader loader = loaderOf("converters.jar")) {
+            Class<?> amount = loader.loadClass("golden.Converters$Amount");
+            for (String name : List.of("Plain", "Overriding", "Branching")) {
+                Class<?> converter = loader.loadClass("golden.Converters$" + name);
+                add(converter.getName(), "converter", ClassCode.fingerprint(converter, amount));
+            }
+            List<Class<?>> parts = List.of(loader.loadClass("golden.Converters$Unit"));
+            for (Class<?> type : List.of(amount, loader.loadClass("golden.Converters$Price"))) {
+                add(type.getName(), "arguments", ConstructorFingerprint.ofArguments(type, parts, Class::isEnum));
+            }
+        }
+
+        assertRecorded("converters.txt");
+    }
+
+    private static URLClassLoader loaderOf(String jar) throws IOException {
+        return new URLClassLoader(
+                new URL[] {GOLDEN.resolve(jar).toUri().toURL()}, ClassLoader.getPlatformClassLoader());
     }
 
     private static List<Object> valuesOf(SupportedValues.Supported supported) {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test
 import org.springframework.core.ResolvableType
 
 /**
- * Compares the descriptions of the [Samples] with those of preview 4, as `TypeDescriptionsTests` does for Java. It shares the package
+ * Compares the descriptions of the [Samples] with those of previews 4 and 5, as `TypeDescriptionsTests` does for Java. It shares the package
  * of [SortedKeys], which is not public.
  */
 class KotlinTypeDescriptionsTests {
