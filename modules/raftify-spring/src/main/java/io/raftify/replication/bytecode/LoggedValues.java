@@ -23,8 +23,8 @@ final class LoggedValues {
             "org/slf4j/(Logger|spi/LoggingEventBuilder) ",
             "org/apache/(commons/logging/Log|logging/log4j/Logger) ",
             "java/(util/logging/|lang/System\\$)Logger ",
-            "org/springframework/core/log/LogAccessor ",
-            "kotlin/jvm/internal/Intrinsics checkNotNull"));
+            "org/springframework/core/log/LogAccessor "));
+    private static final Pattern CHECKS_FOR_NULL = Pattern.compile("kotlin/jvm/internal/Intrinsics checkNotNull");
     private static final Pattern FILLS_LOG_CONTEXT = Pattern.compile("org/slf4j/MDC put");
     private static final Pattern READS_LOG_CONTEXT = Pattern.compile("org/slf4j/MDC get");
 
@@ -32,20 +32,21 @@ final class LoggedValues {
     private static final Pattern COMPUTES = Pattern.compile(
             "java/(lang/(invoke/StringConcatFactory|String|Long|Integer|Double|Math)|util/(UUID|concurrent/(TimeUnit|ThreadLocalRandom))|time/\\S+) (?!\\S*(/function/|\\)V))");
 
-    private static final Pattern RETURNS_A_VALUE = Pattern.compile("\\S+ \\S+\\)(?!V)");
-
     private final Reach reach;
 
     /** The instructions and arguments that have been followed, which ends a loop or a recursion. */
     private final Set<Object> followed = new HashSet<>();
 
+    private boolean logged;
+
     private LoggedValues(Reach reach) {
         this.reach = reach;
     }
 
-    /** Whether the call only gives a result, and nothing but log messages can depend on that result. */
+    /** Whether the result of the call reaches a logger, and nothing else. */
     static boolean isOnlyLogged(Reach reach, Call source) {
-        return !source.isLater() && source.is(RETURNS_A_VALUE) && new LoggedValues(reach).resultIsOnlyLogged(source);
+        LoggedValues flow = new LoggedValues(reach);
+        return !source.isLater() && flow.resultIsOnlyLogged(source) && flow.logged;
     }
 
     private boolean resultIsOnlyLogged(Site site) {
@@ -90,11 +91,13 @@ final class LoggedValues {
         if (call.is(COMPUTES)) {
             return resultIsOnlyLogged(call);
         }
+        logged |= call.is(LOGS) || call.is(FILLS_LOG_CONTEXT);
         if (call.is(FILLS_LOG_CONTEXT)) {
             return reach.sites().noneMatch(site -> site instanceof Call other && other.is(READS_LOG_CONTEXT));
         }
         List<Code> targets = reach.targets(call);
         return call.is(LOGS)
+                || call.is(CHECKS_FOR_NULL)
                 || (!targets.isEmpty()
                         && !call.owner().startsWith("java/")
                         && targets.stream().allMatch(target -> argumentIsOnlyLogged(target, argument)));
