@@ -42,9 +42,6 @@ class IndirectCodeTests {
                     public void charge() { fee++; } // Order.total
                     boolean open;
                     public void reset() { total = null; }
-                    public void large(long cents) { lines.add(cents); if (cents > 100) total = null; } // Order.total
-                    public void early() { fee++; if (!open) return; reset(); } // Order.total
-                    public void before(boolean fresh) { if (fresh) reset(); fee++; } // Order.total
                     public void remove(Long line) { if (lines.remove(line)) total = null; }
                     public void update(long cents) { if (fee != cents) reset(); fee = cents; }
                     public void adjust() { fee++; if (total != null) total = null; }
@@ -53,15 +50,6 @@ class IndirectCodeTests {
                     public void either(boolean due) { fee++; if (due) reset(); else total = null; }
                     public void batched(boolean last) { fee++; if (last) reset(); }
                     public void batch() { batched(false); reset(); }
-                    public void checked(long cents) { if (cents < 0) throw new Error(); fee++; if (cents > 9) reset(); } // Order.total
-                    public void noted(String note) { fee++; if (note != null) reset(); } // Order.total
-                    public void named(String name) { fee++; if (name.isEmpty()) reset(); } // Order.total
-                    public void grown() { lines.add(1L); if (lines.size() > 3) reset(); } // Order.total
-                    public void chosen(int kind) { fee++; switch (kind) { case 1: reset(); } } // Order.total
-                    public void helped() { fee++; resetIfOpen(); } // Order.total
-                    void resetIfOpen() { if (open) reset(); }
-                    void raise() { fee++; } // Order.total
-                    public void outer() { raise(); if (open) reset(); }
                     boolean drop() { return lines.remove(null); }
                     public void dropped() { if (drop()) reset(); }
                     public void counted() { int size = lines.size(); lines.clear(); if (lines.size() != size) reset(); }
@@ -212,9 +200,6 @@ class IndirectCodeTests {
                 @ReplicatedCommand("create") public void create() { var made = new #Order(); made.setFee(1); order = made; }
                 @ReplicatedCommand("add") public void add() { order.add(); order.loosen(); }
                 @ReplicatedCommand("change") public void change() { order.charge(); order.empty(); }
-                @ReplicatedCommand("large") public void large() { order.large(1); }
-                @ReplicatedCommand("early") public void early() { order.early(); }
-                @ReplicatedCommand("before") public void before() { order.before(false); }
                 @ReplicatedCommand("remove") public void remove() { order.remove(1L); }
                 @ReplicatedCommand("update") public void update() { order.update(1); }
                 @ReplicatedCommand("adjust") public void adjust() { order.adjust(); }
@@ -222,13 +207,6 @@ class IndirectCodeTests {
                 @ReplicatedCommand("twice") public void twice() { order.twice(true); }
                 @ReplicatedCommand("either") public void either() { order.either(true); }
                 @ReplicatedCommand("batch") public void batch() { order.batch(); }
-                @ReplicatedCommand("checked") public void checked() { order.checked(1); }
-                @ReplicatedCommand("noted") public void noted() { order.noted(null); }
-                @ReplicatedCommand("named") public void named() { order.named(null); }
-                @ReplicatedCommand("grown") public void grown() { order.grown(); }
-                @ReplicatedCommand("chosen") public void chosen() { order.chosen(1); }
-                @ReplicatedCommand("helped") public void helped() { order.helped(); }
-                @ReplicatedCommand("outer") public void outer() { order.outer(); }
                 @ReplicatedCommand("dropped") public void dropped() { order.dropped(); }
                 @ReplicatedCommand("counted") public void counted() { order.counted(); }
                 @ReplicatedCommand("many") public void many() { order.many(null); }

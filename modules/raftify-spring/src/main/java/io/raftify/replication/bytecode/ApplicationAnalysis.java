@@ -82,12 +82,9 @@ public final class ApplicationAnalysis {
             InputRule inputs = new InputRule(commands, application, code, state, settings, findings);
             commands.sites().forEach(inputs::check);
             commands.sites().forEach(new WriteRule(commands, state, findings)::checkInCommand);
-            commands.leadingTo(findings.sites())
-                    .forEach(node -> Stream.ofNullable(entries.get(node)).forEach(doubtfulCommands::add));
-            commands.leadingTo(findings.sitesOf(Cause.CLOCK, Cause.IDENTITY, Cause.ORDER))
-                    .forEach(node -> Stream.ofNullable(entries.get(node)).forEach(erraticCommands::add));
-            commands.leadingTo(findings.sitesOf(Cause.RANDOM, Cause.KOTLIN_RANDOM, Cause.UUID))
-                    .forEach(node -> Stream.ofNullable(entries.get(node)).forEach(randomCommands::add));
+            doubtfulCommands.addAll(commandsWith(commands, entries, Cause.values()));
+            erraticCommands.addAll(commandsWith(commands, entries, Cause.CLOCK, Cause.IDENTITY, Cause.ORDER));
+            randomCommands.addAll(commandsWith(commands, entries, Cause.RANDOM, Cause.KOTLIN_RANDOM, Cause.UUID));
             Set<Node> external = commands.leadingTo(inputs.externalCalls());
             commands.sites()
                     .filter(Call.class::isInstance)
@@ -114,6 +111,13 @@ public final class ApplicationAnalysis {
         } catch (RuntimeException | LinkageError unreadable) {
             unread.add(Collaborators.describe(unreadable));
         }
+    }
+
+    /** The commands that run code with a finding of these causes. */
+    private List<Method> commandsWith(Reach commands, Map<Signature, Method> entries, Cause... causes) {
+        return commands.leadingTo(findings.sitesOf(causes)).stream()
+                .flatMap(node -> Stream.ofNullable(entries.get(node)))
+                .toList();
     }
 
     /** An object that implements a library's type is left out, because the library may call methods that the graph lacks. */

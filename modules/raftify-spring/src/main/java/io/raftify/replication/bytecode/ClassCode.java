@@ -1,6 +1,5 @@
 package io.raftify.replication.bytecode;
 
-import io.raftify.asm.ClassReader;
 import io.raftify.asm.Handle;
 import io.raftify.asm.Opcodes;
 import io.raftify.asm.Type;
@@ -20,7 +19,6 @@ import io.raftify.asm.tree.TableSwitchInsnNode;
 import io.raftify.asm.tree.TypeInsnNode;
 import io.raftify.asm.tree.VarInsnNode;
 import java.io.IOException;
-import java.io.InputStream;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.nio.charset.StandardCharsets;
@@ -271,10 +269,8 @@ public final class ClassCode {
     }
 
     private static ClassNode read(Class<?> neighbor, String name) {
-        try (InputStream in = neighbor.getResourceAsStream("/" + name + ".class")) {
-            ClassNode node = new ClassNode();
-            new ClassReader(in).accept(node, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
-            return node;
+        try {
+            return ClassFiles.withoutLines(name, neighbor);
         } catch (IOException | IllegalArgumentException unreadable) {
             throw new IllegalStateException(
                     "The class file of " + name + " cannot be read, so a change of " + neighbor.getName()

@@ -105,10 +105,7 @@ final class DerivedRule {
         used.stream()
                 .filter(each -> !each.isAnnotationPresent(Derived.class))
                 .flatMap(this::changesOf)
-                .filter(change -> resetting.isEmpty()
-                        || (changesState(change)
-                                && (isRunWithout(resetting, change)
-                                        || new SkippedReset(commands, resets, resetting, used).follows(change))))
+                .filter(change -> resetting.isEmpty() || (changesState(change) && isRunWithout(resetting, change)))
                 .forEach(change -> findings.add(commands, Cause.DERIVED_STALE, change, WriteRule.nameOf(field)));
     }
 
@@ -150,7 +147,7 @@ final class DerivedRule {
         return site.opcode() == Opcodes.PUTFIELD;
     }
 
-    static List<Site> sitesRunBy(Reach reach, Code method) {
+    private static List<Site> sitesRunBy(Reach reach, Code method) {
         Set<Code> found = new LinkedHashSet<>();
         Deque<Code> pending = new ArrayDeque<>(List.of(method));
         for (Code next = pending.poll(); next != null && found.size() < MAX_METHODS; next = pending.poll()) {

@@ -73,10 +73,6 @@ final class Findings {
                 .toList();
     }
 
-    List<Site> sites() {
-        return sitesOf(Cause.values());
-    }
-
     List<Site> sitesOf(Cause... causes) {
         return Stream.of(causes)
                 .flatMap(cause -> sites.getOrDefault(cause, List.of()).stream())
