@@ -24,8 +24,9 @@ members:
   founders: 3
   # Leave a pod pending rather than put two members on one node.
   requireSeparateNodes: false
-  # How long the Services still route to a member that cannot serve. Keep it at about four election timeouts.
-  unreadySeconds: 4
+  # How long the Services still route to a member that cannot serve. The default is four times the
+  # raftify.election.timeout in these values, and at least 4.
+  # unreadySeconds: 20
   # Kubernetes does not let these two change after the installation.
   storage: 30Gi
   storageClass: ""

@@ -72,7 +72,7 @@ spec:
         timeoutSeconds: 5
         {{- if $member }}
         periodSeconds: 1
-        failureThreshold: {{ int ($own.unreadySeconds | default 4) }}
+        failureThreshold: {{ int ($own.unreadySeconds | default (include "raftify.unreadySeconds" $root)) }}
         {{- end }}
       volumeMounts:
         - {name: config, mountPath: /etc/raftify/config}

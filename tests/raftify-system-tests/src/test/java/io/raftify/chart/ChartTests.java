@@ -169,6 +169,37 @@ class ChartTests {
     @ParameterizedTest
     @Tag("slow")
     @CsvSource(delimiter = '|', textBlock = """
+            4   | {}
+            4   | config: {raftify.election.timeout: 300ms}
+            20  | config: {raftify.election.timeout: 5s}
+            20  | config: {raftify: {election: {timeout: 5000}}}
+            20  | members: {config: {raftify: {election.timeout: 5000ms}}}
+            10  | members: {config: {raftify.election: {timeout: PT2.5S}}}
+            5   | config: {raftify.election.timeout: 1.1 Seconds}
+            360 | config: {raftify.election.timeout: 1min 30s}
+            8   | {config: {raftify.election.timeout: 5s}, members: {config: {raftify.election.timeout: 2s}}}
+            12  | {config: {raftify.election.timeout: 5s}, env: [{name: RAFTIFY_ELECTION_TIMEOUT, value: 3s}]}
+            20  | members: {javaOptions: -Xmx1g -Draftify.election.timeout=5s}
+            20  | env: [{name: SPRING_APPLICATION_JSON, value: '{"raftify": {"election.timeout": "5s"}}'}]
+            20  | config: {raftify.election.timeout: "${TIMEOUT_2:5s}"}
+            12  | {config: {raftify.election.timeout: "${TIMEOUT:5s}"}, env: [{name: TIMEOUT, value: 3s}]}
+            4   | {config: {raftify.election.timeout: "${T9000}"}, env: [{name: T9000, valueFrom: {}}]}
+            4   | clients: {config: {raftify.election.timeout: 5s}}
+            7   | {config: {raftify.election.timeout: 5s}, members: {unreadySeconds: 7}}
+            """)
+    void membersStayInTheServicesForFourElectionTimeouts(int seconds, String values, @TempDir Path work)
+            throws Exception {
+        Release release = Release.render("--values=" + Files.writeString(work.resolve("values.yaml"), values));
+        JsonNode probe = release.memberTemplate().at("/spec/containers/0/readinessProbe");
+
+        assertThat(probe.path("periodSeconds").asInt()
+                        * probe.path("failureThreshold").asInt())
+                .isEqualTo(seconds);
+    }
+
+    @ParameterizedTest
+    @Tag("slow")
+    @CsvSource(delimiter = '|', textBlock = """
             image=                                  | image is empty
             members.replica=5                       | replica
             members.replicas=0                      | replicas
