@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>raftify-asm</artifactId>
-  <name>raftify: the class file reader</name>
+  <name>raftify: repackaged ASM</name>
   <description>ASM as published, moved to the package io.raftify.asm so that an application's dependencies cannot replace it with an older version</description>
 
   <licenses>

@@ -28,6 +28,12 @@
     </dependencies>
   </dependencyManagement>
   <dependencies>
+    <!-- Declared first, this gives the application an ASM that cannot read the class files of Java 25. -->
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-test</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>io.raftify</groupId>
       <artifactId>raftify-spring-boot-starter</artifactId>
@@ -47,11 +53,6 @@
     <dependency>
       <groupId>io.raftify</groupId>
       <artifactId>raftify-test</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter-test</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -231,7 +231,7 @@ class PublicationTests {
     private void assertClusterWorks(String name, String boot, List<String> launcher) throws Exception {
         try (ShopCluster cluster = new ShopCluster()) {
             cluster.start(name, launcher, directory);
-            assertThat(cluster.output(0)).contains("(v" + boot + ")");
+            assertThat(cluster.output(0)).contains("(v" + boot + ")").doesNotContain("is not checked");
 
             assertThat(cluster.http(0).json("POST", "/stock/pen?quantity=5").asInt())
                     .isEqualTo(5);
