@@ -45,6 +45,7 @@ public final class RaftClusterContainer extends GenericContainer<RaftClusterCont
     private @Nullable RaftContainerNode creating;
     private Duration timeout = Duration.ofMinutes(2);
     private int size = 3;
+    private int attempts = 1;
 
     /** Takes the name of an image, such as {@code shop:1}. */
     public RaftClusterContainer(String image) {
@@ -91,28 +92,52 @@ public final class RaftClusterContainer extends GenericContainer<RaftClusterCont
         return super.withStartupTimeout(limit);
     }
 
+    /** How often {@link #start()} tries to start the whole cluster; once by default. */
+    @Override
+    public RaftClusterContainer withStartupAttempts(int count) {
+        // The superclass would retry one container, after it has removed all the others.
+        attempts = count;
+        return this;
+    }
+
+    /** Has no effect, because a cluster cannot be reused: its networks and addresses end with the JVM. */
+    @Override
+    public RaftClusterContainer withReuse(boolean reusable) {
+        if (reusable) {
+            logger().warn(
+                            "A RaftClusterContainer cannot be reused, so each run starts a new cluster. Remove withReuse.");
+        }
+        return this;
+    }
+
     /** Starts all members, and waits until they have a leader. Does nothing if the cluster was started. */
     @Override
     public void start() {
-        if (isRunning()) {
-            return;
+        for (int attempt = 1; !isRunning(); attempt++) {
+            try {
+                startMembers();
+            } catch (RuntimeException failure) {
+                stop();
+                if (attempt >= attempts || Thread.currentThread().isInterrupted()) {
+                    throw failure;
+                }
+                logger().warn("Attempt {} of {} to start the cluster failed", attempt, attempts, failure);
+            }
         }
+    }
+
+    private void startMembers() {
         addExposedPort(RaftContainerNode.GRPC_PORT);
-        try {
-            for (int i = 1; i <= size; i++) {
-                nodes.add(new RaftContainerNode("n" + i, getHost(), peers, getExposedPorts()));
-            }
-            addEnv(
-                    "RAFTIFY_CLUSTER_PEERS",
-                    nodes.stream().map(RaftContainerNode::asPeer).collect(Collectors.joining(",")));
-            List.copyOf(nodes).forEach(this::create);
-            nodes.forEach(this::awaitStart);
-            if (noStrategy.equals(getWaitStrategy())) {
-                leader();
-            }
-        } catch (RuntimeException failure) {
-            stop();
-            throw failure;
+        for (int i = 1; i <= size; i++) {
+            nodes.add(new RaftContainerNode("n" + i, getHost(), peers, getExposedPorts()));
+        }
+        addEnv(
+                "RAFTIFY_CLUSTER_PEERS",
+                nodes.stream().map(RaftContainerNode::asPeer).collect(Collectors.joining(",")));
+        List.copyOf(nodes).forEach(this::create);
+        nodes.forEach(this::awaitStart);
+        if (noStrategy.equals(getWaitStrategy())) {
+            leader();
         }
     }
 
@@ -177,9 +202,11 @@ public final class RaftClusterContainer extends GenericContainer<RaftClusterCont
         while (true) {
             Map<RaftContainerNode, RemoteStatus> views = new LinkedHashMap<>();
             nodes().stream().filter(RaftContainerNode::isAvailable).forEach(node -> views.put(node, node.status()));
-            for (RaftContainerNode node : views.keySet()) {
-                if (views.values().stream().allMatch(view -> view.leaderId().equals(node.id()))) {
-                    return node;
+            for (Map.Entry<RaftContainerNode, RemoteStatus> own : views.entrySet()) {
+                String id = own.getKey().id();
+                if (own.getValue().leaderId().equals(id)
+                        && views.values().stream().allMatch(view -> view.follows(id))) {
+                    return own.getKey();
                 }
             }
             if (!pauseBeforeRetry(began)) {

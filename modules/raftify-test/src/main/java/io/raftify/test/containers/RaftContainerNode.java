@@ -87,7 +87,7 @@ public final class RaftContainerNode implements WaitStrategyTarget {
 
     RemoteStatus status() {
         int port = grpcPort();
-        return port == 0 ? new RemoteStatus("", "its port is not published") : RemoteStatus.of(getHost(), port);
+        return port == 0 ? new RemoteStatus("", "its port is not published") : RemoteStatus.of(id, getHost(), port);
     }
 
     boolean isAvailable() {

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -78,6 +79,42 @@ class ContainersIT {
                     .isInstanceOf(ContainerLaunchException.class)
                     .hasMessageContainingAll("n1 exited", "mistyped");
             assertThat(broken.isRunning()).isFalse();
+        }
+    }
+
+    @Test
+    void findsTheLeaderOfAnImageWithoutTheRaftEndpoint() {
+        try (RaftClusterContainer unexposed = new RaftClusterContainer(SampleImage.IMAGE)
+                .withEnv("MANAGEMENT_ENDPOINTS_WEB_EXPOSURE_INCLUDE", "health")
+                .withEnv("JAVA_TOOL_OPTIONS", "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1")
+                .withStartupTimeout(PATIENCE)) {
+            unexposed.start();
+            RaftContainerNode first = unexposed.leader();
+
+            unexposed.kill(first);
+
+            assertThat(unexposed.leader()).isNotSameAs(first);
+        }
+    }
+
+    @Test
+    void furtherAttemptStartsAllMembersAndReuseIsIgnored() {
+        AtomicInteger created = new AtomicInteger();
+        try (RaftClusterContainer retried = new RaftClusterContainer(SampleImage.IMAGE)
+                .withNodes(2)
+                .withReuse(true)
+                .withStartupAttempts(2)
+                .withEnv("JAVA_TOOL_OPTIONS", "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1")
+                .withCreateContainerCmdModifier(command -> {
+                    if (created.incrementAndGet() == 2) {
+                        command.withEntrypoint("/missing");
+                    }
+                })
+                .withStartupTimeout(PATIENCE)) {
+            retried.start();
+
+            assertThat(created).hasValue(4);
+            assertThat(retried.nodes()).hasSize(2).allMatch(RaftContainerNode::isRunning);
         }
     }
 
