@@ -10,7 +10,10 @@ import java.io.InputStream;
  */
 record StreamReset<T>(MethodDescriptor.Marshaller<T> frames, T marker) implements MethodDescriptor.Marshaller<T> {
 
+    static final String REASON = "A client does not read its stream, which is therefore reset.";
+
     static <Q, T> MethodDescriptor<Q, T> enable(MethodDescriptor<Q, T> method, T marker) {
+        LostClientLogFilter.install();
         return method.toBuilder()
                 .setResponseMarshaller(new StreamReset<>(method.getResponseMarshaller(), marker))
                 .build();
@@ -19,9 +22,7 @@ record StreamReset<T>(MethodDescriptor.Marshaller<T> frames, T marker) implement
     @Override
     public InputStream stream(T frame) {
         if (marker.equals(frame)) {
-            throw Status.UNAVAILABLE
-                    .withDescription("A client does not read its stream, which is therefore reset.")
-                    .asRuntimeException();
+            throw Status.UNAVAILABLE.withDescription(REASON).asRuntimeException();
         }
         return frames.stream(frame);
     }

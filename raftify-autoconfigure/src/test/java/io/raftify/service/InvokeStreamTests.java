@@ -39,9 +39,16 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.logging.Handler;
+import java.util.logging.Level;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import java.util.logging.StreamHandler;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -284,6 +291,37 @@ class InvokeStreamTests {
             stalled.halfClose();
 
             eventually(() -> limited.streams().totalBytes.get() == 0);
+        }
+    }
+
+    @Test
+    void aClientThatStallsOrVanishesCausesNoWarning() throws IOException {
+        List<String> warnings = new CopyOnWriteArrayList<>();
+        Handler collector = new StreamHandler() {
+            @Override
+            public synchronized void publish(LogRecord record) {
+                if (record.getLevel().intValue() >= Level.WARNING.intValue()) {
+                    warnings.add(String.valueOf(record.getThrown()));
+                }
+            }
+        };
+        Logger grpc = Logger.getLogger("io.grpc");
+        grpc.addHandler(collector);
+        try (Limited limited = Limited.to(new Limits(2, 8, 8 << 20, 20, 64 << 20, LONG, Duration.ZERO))) {
+            for (Consumer<RawStream> ending : List.<Consumer<RawStream>>of(RawStream::halfClose, RawStream::close)) {
+                started.set(0);
+                try (RawStream stalled = limited.open(false)) {
+                    var unused = stalled.send(Collections.nCopies(2, query("store.text", "[4000000]")));
+                    eventually(() -> limited.streams().totalCalls.get() == 0 && started.get() == 2);
+                    ending.accept(stalled);
+                    eventually(() -> limited.streams().totalBytes.get() == 0);
+                }
+            }
+            Logger.getLogger("io.grpc.internal.ServerCallImpl").log(Level.WARNING, "Another", new IOException("fault"));
+
+            assertThat(warnings).containsExactly("java.io.IOException: fault");
+        } finally {
+            grpc.removeHandler(collector);
         }
     }
 
