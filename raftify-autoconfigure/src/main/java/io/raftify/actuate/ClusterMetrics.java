@@ -76,7 +76,7 @@ public final class ClusterMetrics implements MeterBinder {
         Gauge.builder("raftify.commands.pending", node, RaftNode::pendingProposals)
                 .description("Commands in flight on this member, including forwarded ones")
                 .register(registry);
-        Gauge.builder("raftify.warnings", node, each -> (double) each.warnings().keySet().stream()
+        Gauge.builder("raftify.warnings", node, each -> (double) each.operatorWarnings().keySet().stream()
                         .filter(name -> !name.equals(DeploymentStatus.WARNING))
                         .count())
                 .description("Conditions that need an operator, which the health details name")

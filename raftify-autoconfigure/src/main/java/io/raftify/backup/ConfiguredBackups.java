@@ -72,9 +72,15 @@ final class ConfiguredBackups implements BackupMetrics.Source, AutoCloseable {
     }
 
     /** Logs a warning that follows from the settings, and shows it in the status. */
-    static void warn(RaftNode node, String name, String warning) {
+    private static void warn(RaftNode node, String name, String warning) {
         log.warn("{}", warning);
         node.addWarning(name, () -> warning);
+    }
+
+    /** The location may be the intended one, so the advice fires no alert. */
+    static void adviseOnLocation(RaftNode node, String advice) {
+        log.warn("{}", advice);
+        node.addNotice("backupLocation", () -> advice);
     }
 
     private void download(String name, OutputStream out) {

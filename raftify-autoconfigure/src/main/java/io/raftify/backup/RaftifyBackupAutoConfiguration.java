@@ -77,7 +77,7 @@ public final class RaftifyBackupAutoConfiguration {
                                         properties,
                                         settings.dataDir(),
                                         context,
-                                        warning -> ConfiguredBackups.warn(node, "backupLocation", warning))));
+                                        advice -> ConfiguredBackups.adviseOnLocation(node, advice))));
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -27,6 +27,7 @@ public final class ActivityHistory implements CallObserver, AutoCloseable {
     private static final int SAMPLES = 150;
 
     private final RaftNode node;
+    private final Maintenance maintenance;
     private final LatencyHistogram commands = new LatencyHistogram();
     private final LatencyHistogram queries = new LatencyHistogram();
     private final LatencyHistogram fsyncs = new LatencyHistogram();
@@ -59,6 +60,7 @@ public final class ActivityHistory implements CallObserver, AutoCloseable {
 
     public ActivityHistory(RaftNode node) {
         this.node = node;
+        this.maintenance = new Maintenance(node, this::now);
     }
 
     public void start() {
@@ -88,6 +90,7 @@ public final class ActivityHistory implements CallObserver, AutoCloseable {
     private void sample() {
         try {
             add(node.status());
+            maintenance.observe();
         } catch (RuntimeException failure) {
             log.debug("The console skips one sample", failure);
         }
@@ -117,6 +120,10 @@ public final class ActivityHistory implements CallObserver, AutoCloseable {
     /** Milliseconds on a monotonic clock. */
     long now() {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - created);
+    }
+
+    Maintenance.Plan plan() {
+        return maintenance.observe();
     }
 
     /** Oldest first. */

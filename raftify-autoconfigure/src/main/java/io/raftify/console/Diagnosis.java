@@ -38,6 +38,8 @@ final class Diagnosis {
     enum Severity {
         CRITICAL,
         WARNING,
+        /** Expected during a restart or a deployment. */
+        PLANNED,
         NOTE
     }
 
@@ -48,9 +50,11 @@ final class Diagnosis {
     private final NodeStatus status;
     private final String self;
     private final List<Sample> recent;
+    private final Maintenance.Plan plan;
     private final List<Finding> findings = new ArrayList<>();
 
-    Diagnosis(NodeStatus status, List<Sample> samples) {
+    Diagnosis(NodeStatus status, List<Sample> samples, Maintenance.Plan plan) {
+        this.plan = plan;
         this.status = status;
         this.self = status.nodeId();
         this.recent = samples.subList(Math.max(0, samples.size() - RECENT_SAMPLES), samples.size());
@@ -109,7 +113,7 @@ final class Diagnosis {
                 && !status.caughtUp()
                 && status.storage().full() == null) {
             add(
-                    Severity.WARNING,
+                    warningUnless(plan.restarting().contains(self)),
                     self,
                     self + " is catching up",
                     "It is not ready until it has applied what the others have",
@@ -132,8 +136,12 @@ final class Diagnosis {
         }
     }
 
-    /** Shows {@link RaftNode#warnings()}, each of which names its own action. */
-    void checkWarnings(Map<String, String> warnings) {
+    /**
+     * Shows {@link RaftNode#warnings()}, each of which names its own action.
+     *
+     * @param urgent the names of those that need an operator
+     */
+    void checkWarnings(Map<String, String> warnings, Set<String> urgent) {
         warnings.forEach((name, warning) -> {
             if (name.equals("otherCluster")) {
                 add(
@@ -144,7 +152,10 @@ final class Diagnosis {
                         "",
                         "A member does not catch up after recovery");
             } else if (name.equals(DeploymentStatus.WARNING)) {
-                add(Severity.WARNING, null, "A deployment is unfinished", warning, "", "A deployment does not finish");
+                Severity severity = warningUnless(plan.deploying() && !urgent.contains(name));
+                add(severity, null, "A deployment is unfinished", warning, "", "A deployment does not finish");
+            } else if (!urgent.contains(name)) {
+                add(Severity.NOTE, self, "Advice from " + self, warning, "", "A member shows a warning");
             } else if (!name.equals(DIVERGED)) { // checkMember reports that.
                 add(Severity.WARNING, self, self + " needs an operator", warning, "", "A member shows a warning");
             }
@@ -156,6 +167,10 @@ final class Diagnosis {
         if (quorum == null) {
             return;
         }
+        long expectedBack = status.peers().stream()
+                .filter(peer -> peer.voter() && isExpectedBack(peer))
+                .count();
+        boolean noVoterFailed = quorum.healthy() + expectedBack == quorum.voters();
         String reach = self + " reaches " + quorum.available() + " of " + quorum.voters() + " voters"
                 + notVoting(impaired) + ", and " + quorum.needed() + " are needed. ";
         if (status.leaderId() == null && status.term() == 0 && impaired.get(self) != Impairment.REJOINING) {
@@ -175,8 +190,10 @@ final class Diagnosis {
                     "Start the missing members with their data, or restore the network. Use `raftify recover` only if their data is permanently lost.",
                     "Calls fail with NoLeaderException");
         } else if (status.leaderId() == null) {
+            // A leader that is shut down hands over within moments.
+            boolean brief = recent.isEmpty() || recent.get(recent.size() - 1).hasLeader();
             add(
-                    Severity.CRITICAL,
+                    brief && noVoterFailed ? Severity.PLANNED : Severity.CRITICAL,
                     null,
                     "No leader",
                     reach + "Calls wait for an election",
@@ -193,7 +210,7 @@ final class Diagnosis {
                     "A disk is full or failing");
         } else if (quorum.failuresTolerated() <= 0 && quorum.healthy() < quorum.voters()) {
             add(
-                    Severity.WARNING,
+                    warningUnless(noVoterFailed),
                     null,
                     "The quorum is at risk",
                     quorum.healthy() + " of " + quorum.voters() + " voters are reachable and healthy, and "
@@ -258,6 +275,14 @@ final class Diagnosis {
                     "It neither votes nor serves calls",
                     "Open its console or log, fix the cause and restart it.",
                     "A member is not ready");
+        } else if (isExpectedBack(peer)) {
+            add(
+                    Severity.PLANNED,
+                    id,
+                    id + (peer.lastHeard() == null ? " has not answered yet" : " was shut down"),
+                    "It is expected back soon, as in a rollout",
+                    "If nothing restarts it, start it.",
+                    "A member is unreachable");
         } else if (!Quorum.isAvailable(peer)) {
             add(
                     Severity.WARNING,
@@ -277,13 +302,24 @@ final class Diagnosis {
                 && recent.size() == RECENT_SAMPLES
                 && applied < recent.get(0).commitIndex()) {
             add(
-                    Severity.WARNING,
+                    warningUnless(plan.restarting().contains(id)),
                     id,
                     id + " is lagging",
                     "It has not applied entries that were committed several seconds ago",
                     "After a restart, wait. Otherwise check its disk, CPU and network.",
                     "A member lags");
         }
+    }
+
+    private boolean isExpectedBack(PeerStatus peer) {
+        boolean justConnected = peer.connected()
+                && peer.lastHeard() == null
+                && plan.restarting().contains(self);
+        return justConnected || (!Quorum.isAvailable(peer) && plan.shutDown().contains(peer.nodeId()));
+    }
+
+    private static Severity warningUnless(boolean planned) {
+        return planned ? Severity.PLANNED : Severity.WARNING;
     }
 
     /** The reason names the action. */

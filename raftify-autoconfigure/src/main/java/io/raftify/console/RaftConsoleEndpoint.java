@@ -153,10 +153,10 @@ public final class RaftConsoleEndpoint {
         Map<String, Impairment> impaired = node.impairedMembers();
         List<ActivityHistory.Sample> samples = history.samples();
         String refusal = stateMachine == null ? null : stateMachine.refusal();
-        Diagnosis diagnosis = new Diagnosis(status, samples);
+        Diagnosis diagnosis = new Diagnosis(status, samples, history.plan());
         Map<String, String> warnings = node.warnings();
         diagnosis.checkMember(node.redactedFailure(), warnings, refusal);
-        diagnosis.checkWarnings(warnings);
+        diagnosis.checkWarnings(warnings, node.operatorWarnings().keySet());
         boolean member = !warnings.containsKey(Quorum.NOT_A_MEMBER);
         if (member) {
             diagnosis.checkCluster(impaired, node.divergedPeers());

@@ -4,7 +4,7 @@ const POLL_MILLIS = 2000;
 const TABLE_POLL_MILLIS = 5000;
 const TIMEOUT_MILLIS = 8000;
 const OVERDUE_MILLIS = 60000;
-const SEVERITIES = ['CRITICAL', 'WARNING', 'NOTE'];
+const SEVERITIES = ['CRITICAL', 'WARNING', 'PLANNED', 'NOTE'];
 const MAX_ROWS = 20;
 const NONE = '–';
 
@@ -90,7 +90,8 @@ function findingCard({severity, title, detail, action, runbook}, guide) {
 
 function showFindings({findings: ofMember, failuresTolerated, links}) {
   const findings = [...ofMember, ...timerFindings].sort((one, other) => SEVERITIES.indexOf(one.severity) - SEVERITIES.indexOf(other.severity));
-  const [tone, text] = {CRITICAL: ['critical', 'Critical'], WARNING: ['warning', 'Degraded']}[findings[0]?.severity] ?? ['good', 'Healthy'];
+  const verdicts = {CRITICAL: ['critical', 'Critical'], WARNING: ['warning', 'Degraded'], PLANNED: ['planned', 'Updating']};
+  const [tone, text] = verdicts[findings[0]?.severity] ?? ['good', 'Healthy'];
   showVerdict(tone, text);
   const healthy = {
     severity: 'good',

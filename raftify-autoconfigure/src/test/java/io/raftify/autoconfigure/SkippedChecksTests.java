@@ -14,6 +14,8 @@ import io.raftify.replication.StreamedState;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URL;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Enumeration;
 import java.util.function.Predicate;
@@ -21,10 +23,12 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.core.OverridingClassLoader;
+import org.springframework.core.io.ClassPathResource;
 
 /** A check that cannot be made shows in the member's warnings. */
 @Tag("extended")
@@ -75,6 +79,28 @@ class SkippedChecksTests {
     }
 
     @Test
+    void classOfANewerJavaIsNamedAsTheCause(@TempDir Path directory) throws Exception {
+        String name = Prices.class.getName().replace('.', '/') + ".class";
+        byte[] file = new ClassPathResource(name).getContentAsByteArray();
+        file[7] = 44 + 80; // The major version.
+        Files.createDirectories(directory.resolve(name).getParent());
+        URL newer = Files.write(directory.resolve(name), file).toUri().toURL();
+        ClassLoader loader = new HidingLoader(resource -> false) {
+            @Override
+            public @Nullable URL getResource(String resource) {
+                return resource.equals(name) ? newer : super.getResource(resource);
+            }
+        };
+
+        runner.withClassLoader(loader)
+                .withBean("bean", loader.loadClass(Prices.class.getName()))
+                .run(context -> assertThat(context.getBean(RaftNode.class)
+                                .operatorWarnings()
+                                .get("checkSkipped"))
+                        .contains("$Prices is compiled for Java 80", "Upgrade raftify"));
+    }
+
+    @Test
     void missingPropertyMetadata() throws ClassNotFoundException {
         assertSkipped(
                 Report.class, name -> name.endsWith("configuration-metadata.json"), "Misspelled raftify properties");
@@ -122,7 +148,7 @@ class SkippedChecksTests {
     }
 
     /** Defines the beans of this test itself, and does not return some resources. */
-    private static final class HidingLoader extends OverridingClassLoader {
+    private static class HidingLoader extends OverridingClassLoader {
 
         private final Predicate<String> hidden;
 

@@ -126,10 +126,11 @@ class BackupPropertiesTests {
         Path literal = directory.resolve("$BACKUPS");
         Files.createDirectories(literal.resolve("shop"));
 
-        member().withPropertyValues("raftify.backup.location=" + literal)
-                .run(context -> assertThat(
-                                context.getBean(RaftNode.class).warnings().get("backupLocation"))
-                        .contains("literally"));
+        member().withPropertyValues("raftify.backup.location=" + literal).run(context -> {
+            RaftNode node = context.getBean(RaftNode.class);
+            assertThat(node.warnings().get("backupLocation")).contains("literally");
+            assertThat(node.operatorWarnings()).doesNotContainKey("backupLocation");
+        });
     }
 
     @Test

@@ -2,6 +2,8 @@ package io.raftify.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftify.console.Diagnosis.Severity;
+import io.raftify.console.Maintenance.Plan;
 import io.raftify.node.Impairment;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.PeerStatus;
@@ -22,6 +24,7 @@ import org.junit.jupiter.api.Test;
 @NullMarked
 class DiagnosisTests {
 
+    private static final Plan NO_PLAN = new Plan(Set.of(), Set.of(), false);
     private static final PeerStatus HEALTHY = peer("n2", Role.FOLLOWER, 0, 100);
     private static final PeerStatus FROZEN = peer("n3", Role.FOLLOWER, 30, 100);
 
@@ -60,7 +63,7 @@ class DiagnosisTests {
 
     @Test
     void missingQuorumNamesTheReachableMemberThatDoesNotVote() {
-        Diagnosis diagnosis = new Diagnosis(status(Role.FOLLOWER, null, null, HEALTHY, FROZEN), List.of());
+        Diagnosis diagnosis = new Diagnosis(status(Role.FOLLOWER, null, null, HEALTHY, FROZEN), List.of(), NO_PLAN);
 
         diagnosis.checkCluster(Map.of("n2", Impairment.REJOINING), Set.of());
 
@@ -93,7 +96,8 @@ class DiagnosisTests {
                         Role.FAILED,
                         null,
                         "Entry 7 (term 1) could not be applied: java.lang.NumberFormatException: For input\n\"secret\""),
-                List.of());
+                List.of(),
+                NO_PLAN);
 
         diagnosis.checkMember("Entry 7 threw a NumberFormatException", Map.of(), null);
 
@@ -107,10 +111,10 @@ class DiagnosisTests {
         PeerStatus reworded = peer("n2", Role.FOLLOWER, 0, 100, "its digest is wrong");
         PeerStatus parked = peer("n3", Role.FOLLOWER, 0, 100, "the state of member n3 needs another version");
         Map<String, String> warnings = Map.of("diverged", "the digest here is wrong");
-        Diagnosis diagnosis = new Diagnosis(status(Role.LEADER, "n1", null, reworded, parked), List.of());
+        Diagnosis diagnosis = new Diagnosis(status(Role.LEADER, "n1", null, reworded, parked), List.of(), NO_PLAN);
 
         diagnosis.checkMember(null, warnings, "the digest here is wrong");
-        diagnosis.checkWarnings(warnings);
+        diagnosis.checkWarnings(warnings, warnings.keySet());
         diagnosis.checkCluster(Map.of(), Set.of("n2"));
 
         assertThat(diagnosis.findings())
@@ -124,13 +128,49 @@ class DiagnosisTests {
 
     @Test
     void warningsOfTheMemberAreFindings() {
-        Diagnosis diagnosis = new Diagnosis(status(Role.LEADER, "n1", null), List.of());
+        Diagnosis diagnosis = new Diagnosis(status(Role.LEADER, "n1", null), List.of(), NO_PLAN);
 
-        diagnosis.checkWarnings(Map.of("snapshotDamage", "Damaged", "otherCluster", "Split"));
+        diagnosis.checkWarnings(
+                Map.of("snapshotDamage", "Damaged", "otherCluster", "Split", "determinism", "Advice"),
+                Set.of("snapshotDamage", "otherCluster"));
 
         assertThat(diagnosis.findings())
                 .map(finding -> finding.severity() + " " + finding.detail())
-                .containsExactly("CRITICAL Split.", "WARNING Damaged.");
+                .containsExactly("CRITICAL Split.", "WARNING Damaged.", "NOTE Advice.");
+    }
+
+    @Test
+    void deploymentIsPlannedUntilItIsOverdueOrBlocked() {
+        Plan deploying = new Plan(Set.of(), Set.of(), true);
+
+        assertThat(deploymentSeverity(deploying, Set.of())).isEqualTo(Severity.PLANNED);
+        assertThat(deploymentSeverity(deploying, Set.of("deploymentUnfinished")))
+                .isEqualTo(Severity.WARNING);
+        assertThat(deploymentSeverity(NO_PLAN, Set.of())).isEqualTo(Severity.WARNING);
+    }
+
+    private static Severity deploymentSeverity(Plan plan, Set<String> urgent) {
+        Diagnosis diagnosis = new Diagnosis(status(Role.LEADER, "n1", null), List.of(), plan);
+        diagnosis.checkWarnings(Map.of("deploymentUnfinished", "Waiting"), urgent);
+        return diagnosis.findings().get(0).severity();
+    }
+
+    @Test
+    void restartHidesNoOtherFault() {
+        Plan plan = new Plan(Set.of("n3"), Set.of("n3"), false);
+        PeerStatus alsoSilent = peer("n2", Role.FOLLOWER, 30, 100);
+
+        assertThat(severities(plan, Map.of(), "n1", HEALTHY, FROZEN)).containsOnly(Severity.PLANNED);
+        assertThat(severities(plan, Map.of(), null, alsoSilent, FROZEN)).contains(Severity.CRITICAL, Severity.WARNING);
+        assertThat(severities(plan, Map.of("n2", Impairment.LOW_DISK_SPACE), "n1", HEALTHY, FROZEN))
+                .contains(Severity.CRITICAL, Severity.WARNING);
+    }
+
+    private static List<Severity> severities(
+            Plan plan, Map<String, Impairment> impaired, @Nullable String leader, PeerStatus... peers) {
+        Diagnosis diagnosis = new Diagnosis(status(Role.FOLLOWER, leader, null, peers), List.of(), plan);
+        diagnosis.checkCluster(impaired, Set.of());
+        return diagnosis.findings().stream().map(Diagnosis.Finding::severity).toList();
     }
 
     private static PeerStatus peer(String id, Role role, int silentSeconds, long applied) {
@@ -188,7 +228,8 @@ class DiagnosisTests {
         LatencyHistogram.Summary idle = new LatencyHistogram().drain(1);
         Diagnosis diagnosis = new Diagnosis(
                 status,
-                Collections.nCopies(5, new ActivityHistory.Sample(0, 50, true, 0, idle, idle, idle, idle, idle)));
+                Collections.nCopies(5, new ActivityHistory.Sample(0, 50, true, 0, idle, idle, idle, idle, idle)),
+                NO_PLAN);
         diagnosis.checkMember(null, Map.of(), null);
         diagnosis.checkCluster(impaired, Set.of());
         diagnosis.checkCalls(null);

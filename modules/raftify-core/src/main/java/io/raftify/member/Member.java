@@ -49,6 +49,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -66,6 +67,9 @@ final class Member implements RaftNode {
 
     private static final Logger log = LoggerFactory.getLogger(Member.class);
 
+    /** How long a peer that does not answer delays the shutdown. */
+    private static final long SHUTDOWN_ANNOUNCEMENT_MILLIS = 250;
+
     private static final Duration LONGEST_WAIT = Duration.ofDays(365);
 
     private final RaftNodeSettings settings;
@@ -75,6 +79,7 @@ final class Member implements RaftNode {
     private final Listeners listeners;
     private final Announcements announcements;
     private final Warnings warnings = new Warnings();
+    private final Warnings notices = new Warnings();
 
     /** Whether it was started or closed; nothing of it is used again then, also after a failed start. */
     private boolean used;
@@ -308,6 +313,16 @@ final class Member implements RaftNode {
 
     @Override
     public Map<String, String> warnings() {
+        return notices.with(operatorWarnings());
+    }
+
+    @Override
+    public void addNotice(String name, Supplier<@Nullable String> message) {
+        notices.add(name, message);
+    }
+
+    @Override
+    public Map<String, String> operatorWarnings() {
         RunningMember member = runs.running();
         return warnings.with(member == null ? Map.of() : member.warnings());
     }
@@ -542,10 +557,26 @@ final class Member implements RaftNode {
     @Override
     public synchronized void close() {
         used = true;
+        announceShutdown();
         SelfRepair supervisor = repair;
         if (supervisor != null ? supervisor.close() : runs.close()) {
             log.info("Member {} of cluster '{}' has stopped", settings.nodeId(), settings.clusterName());
         }
         listeners.close();
+    }
+
+    private void announceShutdown() {
+        RunningMember member = runs.running();
+        if (member == null || status().failure() != null) {
+            return;
+        }
+        try {
+            announce(SHUTDOWN_PART, new byte[] {1});
+            member.refreshPeers()
+                    .completeOnTimeout(null, SHUTDOWN_ANNOUNCEMENT_MILLIS, TimeUnit.MILLISECONDS)
+                    .join();
+        } catch (RuntimeException failure) {
+            log.debug("The peers were not told of the shutdown, so their consoles report a fault", failure);
+        }
     }
 }

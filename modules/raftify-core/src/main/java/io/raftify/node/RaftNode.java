@@ -102,6 +102,13 @@ public interface RaftNode extends AutoCloseable {
     int MAX_ANNOUNCEMENT_BYTES = 896 << 10;
 
     /**
+     * The part that a member announces when it is closed without a failure. It tells a restart from a crash.
+     *
+     * @since 0.1.0
+     */
+    String SHUTDOWN_PART = "shutdown";
+
+    /**
      * What another member last announced under a name. It is remembered while that member is down, but only as long as
      * this one runs. A member that was never heard of since has no {@linkplain PeerStatus#role() role} in
      * {@link #status()}.
@@ -312,7 +319,7 @@ public interface RaftNode extends AutoCloseable {
     default void limitFormatLevel(int maxLevel) {}
 
     /**
-     * Conditions that need an operator and that {@link #status()} does not show, each with its cause and the action to take. The keys
+     * Dangers and advice that {@link #status()} does not show, each with its cause and the action to take. The keys
      * are the names of the health details. No I/O; callable in every state.
      */
     default Map<String, String> warnings() {
@@ -329,6 +336,25 @@ public interface RaftNode extends AutoCloseable {
      * @since 0.1.0
      */
     default void addWarning(String name, Supplier<@Nullable String> message) {}
+
+    /**
+     * Like {@link #addWarning}, for a message that needs no operator, such as advice about the application's code. It appears in
+     * {@link #warnings()}, but not in {@link #operatorWarnings()}, so it fires no alert.
+     *
+     * @since 0.1.0
+     */
+    default void addNotice(String name, Supplier<@Nullable String> message) {
+        addWarning(name, message);
+    }
+
+    /**
+     * The {@link #warnings()} without the messages of {@link #addNotice}. No I/O; callable in every state.
+     *
+     * @since 0.1.0
+     */
+    default Map<String, String> operatorWarnings() {
+        return warnings();
+    }
 
     /**
      * The members, including this one, that are running but impaired, by node id. Peers report once a second. No I/O; callable in

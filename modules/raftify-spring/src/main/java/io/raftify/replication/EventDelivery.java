@@ -86,7 +86,7 @@ public final class EventDelivery implements SmartLifecycle, DisposableBean {
             return;
         }
         context.getBeanProvider(RaftNode.class).ifUnique(node -> {
-            node.addWarning("inexactValues", afterApply.feed()::warning);
+            node.addNotice("inexactValues", afterApply.feed()::warning);
             afterApply.events().start(node, new IsolatedListeners(context, failures)::deliver);
         });
     }

@@ -6,12 +6,15 @@ import static org.awaitility.Awaitility.await;
 import io.raftify.node.RaftException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.core.io.UrlResource;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** The console in a browser. Screenshots are left in the build directory. */
 @NullMarked
@@ -66,6 +69,7 @@ class ConsoleTests {
                     .allMatch(each -> each.asString().startsWith(url + "/actuator/"));
 
             members.stop("n3");
+            browser.awaitText("body", "Updating", "n3 was shut down");
             browser.awaitText("body", "Degraded", "The quorum is at risk", "n3 is unreachable");
             browser.screenshot("console-degraded");
             assertThat(browser.evaluate("[...document.querySelectorAll('#findings a')].map(link => link.href)")
@@ -82,6 +86,45 @@ class ConsoleTests {
             members.stop("n1");
             browser.awaitText("body", "Unknown", "This page is out of date");
         }
+    }
+
+    @Test
+    void healthyRolloutShowsNoFault(@TempDir Path work) throws Exception {
+        try (MembersInOneJvm members = new MembersInOneJvm(3, work)) {
+            members.startAll();
+            members.sell("n1", 1, 1, "order");
+            awaitOnly(members, members.ids(), "No finding");
+
+            for (String id : members.ids()) {
+                List<String> others = members.ids().stream()
+                        .filter(other -> !other.equals(id))
+                        .toList();
+                members.stop(id);
+                awaitOnly(members, others, id + " was shut down");
+                members.start(id, "--raftify.deployment.revision=2");
+                awaitOnly(members, members.ids(), id.equals("n3") ? "No finding" : "A deployment is unfinished");
+            }
+        }
+    }
+
+    /** Waits until the consoles show a finding and all their members are ready. Fails as soon as one reports a fault. */
+    private static void awaitOnly(MembersInOneJvm members, List<String> ids, String title) {
+        await().atMost(Duration.ofMinutes(1)).until(() -> {
+            boolean shown = true;
+            for (String id : ids) {
+                JsonNode data = JsonMapper.shared()
+                        .readTree(new UrlResource(members.url(id) + "/actuator/raftconsole?part=data")
+                                .getContentAsByteArray());
+                JsonNode findings = data.path("findings");
+                if (findings.findValuesAsString("severity").stream()
+                        .anyMatch(List.of("WARNING", "CRITICAL")::contains)) {
+                    throw new IllegalStateException(id + " reports a fault: " + findings);
+                }
+                List<String> titles = findings.isEmpty() ? List.of("No finding") : findings.findValuesAsString("title");
+                shown &= data.path("ready").asBoolean() && titles.contains(title);
+            }
+            return shown;
+        });
     }
 
     /** Renders the member's real answer with every string replaced. */

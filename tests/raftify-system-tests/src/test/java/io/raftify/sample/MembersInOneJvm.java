@@ -48,11 +48,12 @@ public final class MembersInOneJvm implements AutoCloseable {
         together(ids(), this::start);
     }
 
-    public void start(String id) {
+    public void start(String id, String... own) {
         List<String> args = new ArrayList<>(
                 List.of("--spring.profiles.active=" + id, "--server.port=0", "--raftify.data-dir=" + work.resolve(id)));
         memberPorts.forEach((peer, port) -> args.add("--raftify.cluster.peers." + peer + "=127.0.0.1:" + port));
         args.addAll(more);
+        args.addAll(List.of(own));
         SpringApplication application = new SpringApplicationBuilder(SampleApplication.class).build();
         application.setRegisterShutdownHook(false);
         ConfigurableApplicationContext context = application.run(args.toArray(String[]::new));

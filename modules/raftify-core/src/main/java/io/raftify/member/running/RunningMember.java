@@ -487,6 +487,11 @@ public final class RunningMember implements Replica, PeerRules {
 
     public CompletableFuture<Void> openDiskReserve(Set<String> commands, Duration duration) {
         apply.room().reserve().open(commands, duration, peers.time().millis());
+        return refreshPeers();
+    }
+
+    /** Exchanges reports and announcements with the connected peers now. */
+    public CompletableFuture<Void> refreshPeers() {
         return peers.watch().refreshAll();
     }
 

@@ -8,6 +8,7 @@ import io.raftify.asm.tree.FieldNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 /** The parsed class files that the analyses of one application context share while it starts. Thread-safe. */
 @NullMarked
 public final class ClassFiles {
+
+    private static final int MAJOR_VERSION_OFFSET = 6;
+    private static final int MAJOR_VERSION_OF_JAVA_0 = 44;
 
     private static final Pattern CLASS_NAME = Pattern.compile("L([^;<]+)");
 
@@ -111,8 +115,24 @@ public final class ClassFiles {
                 return Optional.empty();
             }
             ClassNode node = new ClassNode();
-            new ClassReader(in.readAllBytes()).accept(node, options);
+            readerOf(internalName, in.readAllBytes()).accept(node, options);
             return Optional.of(node);
+        }
+    }
+
+    /** ASM's own message names neither the class nor the Java release, and the class may belong to the JDK. */
+    private static ClassReader readerOf(String internalName, byte[] file) {
+        try {
+            return new ClassReader(file);
+        } catch (IllegalArgumentException unreadable) {
+            if (!String.valueOf(unreadable.getMessage()).startsWith("Unsupported class file")) {
+                throw unreadable;
+            }
+            int release = ByteBuffer.wrap(file).getShort(MAJOR_VERSION_OFFSET) - MAJOR_VERSION_OF_JAVA_0;
+            throw new IllegalArgumentException(
+                    internalName.replace('/', '.') + " is compiled for Java " + release
+                            + ", which is newer than this version of raftify. Upgrade raftify, or build and run with an older Java",
+                    unreadable);
         }
     }
 }

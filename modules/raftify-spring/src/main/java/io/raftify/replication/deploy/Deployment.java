@@ -75,7 +75,8 @@ public final class Deployment implements Standby, Rollout, AutoCloseable {
         this.buildSwitch = new BuildSwitch(member, this::host, builds, verification, answers, confirmation, copier);
         this.snapshots = new CopySnapshots(member, this::host, builds, verification, copier);
         this.progress = new Progress(this::host, builds);
-        member.addWarning(DeploymentStatus.WARNING, () -> status().waitingFor());
+        member.addNotice(DeploymentStatus.WARNING, () -> status().waitingFor());
+        member.addWarning(DeploymentStatus.WARNING, () -> host == null ? null : progress.obstacle());
     }
 
     private Standby.Host host() {

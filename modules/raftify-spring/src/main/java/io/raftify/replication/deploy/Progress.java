@@ -73,15 +73,21 @@ final class Progress {
                 waitingFor(reports, leader));
     }
 
-    private @Nullable String waitingFor(Map<String, BuildReport> reports, BuildReport leader) {
-        for (Map.Entry<String, BuildReport> report : reports.entrySet()) {
+    /** What keeps a member from following the deployment; null if nothing does. */
+    @Nullable String obstacle() {
+        for (Map.Entry<String, BuildReport> report : builds.all().entrySet()) {
             if (!report.getValue().getObstacle().isEmpty()) {
                 return "The deployment waits for " + report.getKey() + ": "
                         + report.getValue().getObstacle();
             }
         }
-        if (!builds.isMixed()) {
-            return null;
+        return null;
+    }
+
+    private @Nullable String waitingFor(Map<String, BuildReport> reports, BuildReport leader) {
+        String obstacle = obstacle();
+        if (obstacle != null || !builds.isMixed()) {
+            return obstacle;
         }
         if (!leader.getSettled()) {
             return "The deployment waits for a leader that has the state of the previous one.";

@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -142,6 +143,7 @@ public final class BeanDiscovery {
         refusals.attempt(() -> {
             ContextObjects objects = new ContextObjects(beanFactory, List.copyOf(scanned.values()));
             bytecode.checkTogether(objects, scanned.keySet(), found.beans(), refusals);
+            noteUnreadCode(analysis.unread());
             report(objects, scanned.keySet(), found.beans(), analysis);
         });
         refusals.throwIfAny();
@@ -185,9 +187,9 @@ public final class BeanDiscovery {
                 .forEach(proxy -> findings.addAll(proxies.apply(proxy)));
         report.atStartup(findings);
         beanFactory.getBeanProvider(RaftNode.class).ifAvailable(node -> {
-            node.addWarning("determinism", report::warning);
+            node.addNotice("determinism", report::warning);
             // A new cluster gets its level with the first command.
-            node.addWarning("nestedAdvice", () -> state.isBegun() ? advice.warningAt(node.formatLevel()) : null);
+            node.addNotice("nestedAdvice", () -> state.isBegun() ? advice.warningAt(node.formatLevel()) : null);
         });
     }
 
@@ -216,6 +218,20 @@ public final class BeanDiscovery {
     /** See {@link ApplicationAnalysis#fieldsOfOtherCode()}. Known after {@link #discover()}. */
     public @Nullable Set<Field> fieldsOfOtherCode() {
         return fieldsOfOtherCode;
+    }
+
+    /** The code that beans call is checked only to give advice, so a gap in that check is advice too. */
+    private void noteUnreadCode(Set<String> unread) {
+        if (!unread.isEmpty()) {
+            String message =
+                    "Some code that commands or queries run is not checked for what could make members differ: "
+                            + unread.stream().limit(5).collect(Collectors.joining("; "))
+                            + ". Review that code, or make its class files readable as resources.";
+            log.warn("{}", message);
+            beanFactory
+                    .getBeanProvider(RaftNode.class)
+                    .ifAvailable(node -> node.addNotice("checkSkipped", () -> message));
+        }
     }
 
     private void checkSkipped(String message) {

@@ -52,7 +52,7 @@ final class BytecodeCheck {
             skip(
                     bean,
                     inspection.unread(),
-                    "Make the class files readable as resources, compile for an older Java release, or split the bean.");
+                    "If a file is missing, make it readable as a resource. If the code is too large, split the bean.");
         }
         if (!inspection.refusals().isEmpty()) {
             throw refused(bean, inspection.refusals());
@@ -67,11 +67,6 @@ final class BytecodeCheck {
             return;
         }
         analysis.follow(application);
-        if (!analysis.unread().isEmpty()) {
-            skipped.accept("Some code that commands or queries run is not checked for what could make members differ: "
-                    + analysis.unread().stream().limit(5).collect(Collectors.joining("; "))
-                    + ". Review that code, or make its class files readable as resources.");
-        }
         for (CheckedBean bean : all) {
             List<String> unfit = analysis.unfitDerivedFields(bean.type());
             if (!unfit.isEmpty()) {

@@ -75,19 +75,19 @@ final class ModelCheck {
         }
 
         beanFactory.getBeanProvider(RaftNode.class).ifAvailable(node -> {
-            node.addWarning("inexactValues", inexact::warning);
-            node.addWarning("inexactValues", codecs::warning);
-            node.addWarning("inexactValues", state.storedMaps().inexact()::warning);
+            node.addNotice("inexactValues", inexact::warning);
+            node.addNotice("inexactValues", codecs::warning);
+            node.addNotice("inexactValues", state.storedMaps().inexact()::warning);
             commands.stream()
                     .map(command -> InexactValues.of(command.beanClass()))
                     .distinct()
-                    .forEach(losses -> node.addWarning("inexactValues", losses::warning));
+                    .forEach(losses -> node.addNotice("inexactValues", losses::warning));
             ValueType.reach(roots, ValueType::treeTypes)
                     .filter(type -> type.kind() == ValueType.Kind.CONVERTED)
                     .map(type -> ConvertedValues.inexact(type.raw()))
                     .distinct()
-                    .forEach(losses -> node.addWarning("inexactValues", losses::warning));
-            node.addWarning("largeInitialValues", state::beginningWarning);
+                    .forEach(losses -> node.addNotice("inexactValues", losses::warning));
+            node.addNotice("largeInitialValues", state::beginningWarning);
         });
     }
 
