@@ -182,6 +182,15 @@ groups:
           summary: "{{ $labels.instance }} has seen different builds for 30 minutes. Finish the deployment, or roll it back."
           runbook_url: docs/troubleshooting.md#a-deployment-does-not-finish
 
+      - alert: RaftifyCertificateExpiring
+        expr: raftify_certificate_expiry_seconds < 14 * 24 * 3600
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A {{ $labels.use }} certificate or authority of {{ $labels.instance }} expires within two weeks, or has expired."
+          runbook_url: docs/troubleshooting.md#a-certificate-expires
+
       - alert: RaftifyClockWrong
         expr: abs(raftify_clock_skew_seconds) > 1 or raftify_clock_lead_seconds > 1
         for: 5m

@@ -510,6 +510,25 @@ tests:
           - labels: '{alertname="RaftifyLocksLost",job="shop"}'
             value: 1
 
+  - name: RaftifyCertificateExpiring
+    interval: 1m
+    input_series:
+      - series: 'raftify_certificate_expiry_seconds{job="shop",instance="a",use="peer"}'
+        values: 1211400-60x60
+      - series: 'raftify_certificate_expiry_seconds{job="shop-clients",instance="b",use="client"}'
+        values: 9000000x29 -5x30
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 55m
+        exp_samples:
+          - labels: '{alertname="RaftifyCertificateExpiring",job="shop"}'
+            value: 1
+          - labels: '{alertname="RaftifyCertificateExpiring",job="shop-clients"}'
+            value: 1
+
   - name: RaftifyLockTableNearlyFull
     interval: 1m
     input_series:

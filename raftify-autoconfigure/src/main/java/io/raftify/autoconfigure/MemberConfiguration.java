@@ -6,10 +6,14 @@ import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.RepairEvent;
 import io.raftify.node.RepairSettings;
 import io.raftify.node.StateMachine;
+import io.raftify.node.TransportSecurity;
 import io.raftify.replication.HistoryGuard;
 import io.raftify.replication.HistorySettings;
 import io.raftify.replication.ReplicatedBeans;
 import io.raftify.replication.ReplicatedStateMachine;
+import io.raftify.tls.CertificateUse;
+import io.raftify.tls.CertificateWatch;
+import io.raftify.tls.Certificates;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.Map;
@@ -94,13 +98,20 @@ class MemberConfiguration {
             HistoryGuard history,
             RaftifyProperties properties,
             PropertyPreparation prepared,
+            CertificateWatch certificates,
             ConfigurableApplicationContext context) {
         RepairSettings configured = MemberSettings.repair(properties.repair());
         if (configured.automatic()) {
             node.configureRepair(configured);
         }
         format.applyTo(node);
-        if (settings.security() instanceof BundleSecurity bundle) {
+        TransportSecurity security = settings.security();
+        if (security != null) {
+            certificates.watch(
+                    CertificateUse.PEER, () -> Certificates.of(security.keyManagers(), security.trustManagers()));
+        }
+        certificates.reportTo(node);
+        if (security instanceof BundleSecurity bundle) {
             node.addWarning("certificateNotRenewed", bundle::warning);
         }
         node.addWarning("checkSkipped", prepared::warning);

@@ -5,8 +5,11 @@ import io.raftify.node.StorageType;
 import io.raftify.replication.ReplicatedBeans;
 import io.raftify.replication.ReplicationConfiguration;
 import io.raftify.replication.ReplicationSettings;
+import io.raftify.tls.CertificateWatch;
 import java.lang.reflect.Modifier;
 import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.annotation.AnnotatedBeanDefinition;
 import org.springframework.beans.factory.config.BeanDefinition;
@@ -17,6 +20,7 @@ import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
@@ -71,6 +75,14 @@ public final class RaftifyAutoConfiguration {
     @Lazy(false)
     static ObsoleteProperties raftifyObsoleteProperties(Environment environment) {
         return new ObsoleteProperties(environment);
+    }
+
+    @Bean
+    CertificateWatch raftCertificateWatch(Environment environment) {
+        Duration threshold = Binder.get(environment)
+                .bind("management.health.ssl.certificate-validity-warning-threshold", Duration.class)
+                .orElseGet(() -> Duration.ofDays(14));
+        return new CertificateWatch(threshold, Clock.systemUTC());
     }
 
     @Bean

@@ -3,6 +3,7 @@ package io.raftify.autoconfigure;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.raftify.actuate.BeanMetrics;
 import io.raftify.actuate.CallObservationMetrics;
+import io.raftify.actuate.CertificateMetrics;
 import io.raftify.actuate.ClusterMetrics;
 import io.raftify.actuate.CommandMetrics;
 import io.raftify.actuate.DivergenceMetrics;
@@ -19,6 +20,7 @@ import io.raftify.replication.StateDivergence;
 import io.raftify.replication.observe.BeanStatistics;
 import io.raftify.replication.observe.CallObserver;
 import io.raftify.replication.observe.ObservedCall;
+import io.raftify.tls.CertificateWatch;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -88,6 +90,13 @@ public final class RaftifyMetricsAutoConfiguration {
     ApplicationListener<ContextRefreshedEvent> raftPeerMetrics(RaftNode node, MeterRegistry registry) {
         PeerMetrics metrics = new PeerMetrics(node, registry);
         return event -> metrics.update();
+    }
+
+    /** The certificates are known only after all singletons were created. */
+    @Bean
+    ApplicationListener<ContextRefreshedEvent> raftCertificateMetrics(
+            ObjectProvider<CertificateWatch> certificates, MeterRegistry registry) {
+        return event -> certificates.ifAvailable(watch -> CertificateMetrics.register(watch, registry));
     }
 
     @Bean

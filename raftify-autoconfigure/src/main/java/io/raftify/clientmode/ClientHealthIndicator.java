@@ -5,6 +5,7 @@ import io.grpc.ManagedChannel;
 import io.raftify.client.ClusterConnection;
 import io.raftify.replication.EventDelivery;
 import io.raftify.replication.client.RemoteCluster;
+import io.raftify.tls.CertificateWatch;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.springframework.boot.health.contributor.Health;
@@ -15,8 +16,10 @@ final class ClientHealthIndicator implements HealthIndicator {
 
     private final RemoteCluster cluster;
     private final EventDelivery events;
+    private final CertificateWatch certificates;
 
-    ClientHealthIndicator(RemoteCluster cluster, EventDelivery events) {
+    ClientHealthIndicator(RemoteCluster cluster, EventDelivery events, CertificateWatch certificates) {
+        this.certificates = certificates;
         this.events = events;
         this.cluster = cluster;
     }
@@ -35,6 +38,10 @@ final class ClientHealthIndicator implements HealthIndicator {
         String streamProblem = events.streamProblem();
         if (streamProblem != null) {
             health.withDetail("events", streamProblem);
+        }
+        String expiring = certificates.warning();
+        if (expiring != null) {
+            health.withDetail(CertificateWatch.WARNING, expiring);
         }
         return health.withDetail("members", members).build();
     }

@@ -5,10 +5,15 @@ import io.grpc.TlsChannelCredentials;
 import io.grpc.util.AdvancedTlsX509KeyManager;
 import io.grpc.util.AdvancedTlsX509TrustManager;
 import io.raftify.node.InvalidSettingException;
+import io.raftify.tls.CertificateUse;
+import io.raftify.tls.CertificateWatch;
+import io.raftify.tls.Certificates;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
 import java.util.Arrays;
+import java.util.List;
 import javax.net.ssl.X509KeyManager;
 import javax.net.ssl.X509TrustManager;
 import org.slf4j.Logger;
@@ -28,10 +33,11 @@ final class ClientTls {
     private final AdvancedTlsX509KeyManager keys = new AdvancedTlsX509KeyManager();
     private final AdvancedTlsX509TrustManager trust =
             AdvancedTlsX509TrustManager.newBuilder().build();
+    private volatile List<X509Certificate> inUse = List.of();
 
     private ClientTls() throws CertificateException {}
 
-    static ChannelCredentials credentials(String name, SslBundles bundles) {
+    static ChannelCredentials credentials(String name, SslBundles bundles, CertificateWatch watch) {
         try {
             SslBundle bundle = bundles.getBundle(name);
             if (bundle.getOptions().isSpecified() || !bundle.getProtocol().equals(SslBundle.DEFAULT_PROTOCOL)) {
@@ -43,10 +49,11 @@ final class ClientTls {
             ClientTls tls = new ClientTls();
             TlsChannelCredentials.Builder credentials =
                     TlsChannelCredentials.newBuilder().trustManager(tls.trust);
-            if (tls.use(bundle.getManagers())) {
+            if (tls.use(bundle)) {
                 credentials.keyManager(tls.keys);
             }
             bundles.addBundleUpdateHandler(name, renewed -> tls.renew(name, renewed));
+            watch.watch(CertificateUse.CLIENT, () -> tls.inUse);
             return credentials.build();
         } catch (NoSuchSslBundleException unknown) {
             throw new InvalidSettingException(
@@ -60,7 +67,7 @@ final class ClientTls {
 
     private void renew(String name, SslBundle renewed) {
         try {
-            use(renewed.getManagers());
+            use(renewed);
         } catch (GeneralSecurityException | IOException | RuntimeException unusable) {
             log.error(
                     "The renewed SSL bundle '{}' cannot be used, so the previous one stays in use. Fix its files.",
@@ -70,7 +77,8 @@ final class ClientTls {
     }
 
     /** Returns whether the bundle has a client certificate. */
-    private boolean use(SslManagerBundle managers) throws GeneralSecurityException, IOException {
+    private boolean use(SslBundle bundle) throws GeneralSecurityException, IOException {
+        SslManagerBundle managers = bundle.getManagers();
         X509KeyManager key = first(X509KeyManager.class, managers.getKeyManagers());
         trust.updateTrustCredentials(
                 first(X509TrustManager.class, managers.getTrustManagers()).getAcceptedIssuers());
@@ -78,6 +86,7 @@ final class ClientTls {
         if (alias != null) {
             keys.updateIdentityCredentials(key.getCertificateChain(alias), key.getPrivateKey(alias));
         }
+        inUse = Certificates.of(bundle);
         return alias != null;
     }
 

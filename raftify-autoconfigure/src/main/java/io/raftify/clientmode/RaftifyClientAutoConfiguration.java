@@ -9,6 +9,7 @@ import io.raftify.connection.RaftConnectionDetails;
 import io.raftify.replication.ClientCustomizer;
 import io.raftify.replication.EventDelivery;
 import io.raftify.replication.client.RemoteCluster;
+import io.raftify.tls.CertificateWatch;
 import java.util.List;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -42,6 +43,7 @@ public final class RaftifyClientAutoConfiguration {
             ClientProperties configured,
             ObjectProvider<RaftConnectionDetails> connectionDetails,
             ObjectProvider<SslBundles> bundles,
+            CertificateWatch certificates,
             ObjectProvider<ClientCustomizer> customizers) {
         RaftConnectionDetails details = connectionDetails.getIfAvailable();
         ClientProperties properties = details == null ? configured : configured.overriddenBy(details);
@@ -49,7 +51,7 @@ public final class RaftifyClientAutoConfiguration {
         String bundle = properties.bundle();
         ChannelCredentials credentials = bundle == null
                 ? InsecureChannelCredentials.create()
-                : ClientTls.credentials(bundle, bundles.getIfAvailable(DefaultSslBundleRegistry::new));
+                : ClientTls.credentials(bundle, bundles.getIfAvailable(DefaultSslBundleRegistry::new), certificates);
         LoggerFactory.getLogger(RaftifyClientAutoConfiguration.class)
                 .info(
                         "This application is a client of {}. It has no member, and ignores the settings of one.",
@@ -81,8 +83,9 @@ public final class RaftifyClientAutoConfiguration {
         @Bean
         @ConditionalOnEnabledHealthIndicator("raft")
         @ConditionalOnMissingBean(name = "raftClientHealthIndicator")
-        HealthIndicator raftClientHealthIndicator(RemoteCluster cluster, EventDelivery events) {
-            return new ClientHealthIndicator(cluster, events);
+        HealthIndicator raftClientHealthIndicator(
+                RemoteCluster cluster, EventDelivery events, CertificateWatch certificates) {
+            return new ClientHealthIndicator(cluster, events, certificates);
         }
     }
 

@@ -9,6 +9,11 @@ import io.raftify.node.InvalidSettingException;
 import io.raftify.replication.JsonCalls;
 import io.raftify.replication.ReplicatedBeans;
 import io.raftify.replication.observe.BeanStatistics;
+import io.raftify.tls.CertificateUse;
+import io.raftify.tls.CertificateWatch;
+import io.raftify.tls.Certificates;
+import org.springframework.beans.factory.InitializingBean;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.EndpointAccessResolver;
 import org.springframework.boot.actuate.endpoint.EndpointId;
@@ -18,10 +23,15 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProp
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
+import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.Environment;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Auto-configuration for the gRPC service by which other programs call replicated beans. Only if it is asked for: Boot starts a gRPC server
@@ -37,6 +47,23 @@ import org.springframework.context.annotation.Import;
 public final class RaftifyServiceAutoConfiguration {
 
     static final String SERVER = "org.springframework.boot.grpc.server.autoconfigure.GrpcServerAutoConfiguration";
+
+    /** The gRPC server reads its bundle once. A reloaded bundle is therefore not the one in use. */
+    @Bean
+    @Lazy(false)
+    @ConditionalOnBooleanProperty(name = "spring.grpc.server.ssl.enabled", matchIfMissing = true)
+    InitializingBean raftifyServiceCertificates(
+            ObjectProvider<CertificateWatch> watch, ObjectProvider<SslBundles> bundles, Environment environment) {
+        String name = environment.getProperty("spring.grpc.server.ssl.bundle", "");
+        return () -> bundles.ifAvailable(all -> {
+            // The server itself rejects an unknown name.
+            if (all.getBundleNames().contains(name)) {
+                SslBundle bundle = all.getBundle(name);
+                watch.ifAvailable(each ->
+                        each.watch(CertificateUse.SERVICE, SingletonSupplier.of(() -> Certificates.of(bundle))));
+            }
+        });
+    }
 
     /** With what the actuator shows and does, as far as it does. */
     @Configuration(proxyBeanMethods = false)

@@ -20,6 +20,7 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The alert rules and the dashboard that the manual ships. */
@@ -28,8 +29,12 @@ class PrometheusTests {
 
     private static final Path DOCS = Path.of("../../docs").toAbsolutePath();
     private static final Path RULES = DOCS.resolve("monitoring/alerts.yml");
+    private static final Path DASHBOARD = DOCS.resolve("monitoring/dashboard.json");
     private static final Path RULE_TESTS = Path.of("src/test/resources/alerts-test.yml");
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+    /** The sample has no locks, backup location or TLS here. LeaseLossTests, BackupIT and CertificateExpiryTests check those meters. */
+    private static final Pattern ABSENT = Pattern.compile("raftify_(locks|backup|certificate)_");
 
     @Test
     void everyAlertHasARunbookAndATest() throws IOException {
@@ -42,6 +47,30 @@ class PrometheusTests {
         assertThat(find("runbook_url: docs/troubleshooting.md#(.*)", RULES))
                 .hasSameSizeAs(alerts)
                 .isSubsetOf(anchors);
+    }
+
+    @Test
+    void everyAlertHasAPanelThatShowsItsMeter() throws IOException {
+        List<String> alerts = find("- alert: (\\w+)", RULES);
+        // The first meter of each rule. A rule uses raftify_term only to list the clusters.
+        List<String> meters = find("expr: .*?(raftify_(?!term)\\w+)", RULES);
+        List<JsonNode> panels = dashboard().path("panels").valueStream().toList();
+
+        assertThat(meters).hasSameSizeAs(alerts);
+        for (int i = 0; i < alerts.size(); i++) {
+            String alert = alerts.get(i);
+            String meter = meters.get(i);
+            assertThat(panels)
+                    .filteredOn(panel -> panel.path("description").asString("").contains(alert))
+                    .flatMap(panel -> panel.findValuesAsString("expr"))
+                    .as("The queries of the panels whose description names %s", alert)
+                    .anyMatch(query -> query.contains(meter + "{"));
+        }
+    }
+
+    @Test
+    void dashboardShowsEveryMeterOfTheAlerts() throws IOException {
+        assertThat(find("(raftify_\\w+)", RULES)).isSubsetOf(find("(raftify_\\w+)\\{", DASHBOARD));
     }
 
     @Test
@@ -64,11 +93,10 @@ class PrometheusTests {
                         .until(() -> values(prometheus, "raftify_failures_tolerated == 1")
                                         .size()
                                 == 3);
-                // The sample has no locks or backup location; LeaseLossTests and BackupIT check those meters.
-                for (String series : find("(raftify_(?!locks_|backup_)\\w+)", RULES)) {
-                    assertThat(values(prometheus, series))
-                            .as("%s before the first call", series)
-                            .isNotEmpty();
+                for (String series : find("(raftify_\\w+)", RULES)) {
+                    assertThat(values(prometheus, series).isEmpty())
+                            .as("%s is absent before the first call", series)
+                            .isEqualTo(ABSENT.matcher(series).find());
                 }
                 List<String> queries = dashboardQueries();
                 assertThat(queries).isNotEmpty();
@@ -80,7 +108,11 @@ class PrometheusTests {
                             members.sell("n1", show.incrementAndGet(), 1, "order-" + show);
                             members.boxOffice("n1").show(1);
                             for (String query : queries) {
-                                assertThat(values(prometheus, query)).as(query).anyMatch(value -> !value.equals("NaN"));
+                                if (!ABSENT.matcher(query).find()) {
+                                    assertThat(values(prometheus, query))
+                                            .as(query)
+                                            .anyMatch(value -> !value.equals("NaN"));
+                                }
                             }
                             assertThat(values(prometheus, "ALERTS{alertstate='firing'}"))
                                     .isEmpty();
@@ -119,13 +151,16 @@ class PrometheusTests {
                 "--web.listen-address=127.0.0.1:{port}");
     }
 
+    private static JsonNode dashboard() {
+        return new JsonMapper().readTree(DASHBOARD);
+    }
+
     private static List<String> dashboardQueries() {
-        return new JsonMapper()
-                .readTree(DOCS.resolve("monitoring/dashboard.json")).findValuesAsString("expr").stream()
-                        .map(query -> query.replace("$namespace", ".*")
-                                .replace("$job", "box-office")
-                                .replace("$__rate_interval", "1m"))
-                        .toList();
+        return dashboard().findValuesAsString("expr").stream()
+                .map(query -> query.replace("$namespace", ".*")
+                        .replace("$job", "box-office")
+                        .replace("$__rate_interval", "1m"))
+                .toList();
     }
 
     private static List<String> values(LocalTool prometheus, String query) throws IOException, InterruptedException {

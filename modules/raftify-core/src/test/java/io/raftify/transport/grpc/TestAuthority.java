@@ -26,8 +26,28 @@ public final class TestAuthority {
     private final Path store;
 
     public TestAuthority(Path directory, String name) throws Exception {
+        this(directory, name, "+0d", 2);
+    }
+
+    /** Takes the start of the validity relative to now, such as {@code -10d}, and its length. */
+    public TestAuthority(Path directory, String name, String start, int days) throws Exception {
         this.store = directory.resolve(name + ".p12");
-        keytool("-alias", "ca", "-dname", "CN=" + name, "-ext", "bc:c=ca:true");
+        keytool(
+                "-alias",
+                "ca",
+                "-dname",
+                "CN=" + name,
+                "-ext",
+                "bc:c=ca:true",
+                "-startdate",
+                start,
+                "-validity",
+                String.valueOf(days));
+    }
+
+    /** Holds a new key, whose certificate is valid for some days from a start such as {@code -10d}. */
+    public KeyStore keyValidFrom(String subject, String start, int days) throws Exception {
+        return keyOf(subject, List.of("-startdate", start, "-validity", String.valueOf(days)));
     }
 
     /** Key and certificate of a member, and trust in this authority. */
