@@ -36,14 +36,22 @@ markdown_extensions:
 # The same groups as docs/README.md.
 nav:
   - Index: README.md
-  - Start:
-      - Getting started: getting-started.md
-      - Tutorial: tutorial.md
-      - From a JPA application: from-jpa.md
+  - Guide:
       - Concepts: concepts.md
+      - Build a service: tutorial.md
+      - Commands and queries: guide/commands-and-queries.md
+      - State: guide/state.md
+      - Retries: guide/retries.md
+      - Time and effects: guide/time-and-effects.md
+      - Test the service: guide/testing.md
+      - Deploy a change: guide/deploying.md
+      - Run it in production: guide/running.md
+      - Recover from a failure: guide/recovering.md
+  - Adopt raftify:
       - Use cases: use-cases.md
       - Guarantees: guarantees.md
-      - Testing: testing.md
+      - Getting started: getting-started.md
+      - From a JPA application: from-jpa.md
       - Kotlin: kotlin.md
   - Commands and queries:
       - Commands: commands.md
@@ -51,6 +59,7 @@ nav:
       - Errors and retries: retries.md
       - Determinism: determinism.md
       - Cluster time: time.md
+      - Testing: testing.md
   - State:
       - State: state.md
       - Supported types: types.md

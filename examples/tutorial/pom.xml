@@ -9,7 +9,7 @@
   </parent>
   <artifactId>tutorial</artifactId>
   <name>raftify: tutorial</name>
-  <description>The code of docs/tutorial.md: version 1 in src/main, and the files that version 2 changes in src/version-2</description>
+  <description>The service that the guide builds, from docs/tutorial.md on, as it is on the last page</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>

@@ -58,8 +58,9 @@ class DocumentedSnippetsTests {
         pages.add(Path.of("../README.md"));
         // OtherProgramsTests runs the programs of this page directly.
         pages.remove(Path.of("../docs/remote-clients.md"));
-        // TutorialCodeTests compares this page with its own module.
+        // TutorialCodeTests compiles the code of these pages, and compares it with its own module.
         pages.remove(Path.of("../docs/tutorial.md"));
+        pages.removeIf(page -> page.startsWith("../docs/guide"));
         List<String> missing = new ArrayList<>();
         int found = 0;
         for (Path page : pages) {

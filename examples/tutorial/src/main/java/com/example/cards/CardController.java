@@ -19,7 +19,7 @@ record CardController(GiftCards cards) {
 
     @PutMapping("/cards/{card}/payments/{payment}")
     int spend(@PathVariable String card, @PathVariable String payment, @RequestParam int amount) {
-        return cards.spend(payment, card, amount);
+        return cards.spend(payment, card, amount, null);
     }
 
     @GetMapping("/cards/{card}")
@@ -31,5 +31,15 @@ record CardController(GiftCards cards) {
     @ResponseStatus(HttpStatus.CONFLICT)
     String rejected(IllegalArgumentException e) {
         return String.valueOf(e.getMessage());
+    }
+
+    @PutMapping("/cards/{card}/owner")
+    String register(@PathVariable String card, @RequestParam String name) {
+        return cards.register(card, name);
+    }
+
+    @GetMapping("/cards/{card}/owner")
+    String owner(@PathVariable String card) {
+        return cards.owner(card);
     }
 }

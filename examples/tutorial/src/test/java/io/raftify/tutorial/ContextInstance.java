@@ -27,15 +27,11 @@ record ContextInstance(CompletableFuture<ConfigurableApplicationContext> context
         System.setProperty(LoggingSystem.SYSTEM_PROPERTY, LoggingSystem.NONE);
     }
 
-    static Instance start(Path dataDir, List<Path> classes, List<String> arguments) throws IOException {
-        List<URL> urls = new ArrayList<>();
-        for (Path directory : classes) {
-            urls.add(directory.toUri().toURL());
-        }
-        // The parent hides the service, so that each instance loads its own version.
+    static Instance start(Path dataDir, Path classes, List<String> arguments) throws IOException {
+        // The parent hides the service, so that each instance loads its own build.
         ClassLoader libraries = new FilteredClassLoader(
                 name -> name.replace('/', '.').startsWith(CardsApplication.class.getPackageName()));
-        URLClassLoader loader = new URLClassLoader(urls.toArray(URL[]::new), libraries);
+        URLClassLoader loader = new URLClassLoader(new URL[] {classes.toUri().toURL()}, libraries);
         List<String> all = new ArrayList<>(arguments);
         all.add("--raftify.data-dir=" + dataDir);
         return new ContextInstance(

@@ -21,7 +21,7 @@ interface Instance {
     /** Starts an instance without waiting for it. */
     interface Launcher {
 
-        /** The class directories come before the test's class path, the first one first. */
-        Instance start(String nodeId, List<Path> classes, List<String> arguments) throws IOException;
+        /** The directory holds the classes and resources of one build of the service. */
+        Instance start(String nodeId, Path classes, List<String> arguments) throws IOException;
     }
 }

@@ -1,6 +1,5 @@
 package io.raftify.tutorial;
 
-import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.example.cards.CardsApplication;
@@ -9,21 +8,14 @@ import io.raftify.testing.Processes;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** An instance in its own JVM, as on the page. */
 record ProcessInstance(JavaProcess process) implements Instance {
 
     private static final List<String> OPTIONS = List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256m");
 
-    static Instance start(Path directory, Path log, List<Path> classes, List<String> arguments) {
-        // Test classes would bring their logging configuration and service providers along.
-        Stream<String> libraries = Pattern.compile(File.pathSeparator)
-                .splitAsStream(Processes.classPath())
-                .filter(entry -> !entry.endsWith("test-classes") && !entry.endsWith("-tests.jar"));
-        String classPath =
-                Stream.concat(classes.stream().map(Path::toString), libraries).collect(joining(File.pathSeparator));
+    static Instance start(Path directory, Path log, Path classes, List<String> arguments) {
+        String classPath = classes + File.pathSeparator + Project.libraries();
         ProcessBuilder java = Processes.java(OPTIONS, classPath, CardsApplication.class, arguments)
                 .directory(directory.toFile());
         return new ProcessInstance(new JavaProcess(log, PATIENCE).start(java));

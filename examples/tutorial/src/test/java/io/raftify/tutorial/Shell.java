@@ -23,33 +23,36 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.awaitility.core.ConditionFactory;
+import org.springframework.util.FileSystemUtils;
 
-/** Runs the commands of the page as its shell functions do, but on free ports and with class directories in place of each jar. */
+/** Runs the commands of the guide as its shell functions do, but on free ports and with class directories in place of each jar. */
 final class Shell implements AutoCloseable {
 
     private static final int MEMBERS = 3;
-    private static final Path FIRST_VERSION = Path.of("target", "classes").toAbsolutePath();
-    private static final Pattern BUILD = Pattern.compile("mvn package && cp target/cards\\.jar (v[12]\\.jar)");
+    private static final Pattern BUILD = Pattern.compile("mvn package && cp target/cards\\.jar (build\\d\\.jar)");
+    private static final Pattern OTHER = Pattern.compile("(deploy|rm -r|sleep|cat) (\\S+)");
     private static final Pattern PROCESS = Pattern.compile("(start|ready|stop|crash) ([123])(?: (\\S+))?");
     private static final Pattern CALL =
             Pattern.compile("call (\\w+) 'localhost:808([123])(\\S+)'(?: -d '(\\S+)')?(?: \\| grep -o '(.+)')?");
 
     private final Path directory;
+    private final Project project;
     private final Instance.Launcher launcher;
     private final List<Integer> httpPorts = FreePorts.find(MEMBERS);
     private final List<Integer> raftPorts = FreePorts.find(MEMBERS);
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private final Map<String, List<Path>> jars = new HashMap<>();
+    private final Map<String, Path> jars = new HashMap<>();
     private final Map<Integer, Instance> running = new HashMap<>();
 
-    Shell(Path directory, Instance.Launcher launcher) {
+    Shell(Path directory, Project project, Instance.Launcher launcher) {
         this.directory = directory;
+        this.project = project;
         this.launcher = launcher;
     }
 
     /**
-     * Returns what the command prints. As the page tells its reader, a call is repeated after 503 or 504, and after no other answer.
+     * Returns what the command prints. As the guide tells its reader, a call is repeated after 503 or 504, and after no other answer.
      *
      * @param rejected whether 503 is the expected answer
      */
@@ -66,8 +69,12 @@ final class Shell implements AutoCloseable {
         }
         Matcher build = BUILD.matcher(command);
         if (build.matches()) {
-            build(build.group(1));
+            jars.put(build.group(1), project.build(directory.resolve(build.group(1))));
             return "";
+        }
+        Matcher other = OTHER.matcher(command);
+        if (other.matches()) {
+            return runOther(other.group(1), other.group(2));
         }
         Matcher process = PROCESS.matcher(command);
         assertThat(process.matches())
@@ -83,14 +90,26 @@ final class Shell implements AutoCloseable {
         return "";
     }
 
-    private void build(String jar) throws IOException {
-        if (jar.equals("v1.jar")) {
-            jars.put(jar, List.of(FIRST_VERSION));
-        } else {
-            Path classes = Files.createDirectory(directory.resolve("version-2"));
-            SecondVersion.compileTo(classes);
-            jars.put(jar, List.of(classes, FIRST_VERSION));
+    private String runOther(String command, String argument) throws IOException {
+        Path file = directory.resolve(argument);
+        switch (command) {
+            case "deploy" -> {
+                for (int member = MEMBERS; member >= 1; member--) {
+                    running.remove(member).stop();
+                    start(member, argument);
+                    awaitReadiness(member);
+                }
+            }
+            case "rm -r" -> assertThat(FileSystemUtils.deleteRecursively(file)).isTrue();
+            case "cat" -> {
+                patiently(argument + " is written").until(() -> Files.exists(file) && Files.size(file) > 0);
+                return Guide.read(file);
+            }
+            default -> {
+                // The guide sleeps only before cat, which waits for its file here.
+            }
         }
+        return "";
     }
 
     private void start(int member, String jar) throws IOException {

@@ -1,0 +1,3 @@
+package com.example.cards;
+
+record Payment(String card, int amount) {}
