@@ -3,6 +3,7 @@ package io.raftify.actuate;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.raftify.actuate.RaftDescriptor.CommandDescriptor;
 import io.raftify.actuate.RaftDescriptor.EntryDescriptor;
+import io.raftify.internal.FormatFeature;
 import io.raftify.node.ClusterChange;
 import io.raftify.node.CommittedCommand;
 import io.raftify.node.CompactionReport;
@@ -298,7 +299,11 @@ public final class RaftEndpoint {
             case REPAIR -> "this member's data is intact.";
             case TRUST -> "no member has diverged.";
             case ENABLE -> "no command is disabled.";
-            case UPGRADE -> "no member offers a format level above " + node.formatLevel() + ".";
+            case UPGRADE ->
+                "no member offers a format level above " + node.formatLevel() + "."
+                        + (node.formatLevel() < FormatFeature.highestLevel()
+                                ? " Check raftify.format.max-level, whose default follows raftify.compatibility."
+                                : "");
             default -> "the cluster was already as requested.";
         };
     }

@@ -11,6 +11,7 @@ import io.raftify.replication.HistoryGuard;
 import io.raftify.replication.HistorySettings;
 import io.raftify.replication.ReplicatedBeans;
 import io.raftify.replication.ReplicatedStateMachine;
+import io.raftify.replication.support.Compatibility;
 import io.raftify.tls.CertificateUse;
 import io.raftify.tls.CertificateWatch;
 import io.raftify.tls.Certificates;
@@ -104,7 +105,7 @@ class MemberConfiguration {
         if (configured.automatic()) {
             node.configureRepair(configured);
         }
-        format.applyTo(node);
+        format.applyTo(node, Compatibility.of(context.getEnvironment()));
         TransportSecurity security = settings.security();
         if (security != null) {
             certificates.watch(

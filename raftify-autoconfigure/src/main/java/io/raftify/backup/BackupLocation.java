@@ -3,6 +3,7 @@ package io.raftify.backup;
 import static io.raftify.backup.BackupProperties.invalid;
 
 import io.raftify.internal.DirectoryPath;
+import io.raftify.replication.support.Compatibility;
 import java.io.File;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -29,7 +30,14 @@ final class BackupLocation {
             @Nullable Path dataDir,
             ApplicationContext context,
             Consumer<String> warnings) {
-        String location = interpret(properties, context.getEnvironment().getProperty("user.home", ""), warnings);
+        // Preview 4 starts with a doubtful path or an old SDK.
+        Consumer<String> doubts = Compatibility.of(context.getEnvironment()).isBeforePreview5()
+                ? problem -> warnings.accept("Check raftify.backup.location. " + problem)
+                : problem -> {
+                    throw invalid("location", problem);
+                };
+        String location =
+                interpret(properties, context.getEnvironment().getProperty("user.home", ""), warnings, doubts);
         Matcher s3 = S3.matcher(location);
         if (s3.matches()) {
             if (!ClassUtils.isPresent("software.amazon.awssdk.services.s3.S3Client", context.getClassLoader())) {
@@ -37,7 +45,9 @@ final class BackupLocation {
                         "location",
                         "S3 needs the AWS SDK. Add the dependencies software.amazon.awssdk:s3 and software.amazon.awssdk:url-connection-client.");
             }
-            requireRecentSdk(context.getClassLoader());
+            if (isSdkTooOld(context.getClassLoader())) {
+                doubts.accept("The AWS SDK is too old for backups. Use version 2.32 or later.");
+            }
             String prefix = Objects.requireNonNullElse(s3.group(2), "");
             return S3Stores.open(s3.group(1), prefix.isEmpty() ? "" : prefix + "/", properties.s3(), context);
         }
@@ -59,7 +69,8 @@ final class BackupLocation {
     }
 
     /** A directory that already holds backups under the literal name stays in use. */
-    private static String interpret(BackupProperties properties, String home, Consumer<String> warnings) {
+    private static String interpret(
+            BackupProperties properties, String home, Consumer<String> warnings, Consumer<String> doubts) {
         String typed = properties.location();
         if (typed.contains("${")) {
             throw invalid("location", "'" + typed + "' has a placeholder without a value.");
@@ -71,8 +82,11 @@ final class BackupLocation {
                     + "', because backups are there. Move them, and correct the property.");
             return typed;
         }
-        if (problem != null) {
+        if (problem != null && URL.matcher(path.meant()).matches()) {
             throw invalid("location", problem);
+        }
+        if (problem != null) {
+            doubts.accept(problem);
         }
         return path.meant();
     }
@@ -96,12 +110,10 @@ final class BackupLocation {
         return !path.startsWith(".") && !new File(path).isAbsolute();
     }
 
-    private static void requireRecentSdk(@Nullable ClassLoader loader) {
+    private static boolean isSdkTooOld(@Nullable ClassLoader loader) {
         String builder = "software.amazon.awssdk.services.s3.S3ServiceClientConfiguration$Builder";
-        if (!ClassUtils.isPresent(builder, loader)
+        return !ClassUtils.isPresent(builder, loader)
                 || !ClassUtils.hasAtLeastOneMethodWithName(
-                        ClassUtils.resolveClassName(builder, loader), "requestChecksumCalculation")) {
-            throw invalid("location", "The AWS SDK is too old for backups. Use version 2.32 or later.");
-        }
+                        ClassUtils.resolveClassName(builder, loader), "requestChecksumCalculation");
     }
 }

@@ -5,11 +5,14 @@ import io.grpc.ManagedChannel;
 import io.raftify.client.ClusterConnection;
 import io.raftify.replication.EventDelivery;
 import io.raftify.replication.client.RemoteCluster;
+import io.raftify.replication.support.Compatibility;
 import io.raftify.tls.CertificateWatch;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.health.contributor.Status;
 
 /** Up while a member can take commands. It is not part of readiness, because replacing a client would not help. */
 final class ClientHealthIndicator implements HealthIndicator {
@@ -17,8 +20,11 @@ final class ClientHealthIndicator implements HealthIndicator {
     private final RemoteCluster cluster;
     private final EventDelivery events;
     private final CertificateWatch certificates;
+    private final Compatibility compatibility;
 
-    ClientHealthIndicator(RemoteCluster cluster, EventDelivery events, CertificateWatch certificates) {
+    ClientHealthIndicator(
+            RemoteCluster cluster, EventDelivery events, CertificateWatch certificates, Compatibility compatibility) {
+        this.compatibility = compatibility;
         this.certificates = certificates;
         this.events = events;
         this.cluster = cluster;
@@ -31,7 +37,8 @@ final class ClientHealthIndicator implements HealthIndicator {
         for (ManagedChannel channel : cluster.connection().channels()) {
             members.put(channel.authority(), channel.getState(true));
         }
-        Health.Builder health = state.serving() ? Health.up() : state.failing() ? Health.down() : Health.unknown();
+        Health.Builder health = Health.status(
+                compatibility.isBeforePreview5() ? statusOfConnections(members.values()) : statusOfMembers(state));
         if (!state.problems().isEmpty()) {
             health.withDetail("problems", state.problems());
         }
@@ -44,5 +51,17 @@ final class ClientHealthIndicator implements HealthIndicator {
             health.withDetail(CertificateWatch.WARNING, expiring);
         }
         return health.withDetail("members", members).build();
+    }
+
+    private static Status statusOfMembers(ClusterConnection.Health state) {
+        return state.serving() ? Status.UP : state.failing() ? Status.DOWN : Status.UNKNOWN;
+    }
+
+    /** Preview 4 asks only whether a member can be reached. */
+    private static Status statusOfConnections(Collection<ConnectivityState> states) {
+        if (states.contains(ConnectivityState.READY)) {
+            return Status.UP;
+        }
+        return states.stream().allMatch(ConnectivityState.TRANSIENT_FAILURE::equals) ? Status.DOWN : Status.UNKNOWN;
     }
 }

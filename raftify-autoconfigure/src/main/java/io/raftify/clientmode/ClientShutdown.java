@@ -1,6 +1,7 @@
 package io.raftify.clientmode;
 
 import io.raftify.replication.client.RemoteCluster;
+import java.time.Duration;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.context.SmartLifecycle;
 
@@ -11,10 +12,12 @@ import org.springframework.context.SmartLifecycle;
 final class ClientShutdown implements SmartLifecycle, DisposableBean {
 
     private final RemoteCluster cluster;
+    private final Duration limit;
     private volatile boolean running;
 
-    ClientShutdown(RemoteCluster cluster) {
+    ClientShutdown(RemoteCluster cluster, Duration limit) {
         this.cluster = cluster;
+        this.limit = limit;
     }
 
     @Override
@@ -30,7 +33,7 @@ final class ClientShutdown implements SmartLifecycle, DisposableBean {
 
     @Override
     public void destroy() {
-        cluster.connection().drain(cluster.timeout());
+        cluster.connection().drain(limit);
     }
 
     @Override

@@ -9,7 +9,9 @@ import io.raftify.connection.RaftConnectionDetails;
 import io.raftify.replication.ClientCustomizer;
 import io.raftify.replication.EventDelivery;
 import io.raftify.replication.client.RemoteCluster;
+import io.raftify.replication.support.Compatibility;
 import io.raftify.tls.CertificateWatch;
+import java.time.Duration;
 import java.util.List;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -25,6 +27,7 @@ import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
 
 /**
  * Auto-configuration for an application that calls the replicated beans of a cluster instead of being a member.
@@ -66,8 +69,9 @@ public final class RaftifyClientAutoConfiguration {
     }
 
     @Bean
-    ClientShutdown raftClientShutdown(RemoteCluster cluster) {
-        return new ClientShutdown(cluster);
+    ClientShutdown raftClientShutdown(RemoteCluster cluster, Environment environment) {
+        return new ClientShutdown(
+                cluster, Compatibility.of(environment).isBeforePreview5() ? Duration.ZERO : cluster.timeout());
     }
 
     @Bean
@@ -84,8 +88,8 @@ public final class RaftifyClientAutoConfiguration {
         @ConditionalOnEnabledHealthIndicator("raft")
         @ConditionalOnMissingBean(name = "raftClientHealthIndicator")
         HealthIndicator raftClientHealthIndicator(
-                RemoteCluster cluster, EventDelivery events, CertificateWatch certificates) {
-            return new ClientHealthIndicator(cluster, events, certificates);
+                RemoteCluster cluster, EventDelivery events, CertificateWatch certificates, Environment environment) {
+            return new ClientHealthIndicator(cluster, events, certificates, Compatibility.of(environment));
         }
     }
 

@@ -142,6 +142,21 @@ class BackupPropertiesTests {
     }
 
     @Test
+    void anOldSdkOnlyWarnsAsInPreview4() {
+        member().withClassLoader(
+                        new FilteredClassLoader("software.amazon.awssdk.services.s3.S3ServiceClientConfiguration"))
+                .withPropertyValues(
+                        "raftify.compatibility=preview-4",
+                        "raftify.backup.location=s3://bucket",
+                        "raftify.backup.s3.endpoint=http://127.0.0.1:" + FreePorts.one(),
+                        "raftify.backup.s3.region=us-east-1")
+                .withSystemProperties("aws.accessKeyId=test", "aws.secretAccessKey=test")
+                .run(context -> assertThat(
+                                context.getBean(RaftNode.class).warnings().get("backupLocation"))
+                        .contains("2.32"));
+    }
+
+    @Test
     void aRehearsalCannotJoinACluster() {
         member().withPropertyValues(
                         "raftify.backup.rehearse=a.zip", "raftify.cluster.peers.n2=127.0.0.1:" + FreePorts.one())

@@ -51,7 +51,7 @@ final class LockClient implements AutoCloseable {
     private final LockTable table;
     private final Claims claims;
     private final Origin origin;
-    private final boolean limitsRequests;
+    private final RequestLimit limit;
     private final LeaseRenewal renewal;
     private final LocalQueues queues = new LocalQueues();
     private final OpenLeases leases = new OpenLeases();
@@ -60,13 +60,19 @@ final class LockClient implements AutoCloseable {
 
     private volatile boolean stopping;
 
-    LockClient(LockTable table, Claims claims, Origin origin) {
-        this(table, claims, origin, true);
+    /** How long the request for a lock may take. */
+    enum RequestLimit {
+        COMMAND_TIMEOUT,
+        WAIT,
+        WAIT_AND_ELECTION
     }
 
-    /** @param limitsRequests whether the caller's wait also limits its request, which otherwise has the timeout of any command */
-    LockClient(LockTable table, Claims claims, Origin origin, boolean limitsRequests) {
-        this.limitsRequests = limitsRequests;
+    LockClient(LockTable table, Claims claims, Origin origin) {
+        this(table, claims, origin, RequestLimit.WAIT_AND_ELECTION);
+    }
+
+    LockClient(LockTable table, Claims claims, Origin origin, RequestLimit limit) {
+        this.limit = limit;
         this.table = table;
         this.claims = claims;
         this.origin = origin;
@@ -294,14 +300,14 @@ final class LockClient implements AutoCloseable {
         }
 
         private long withinWait(Supplier<Long> request) {
-            if (!limitsRequests) {
-                return request.get();
-            }
             Duration left = Duration.ofNanos(stopping ? 0 : Math.max(0, left()));
-            return ProposalOptions.withDeadlineAfterElection(
-                    left.compareTo(MIN_PATIENCE) > 0 ? left : MIN_PATIENCE,
-                    waitNanos > 0 && !stopping ? left.plus(MAX_OVERRUN) : null,
-                    request);
+            Duration patience = left.compareTo(MIN_PATIENCE) > 0 ? left : MIN_PATIENCE;
+            Duration timeout = waitNanos > 0 && !stopping ? left.plus(MAX_OVERRUN) : null;
+            return switch (limit) {
+                case COMMAND_TIMEOUT -> request.get();
+                case WAIT -> ProposalOptions.withDeadline(patience, timeout, request);
+                case WAIT_AND_ELECTION -> ProposalOptions.withDeadlineAfterElection(patience, timeout, request);
+            };
         }
 
         private @Nullable HeldLease hold(@Nullable Claim claim, Runnable leaveQueue) {

@@ -92,8 +92,12 @@ public final class RaftifyCoordinationAutoConfiguration extends CoordinationStat
 
     @Bean
     LockClient raftifyLockClient(LockTable table, Claims claims, Origin origin, Environment environment) {
-        return new LockClient(
-                table, claims, origin, !Compatibility.of(environment).isPreview3());
+        LockClient.RequestLimit limit = switch (Compatibility.of(environment)) {
+            case PREVIEW_3 -> LockClient.RequestLimit.COMMAND_TIMEOUT;
+            case PREVIEW_4 -> LockClient.RequestLimit.WAIT;
+            case PREVIEW_5 -> LockClient.RequestLimit.WAIT_AND_ELECTION;
+        };
+        return new LockClient(table, claims, origin, limit);
     }
 
     @Bean

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEventPublisher;
@@ -39,7 +40,9 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Fallback;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Role;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
+import org.springframework.core.env.MapPropertySource;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -50,6 +53,25 @@ import org.springframework.util.function.SingletonSupplier;
 @Configuration(proxyBeanMethods = false)
 @Import(ProxyCreatorRegistrar.class)
 public final class ReplicationConfiguration {
+
+    /** Runs after the application has added its own property sources, and before any bean reads them. */
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static BeanFactoryPostProcessor raftCompatibilityDefaults(ConfigurableEnvironment environment) {
+        Compatibility compatibility = Compatibility.of(environment);
+        return beanFactory -> {
+            if (compatibility.isBeforePreview5()) {
+                environment
+                        .getPropertySources()
+                        .addLast(new MapPropertySource(compatibility.setting(), compatibility.defaults()));
+                LoggerFactory.getLogger(ReplicationConfiguration.class)
+                        .info(
+                                "With {}, some protections are off. Unless you set it, raftify.format.max-level is {}. See docs/upgrading.md.",
+                                compatibility.setting(),
+                                compatibility.formatLevel());
+            }
+        };
+    }
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
@@ -210,12 +232,6 @@ public final class ReplicationConfiguration {
             ObjectProvider<CallObserver> observers,
             ObjectProvider<CommandListener> listeners) {
         Compatibility compatibility = Compatibility.of(environment);
-        if (compatibility.isPreview3()) {
-            LoggerFactory.getLogger(ReplicationConfiguration.class)
-                    .info(
-                            "With {}, the results of queries are not copied, and some other protections are off. See docs/upgrading.md.",
-                            Compatibility.AS_PREVIEW_3);
-        }
         CborFormat format = new CborFormat();
         CommandCodec cbor = new CborCommandCodec(format);
         List<CommandCodec> all = new ArrayList<>(codecs.orderedStream().toList());

@@ -157,7 +157,7 @@ final class ReplicationParts {
         this.thrownHere = new ThrownHere(exits);
         this.state = new ApplicationState(stateFormat, gate);
         this.tasks = new TaskHandlers(new TimerTable(state.storedMaps()::tables));
-        this.afterApply = new AfterApply(gate, exits);
+        this.afterApply = new AfterApply(gate, exits, compatibility);
         this.deployments = deployments;
         this.heldEvents = new HeldEvents(afterApply, exits, gate.verification());
         KnownCommands known = new KnownCommands(catalog, tasks, this::build, this::retired, deployments.isEnabled());

@@ -208,8 +208,9 @@ public final class FormatUpgrade {
             if (offered == UNKNOWN) {
                 causes.add(member + " does not answer (start or remove it)");
             } else if (offered <= level) {
-                causes.add(member + " supports only level " + offered
-                        + " (deploy the same raftify release and modules there, without raftify.format.max-level)");
+                causes.add(
+                        member + " supports only level " + offered
+                                + " (deploy the same raftify release and modules there, and check raftify.format.max-level and raftify.compatibility)");
             }
         });
         return new ProposalRejectedException("Format level not raised: " + String.join("; ", causes) + ".");

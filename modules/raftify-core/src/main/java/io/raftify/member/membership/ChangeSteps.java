@@ -150,7 +150,7 @@ final class ChangeSteps {
                 ? answer(
                         Progress.REFUSED,
                         nodeId + " does not support the cluster's format level " + level
-                                + ": deploy the same raftify release and modules there, without raftify.format.max-level")
+                                + ": deploy the same raftify release and modules there, and check raftify.format.max-level and raftify.compatibility")
                 : null;
     }
 

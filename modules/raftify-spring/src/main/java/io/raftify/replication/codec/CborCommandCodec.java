@@ -231,7 +231,7 @@ public final class CborCommandCodec implements CommandCodec {
                 check.checksum);
     }
 
-    private void reportResult(ReplicatedMethod method, String clause) {
+    void reportResult(ReplicatedMethod method, String clause) {
         inexact.add("The result of " + method + " was returned, although " + clause + ".");
     }
 

@@ -4,6 +4,7 @@ import io.raftify.internal.FormatFeature;
 import io.raftify.replication.CommandCodec;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.encoding.Differences;
+import io.raftify.replication.encoding.Losses;
 import io.raftify.replication.encoding.Waiver;
 import io.raftify.replication.encoding.WrittenForms;
 import io.raftify.replication.support.Compatibility;
@@ -107,8 +108,21 @@ public final class Codecs {
         return primary instanceof CborCommandCodec cbor ? cbor.inexact().warning() : null;
     }
 
+    public Compatibility compatibility() {
+        return compatibility;
+    }
+
+    /** Whether the caller gets a result although its outcome names this problem. If so, warns. */
+    public boolean acceptsResult(ReplicatedMethod method, String problem) {
+        if (Losses.isAccepted(problem, compatibility) && primary instanceof CborCommandCodec cbor) {
+            cbor.reportResult(method, problem);
+            return true;
+        }
+        return Differences.isOfOrder(problem) && acceptsLostOrder("The result of the " + method);
+    }
+
     /** Whether a value may arrive in another order. If so, warns once. */
-    public boolean acceptsLostOrder(String value) {
+    private boolean acceptsLostOrder(String value) {
         if (compatibility.isPreview3() && reordered.add(value)) {
             log.warn(
                     "{} loses its order, because a comparator is not serialized. {} accepts that. If the order matters, use a List or a LinkedHashMap.",

@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
 final class ExactArguments {
 
     private final CborCommandCodec codec;
-    private final boolean lenient;
+    private final Compatibility compatibility;
 
     ExactArguments(CborCommandCodec codec, Compatibility compatibility) {
         this.codec = codec;
-        this.lenient = compatibility.isPreview3();
+        this.compatibility = compatibility;
     }
 
     /** See {@link Codecs#encodeExactly}. */
@@ -65,7 +65,7 @@ final class ExactArguments {
             String argument = "Argument " + (i + 1) + " of " + method;
             String change = losses == null
                     ? null
-                    : losses.difference() != null || lenient
+                    : losses.difference() != null || compatibility.isPreview3()
                             ? losses.difference()
                             : graphsAllowed ? losses.content() : losses.missingContent();
             try {
@@ -86,7 +86,7 @@ final class ExactArguments {
                             : argument + " cannot be encoded";
                     throw new IllegalArgumentException(
                             failure + obstacle, asTree != null ? asTree.getCause() : noGraph);
-                } else if (change != null) {
+                } else if (change != null && !Losses.isAccepted(change, compatibility)) {
                     throw new IllegalArgumentException(
                             argument + " would not arrive as it is: " + change + obstacle,
                             new UnfitValueException(change));

@@ -1,5 +1,6 @@
 package io.raftify.replication.encoding;
 
+import io.raftify.replication.support.Compatibility;
 import io.raftify.replication.types.ClassModel;
 import io.raftify.replication.types.Constants;
 import io.raftify.replication.types.FinalFields;
@@ -35,6 +36,9 @@ import org.springframework.util.ReflectionUtils;
 public final class Losses {
 
     private static final Pattern TAKES_NO_ADDITIONS = Pattern.compile("Unmodifiable|Immutable|KeySet");
+
+    /** Ends the clause for an object that also has fields which do arrive. Stored outcomes contain it. */
+    private static final String OR_NOT_NEEDED = "; or mark a transient field that is not needed @Derived";
 
     @Nullable String difference;
 
@@ -192,6 +196,14 @@ public final class Losses {
         return content;
     }
 
+    /**
+     * Whether a clause of {@link #missingContent} is only a reason to warn. Up to preview 4, an object may arrive without its transient
+     * fields, and a correct program may not need them. An object that would arrive empty is never accepted.
+     */
+    public static boolean isAccepted(@Nullable String clause, Compatibility compatibility) {
+        return compatibility.isBeforePreview5() && clause != null && clause.endsWith(OR_NOT_NEEDED);
+    }
+
     /** An identity or an order that the copy lacks, which matters only to some commands. */
     public @Nullable String behavior() {
         return behavior;
@@ -292,7 +304,11 @@ public final class Losses {
         }
         ClassModel model = ClassModel.of(original.getClass());
         if (model.treeFields().size() < model.stateFields().size() && losesTransientContent(model, original, copy)) {
-            content = inTransientFields(model.type());
+            if (model.treeFields().isEmpty()) {
+                content = inTransientFields(model.type());
+            } else if (content == null) {
+                content = inTransientFields(model.type()) + OR_NOT_NEEDED;
+            }
         } else if (model.treeFields().size() < model.stateFields().size() && !writesItself(model.type())) {
             model.stateFields().stream()
                     .filter(field -> losesValue(field, original, copy))

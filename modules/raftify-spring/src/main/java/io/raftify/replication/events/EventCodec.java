@@ -6,11 +6,13 @@ import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.encoding.ConstantTags;
 import io.raftify.replication.encoding.Defaults;
 import io.raftify.replication.encoding.InexactValues;
+import io.raftify.replication.encoding.Losses;
 import io.raftify.replication.encoding.Redacted;
 import io.raftify.replication.encoding.SameValue;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.ValueChecks;
 import io.raftify.replication.encoding.WrittenForms;
+import io.raftify.replication.support.Compatibility;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -39,13 +41,15 @@ final class EventCodec {
     private final Set<String> reported = new HashSet<>();
 
     private final InexactValues inexact;
+    private final Compatibility compatibility;
 
     EventCodec() {
-        this(new InexactValues());
+        this(new InexactValues(), Compatibility.PREVIEW_5);
     }
 
-    EventCodec(InexactValues inexact) {
+    EventCodec(InexactValues inexact, Compatibility compatibility) {
         this.inexact = inexact;
+        this.compatibility = compatibility;
     }
 
     /** Returns an event without a type if it cannot be sent. */
@@ -59,10 +63,11 @@ final class EventCodec {
             }
             ValueChecks.requireRoundTrip(event, binding.reader(), cbor, losses -> {
                 String lost = losses.forAnyReceiver();
-                if (losses.missingContent() == null && lost != null) {
+                String fatal = Losses.isAccepted(lost, compatibility) ? null : losses.missingContent();
+                if (fatal == null && lost != null) {
                     inexact.add("An event of type " + type.getName() + " was sent to clients, although " + lost + ".");
                 }
-                return losses.missingContent();
+                return fatal;
             });
             return Event.newBuilder()
                     .setType(type.getName())

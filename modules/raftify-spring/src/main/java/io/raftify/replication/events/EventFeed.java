@@ -5,6 +5,7 @@ import io.raftify.client.wire.Changes.Change;
 import io.raftify.client.wire.WatchPosition;
 import io.raftify.client.wire.WatchRequest;
 import io.raftify.replication.encoding.InexactValues;
+import io.raftify.replication.support.Compatibility;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -51,7 +52,7 @@ public final class EventFeed {
 
     private final UnaryOperator<Object> copy;
     private final InexactValues inexact = new InexactValues();
-    private final Supplier<EventCodec> codec = SingletonSupplier.of(() -> new EventCodec(inexact));
+    private final Supplier<EventCodec> codec;
     private final AtomicLong dropped = new AtomicLong();
 
     /** Changes when the buffer no longer continues what its readers have read. */
@@ -75,8 +76,9 @@ public final class EventFeed {
     private long bytes;
 
     /** @param copy separates an event from the state, before the next command changes that */
-    EventFeed(UnaryOperator<Object> copy) {
+    EventFeed(UnaryOperator<Object> copy, Compatibility compatibility) {
         this.copy = copy;
+        this.codec = SingletonSupplier.of(() -> new EventCodec(inexact, compatibility));
     }
 
     /** Names the events that were sent with a loss; null if there are none. */

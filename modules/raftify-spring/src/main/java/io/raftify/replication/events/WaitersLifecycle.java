@@ -36,9 +36,11 @@ public final class WaitersLifecycle implements SmartLifecycle, DisposableBean {
     public WaitersLifecycle(ApplicationContext context, Runnable allowWaits, Runnable failWaits) {
         this.allowWaits = allowWaits;
         this.failWaits = failWaits;
-        this.grace = Compatibility.of(context.getEnvironment()).isPreview3()
-                ? null
-                : drainTime(context).dividedBy(3);
+        this.grace = switch (Compatibility.of(context.getEnvironment())) {
+            case PREVIEW_3 -> null;
+            case PREVIEW_4 -> Duration.ZERO;
+            case PREVIEW_5 -> drainTime(context).dividedBy(3);
+        };
     }
 
     public static WaitersLifecycle of(ApplicationContext context, StateWaiters waiters) {

@@ -69,8 +69,7 @@ public final class OutcomeReader {
                         + writtenBy(method, outcome) + ofAnotherVersion.getMessage());
             }
         }
-        if (!problem.isEmpty()
-                && !(Differences.isOfOrder(problem) && codecs.acceptsLostOrder("The result of the " + method))) {
+        if (!problem.isEmpty() && !codecs.acceptsResult(method, problem)) {
             return inWrittenOrder(method, outcome)
                     .orElseThrow(() -> new OutcomeUnknownException(
                             "The " + method + " was applied, but its outcome cannot be read: " + problem + "."));

@@ -4,6 +4,8 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.raftify.replication.CommandCodec;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.codec.CborCommandCodec;
+import io.raftify.replication.encoding.Losses;
+import io.raftify.replication.support.Compatibility;
 import io.raftify.replication.wire.CommandOutcome;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +17,15 @@ public final class QueryResults {
     /** Adds the value to the outcome. Throws {@link IllegalArgumentException} if the caller would not get the same value. */
     public static CommandOutcome.Builder write(
             CommandCodec codec, ReplicatedMethod signature, @Nullable Object value, CommandOutcome.Builder outcome) {
+        return write(codec, signature, value, outcome, Compatibility.PREVIEW_5);
+    }
+
+    public static CommandOutcome.Builder write(
+            CommandCodec codec,
+            ReplicatedMethod signature,
+            @Nullable Object value,
+            CommandOutcome.Builder outcome,
+            Compatibility compatibility) {
         byte[] bytes;
         CborCommandCodec.ResultCheck check;
         try {
@@ -29,7 +40,9 @@ public final class QueryResults {
             }
             bytes = ((CborCommandCodec) codec).noTree();
         }
-        if (!check.problem().isEmpty() && check.graph().isEmpty()) {
+        if (!check.problem().isEmpty()
+                && check.graph().isEmpty()
+                && !Losses.isAccepted(check.problem(), compatibility)) {
             throw new IllegalArgumentException(check.problem());
         }
         return check.addTo(outcome).setValue(UnsafeByteOperations.unsafeWrap(bytes));

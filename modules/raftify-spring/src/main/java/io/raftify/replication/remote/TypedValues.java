@@ -160,7 +160,7 @@ public final class TypedValues {
     CommandOutcome result(RemoteMethod method, TypedArguments typed, @Nullable Object value, long index) {
         ReplicatedMethod signature = method.signature();
         CommandCodec codec = codec(method, typed);
-        return QueryResults.write(codec, signature, value, outcome(method, typed, index))
+        return QueryResults.write(codec, signature, value, outcome(method, typed, index), codecs.compatibility())
                 .setResultForm(forms.of(signature.resultType(), codec.id()))
                 .build();
     }

@@ -2,6 +2,7 @@ package io.raftify.replication.support;
 
 import io.raftify.node.InvalidSettingException;
 import java.util.Locale;
+import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.springframework.core.env.PropertyResolver;
 
@@ -13,14 +14,20 @@ import org.springframework.core.env.PropertyResolver;
  */
 @NullMarked
 public enum Compatibility {
-    PREVIEW_3,
-    PREVIEW_4,
-    PREVIEW_5;
+    PREVIEW_3(2),
+    PREVIEW_4(3),
+    PREVIEW_5(4);
 
     public static final String PROPERTY = "raftify.compatibility";
 
     /** The setting of {@link #PREVIEW_3}, for messages. */
     public static final String AS_PREVIEW_3 = PROPERTY + "=preview-3";
+
+    private final int formatLevel;
+
+    Compatibility(int formatLevel) {
+        this.formatLevel = formatLevel;
+    }
 
     /**
      * Reads the property.
@@ -40,6 +47,26 @@ public enum Compatibility {
                                 + " names no release whose behavior is available. Write preview-3 or preview-4 for the behavior"
                                 + " of that release, or remove the property for the default, preview-5.");
         };
+    }
+
+    /** The highest format level of the release. A cluster at a higher level applies some commands differently. */
+    public int formatLevel() {
+        return formatLevel;
+    }
+
+    /** The properties whose default is another one for this release. A value that the application sets takes precedence. */
+    public Map<String, Object> defaults() {
+        return isBeforePreview5()
+                ? Map.of(
+                        "raftify.format.max-level", formatLevel,
+                        "raftify.deployment.standby", false,
+                        "raftify.client.discovery", false)
+                : Map.of();
+    }
+
+    /** The setting that selects this release, such as {@code raftify.compatibility=preview-4}. */
+    public String setting() {
+        return PROPERTY + "=" + name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     public boolean isPreview3() {

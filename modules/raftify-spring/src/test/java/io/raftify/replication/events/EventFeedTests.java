@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.client.wire.Changes;
 import io.raftify.client.wire.WatchRequest;
+import io.raftify.replication.support.Compatibility;
 import java.nio.CharBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -24,10 +25,12 @@ class EventFeedTests {
 
     private final AtomicInteger copies = new AtomicInteger();
     private final EventCodec codec = new EventCodec();
-    private final EventFeed feed = new EventFeed(event -> {
-        copies.incrementAndGet();
-        return event;
-    });
+    private final EventFeed feed = new EventFeed(
+            event -> {
+                copies.incrementAndGet();
+                return event;
+            },
+            Compatibility.PREVIEW_5);
     private long index;
 
     private EventFeed.Cursor open(WatchRequest request) {
