@@ -1,0 +1,25 @@
+package com.example.behavior;
+
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/** Marks a static method that takes {@link Applications} and returns a short observation. */
+@Retention(RetentionPolicy.RUNTIME)
+@Target(ElementType.METHOD)
+public @interface Program {
+
+    /** For each changelog entry that the program is about, a phrase that no other entry has. */
+    String[] notices();
+
+    String onPreview4();
+
+    String onPreview5();
+
+    /** Why {@code raftify.compatibility=preview-4} does not bring back the observation of preview 4. Empty if it does. */
+    String notRestored() default "";
+
+    /** Why preview 5 is wrong, so that this version behaves like preview 4 by default. Empty if it behaves like preview 5. */
+    String wrongOnPreview5() default "";
+}
