@@ -153,7 +153,7 @@ final class ReplicationParts {
         this.compatibility = compatibility;
         this.exits = new StateExits(gate, compatibility);
         this.caches = new CommandCaches(context.beanFactory());
-        this.advice = new NestedAdvice(gate, caches, context.beanFactory()::resolveEmbeddedValue);
+        this.advice = new NestedAdvice(gate, caches);
         this.thrownHere = new ThrownHere(exits);
         this.state = new ApplicationState(stateFormat, gate);
         this.tasks = new TaskHandlers(new TimerTable(state.storedMaps()::tables));

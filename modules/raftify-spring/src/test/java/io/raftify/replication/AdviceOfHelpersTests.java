@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
 import org.springframework.boot.test.context.runner.ContextConsumer;
@@ -91,20 +92,38 @@ class AdviceOfHelpersTests {
     }
 
     @Test
-    void aRequestThatWaitsForItsOwnCommandDoesNotBlockIt(CapturedOutput output) {
+    void aLimitThatGuardsNothingDoesNotBlockTheCommandOfItsHolder(CapturedOutput output) {
         with(
                 context -> {
-                    Journal journal = context.getBean(Journal.class);
-                    Future<String> request =
-                            requests.submit(() -> context.getBean(Pen.class).write("", () -> journal.add("command")));
-
-                    assertThat(request).succeedsWithin(PATIENCE).isEqualTo("command.");
-                    assertThat(journal.last()).isEqualTo("command.");
-                    assertThat(output).contains("LimitedClass.write", "waits for a command or query");
+                    assertThat(requests.submit(context.getBean(Checkout.class)::buy))
+                            .succeedsWithin(PATIENCE)
+                            .isEqualTo(6);
+                    assertThat(output).contains("@ConcurrencyLimit on Checkout.price(int) is skipped");
                 },
                 NestedAdviceTests.Resilient.class,
-                Journal.class,
-                LimitedClass.class);
+                Till.class,
+                Checkout.class);
+    }
+
+    @Test
+    void aLimitThatGuardsAFieldOfAnotherClassIsKept(CapturedOutput output) {
+        with(
+                context -> {
+                    Stamps stamps = context.getBean(Stamps.class);
+                    Future<?> request = requests.submit(() -> {
+                        while (!Thread.currentThread().isInterrupted()) {
+                            stamps.stamp("request");
+                        }
+                    });
+                    for (int i = 0; i < 200; i++) {
+                        assertThat(context.getBean(Letters.class).send("c" + i)).isEqualTo("c" + i);
+                    }
+                    request.cancel(true);
+                    assertThat(output).doesNotContain("is skipped");
+                },
+                NestedAdviceTests.Resilient.class,
+                Letters.class,
+                Stamps.class);
     }
 
     @Test
@@ -202,7 +221,7 @@ class AdviceOfHelpersTests {
 
         static boolean isWaitingInPen() {
             Thread applying = APPLYING.get();
-            return applying != null && applying.getState() == Thread.State.WAITING;
+            return applying != null && applying.getState() != Thread.State.RUNNABLE;
         }
 
         @ReplicatedCommand("journal.add")
@@ -211,9 +230,51 @@ class AdviceOfHelpersTests {
             last = pen.write(text, () -> ".");
             return last;
         }
+    }
 
-        @ReplicatedQuery
-        public String last() {
+    @ConcurrencyLimit(1)
+    static class Checkout {
+        @Autowired
+        ObjectProvider<Till> till;
+
+        public int buy() {
+            return till.getObject().sell(2).join();
+        }
+
+        public int price(int quantity) {
+            return 3 * quantity;
+        }
+    }
+
+    static class Till {
+        @Autowired
+        Checkout checkout;
+
+        @ReplicatedCommand("till.sell")
+        public CompletableFuture<Integer> sell(int quantity) {
+            return CompletableFuture.completedFuture(checkout.price(quantity));
+        }
+    }
+
+    static class Stamps {
+        private static final Pen PEN = new Pen();
+
+        @ConcurrencyLimit(1)
+        public String stamp(String text) {
+            return PEN.write(text, () -> "");
+        }
+    }
+
+    static class Letters {
+        @Autowired
+        Stamps stamps;
+
+        @ReplicatedState
+        private String last = "";
+
+        @ReplicatedCommand("letters.send")
+        public String send(String text) {
+            last = stamps.stamp(text);
             return last;
         }
     }

@@ -68,6 +68,26 @@ class BuildOfCommandsTests {
         assertThat(buildWith(app, "Smtp")).isNotEqualTo(buildWith(app, "Console"));
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "Services own; public void afterPropertiesSet() { own = new Services(mailer); } int use() { return own.mail(); }",
+                "static Mailer own; public void afterPropertiesSet() { own = mailer; } int use() { return own.send(); }",
+                "Comparator<String> own; public void afterPropertiesSet() { Mailer given = mailer;"
+                        + " own = Comparator.comparingInt(any -> given.send()); } int use() { return own.compare(null, null); }"
+            })
+    void aBeanThatWasPassedOnAtStartupMakesAnotherBuild(String members) throws IOException {
+        CompiledApp app = new CompiledApp(
+                directory,
+                SHOP.replace("/* more */", "total += use();")
+                        .replace(
+                                "class Shop {",
+                                "class Shop implements org.springframework.beans.factory.InitializingBean {"
+                                        + members));
+
+        assertThat(buildWith(app, "Smtp")).isNotEqualTo(buildWith(app, "Console"));
+    }
+
     private static long buildWith(CompiledApp app, String mailer) {
         AtomicLong build = new AtomicLong();
         app.run(

@@ -96,6 +96,11 @@ class LoggedValuesTests {
                     }
                     @ReplicatedCommand("callback") public void callback() { UUID.randomUUID().toString().transform(all::add); }
                     @ReplicatedCommand("bytes") public void bytes() { new Random().nextBytes(bytes); }
+                    @ReplicatedCommand("divisor") public void divisor() { log.info("{}", count / (int) Math.random()); }
+                    @ReplicatedCommand("sink") public void sink() { emit(new Printer()); emit(line -> last = line); }
+                    private void emit(Sink sink) { sink.put(UUID.randomUUID().toString()); }
+                    interface Sink { void put(String line); }
+                    static class Printer implements Sink { public void put(String line) { log.info(line); } }
                     @ReplicatedState byte[] bytes = new byte[4];
                     private static String newId() { return UUID.randomUUID().toString(); }
                 }
@@ -103,7 +108,7 @@ class LoggedValuesTests {
             ReplicationParts parts =
                     member.context().getBean(ReplicatedBeans.class).parts();
             assertThat(parts.discovery.distrustedCommands())
-                    .hasSize(18)
+                    .hasSize(20)
                     .containsOnlyKeys(parts.catalog.commands().stream()
                             .map(ReplicatedMethod::command)
                             .toList());

@@ -25,9 +25,10 @@ class TransientFieldsInGraphsTests {
     private static final String ACCOUNTS = """
         enum Role { READER, WRITER }
         static class Device { String id = "phone"; transient char[] pin = new char[0]; transient Signup owner; }
+        static class Key { transient String text; }
         static class Signup {
             String name; Set<Role> roles; Set<Device> devices;
-            transient String password; transient Map<String, String> tokens = new HashMap<>();
+            transient Key key = new Key(); transient String password; transient Map<String, String> tokens = new HashMap<>();
             Signup(String name, Set<Role> roles, Set<Device> devices) {
                 this.name = name; this.roles = roles; this.devices = devices;
                 devices.forEach(device -> device.owner = this);
@@ -49,7 +50,7 @@ class TransientFieldsInGraphsTests {
                 Device device = new Device();
                 device.pin = "secret".toCharArray();
                 Signup made = new Signup("ann", EnumSet.of(Role.WRITER), new HashSet<>(Set.of(device)));
-                made.password = "secret";
+                made.password = made.key.text = "secret";
                 made.tokens.put("api", "secret");
                 return made;
             }
@@ -97,14 +98,17 @@ class TransientFieldsInGraphsTests {
         });
     }
 
-    @Test
-    void anUpcasterCannotEditAValueWhoseContentIsTransient() {
-        String equalByPassword = ACCOUNTS.replace("String name; Set<Role> roles;", """
-                String name; Set<Role> roles;
-                @Override public boolean equals(Object other) { return Objects.equals(password, ((Signup) other).password); }
-                """);
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "@Override public boolean equals(Object other) { return Objects.equals(password, ((Signup) other).password); }",
+                "static final class Tier { static final Tier GOLD = new Tier(); private Tier() {} } Tier tier = Tier.GOLD;",
+                "Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);"
+            })
+    void anUpcasterCannotEditAValueThatWouldLoseMoreThanAnOrder(String member) {
+        String source = ACCOUNTS.replace("class Signup {", "class Signup {" + member);
 
-        assertThatThrownBy(() -> upcast(equalByPassword, TransientFieldsInGraphsTests::renameName, next -> {}))
+        assertThatThrownBy(() -> upcast(source, TransientFieldsInGraphsTests::renameName, next -> {}))
                 .hasMessageContaining("can only move or drop");
     }
 

@@ -20,7 +20,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
@@ -43,11 +42,13 @@ public final class NestedAdvice {
 
     private final StateGate gate;
     private final CommandCaches caches;
-    private final ConcurrencyLimits limits;
     private final Map<MethodInterceptor, Optional<MethodInterceptor>> validations = new ConcurrentHashMap<>();
 
     /** For the methods that commands are known to call: whether they use a database or anything else outside the member. */
     private final Map<Method, Boolean> external = new ConcurrentHashMap<>();
+
+    /** For the same methods: whether they may use an object that requests use too. */
+    private final Map<Method, Boolean> guarded = new ConcurrentHashMap<>();
 
     private final Set<String> needingRules = new ConcurrentSkipListSet<>();
     private final Set<String> namedAsSkipped = ConcurrentHashMap.newKeySet();
@@ -56,10 +57,8 @@ public final class NestedAdvice {
     /** Numbers the tasks of the running command. */
     private final Map<CommandContext, AsyncTask> starters = Collections.synchronizedMap(new WeakHashMap<>());
 
-    /** @param placeholders resolves properties in the attributes of annotations */
-    public NestedAdvice(StateGate gate, CommandCaches caches, UnaryOperator<@Nullable String> placeholders) {
+    public NestedAdvice(StateGate gate, CommandCaches caches) {
         this.caches = caches;
-        this.limits = new ConcurrencyLimits(this::appliesNow, placeholders);
         this.gate = gate;
     }
 
@@ -104,7 +103,11 @@ public final class NestedAdvice {
                 yield call -> (appliesNow() ? inCommand : asTask).invoke(call);
             }
             case LEADER_ONLY -> replicated.isEmpty() ? null : skipping(advice, type, replicated::contains);
-            case LIMIT -> limits.around(advice, type, replicated);
+            case LIMIT -> {
+                MethodInterceptor waiting = new CommandLimit(advice, this::appliesNow);
+                MethodInterceptor inCommand = skipping(waiting, type, method -> !needsLimit(method, replicated));
+                yield call -> (appliesNow() ? inCommand : waiting).invoke(call);
+            }
             case TRANSACTION, RETRY ->
                 skipping(advice, type, method -> !external.getOrDefault(method, !replicated.contains(method)));
             case CACHE ->
@@ -116,6 +119,11 @@ public final class NestedAdvice {
             case VALIDATION -> validationFor(advice);
             case SECURITY, HARMLESS, UNKNOWN -> null;
         };
+    }
+
+    /** A request may hold the permit while it waits for this very command, so a command takes it only if it may guard something. */
+    private boolean needsLimit(Method method, Set<Method> replicated) {
+        return !replicated.contains(method) && guarded.getOrDefault(method, true);
     }
 
     private AsyncTask starter() {
@@ -149,6 +157,7 @@ public final class NestedAdvice {
         Method method = Declarations.own(call.method(), type);
         String name = type.getSimpleName() + "." + Declarations.describe(method);
         external.merge(method, call.external(), Boolean::logicalOr);
+        guarded.merge(method, call.external() || call.shared(), Boolean::logicalOr);
         List<String> problems = new ArrayList<>();
         for (Advised proxy : layers(bean)) {
             for (Advisor installed : proxy.getAdvisors()) {
@@ -166,7 +175,7 @@ public final class NestedAdvice {
                         && (replicated.contains(method)
                                 || (kind != AdviceKind.ASYNC && kind != AdviceKind.LEADER_ONLY))) {
                     needingRules.add(name);
-                    nameIfSkipped(name, skippedAnnotation(kind, advisor, method, type));
+                    nameIfSkipped(name, skippedAnnotation(kind, advisor, method, type, replicated));
                 } else if (kind != AdviceKind.HARMLESS) {
                     problems.add("calls " + name + ", " + problemWith(kind, advisor));
                 }
@@ -176,12 +185,14 @@ public final class NestedAdvice {
     }
 
     /** The annotation that has no effect on this method inside a command; null if the advice keeps its effect. */
-    private @Nullable String skippedAnnotation(AdviceKind kind, Advisor advisor, Method method, Class<?> type) {
+    private @Nullable String skippedAnnotation(
+            AdviceKind kind, Advisor advisor, Method method, Class<?> type, Set<Method> replicated) {
         boolean usesOutside = external.getOrDefault(method, false);
         return switch (kind) {
             case ASYNC -> "@Async";
             case LEADER_ONLY -> "@LeaderOnly";
             case TRANSACTION -> usesOutside ? null : "@Transactional";
+            case LIMIT -> needsLimit(method, replicated) ? null : "@ConcurrencyLimit";
             case RETRY -> usesOutside ? null : "@Retryable";
             case CACHE ->
                 CacheUpdates.operations((CacheInterceptor) advisor.getAdvice(), method, type).stream()

@@ -20,6 +20,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.ResolvableType;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -35,9 +36,11 @@ public final class ApplicationAnalysis {
      * @param receiver the type that the call names
      * @param method the method that runs
      * @param external whether that method can do I/O, publish Spring events or run unknown code
+     * @param shared whether that method can use an unreplicated object that may not be thread-safe
      * @param place null if only {@code @Deterministic} methods make the call
      */
-    public record NestedCall(Class<?> receiver, Method method, boolean external, Finding.@Nullable Place place) {}
+    public record NestedCall(
+            Class<?> receiver, Method method, boolean external, boolean shared, Finding.@Nullable Place place) {}
 
     private final ClassFiles files;
     private final Class<?> ownForm;
@@ -86,9 +89,10 @@ public final class ApplicationAnalysis {
             erraticCommands.addAll(commandsWith(commands, entries, Cause.CLOCK, Cause.IDENTITY, Cause.ORDER));
             randomCommands.addAll(commandsWith(commands, entries, Cause.RANDOM, Cause.KOTLIN_RANDOM, Cause.UUID));
             Set<Node> external = commands.leadingTo(inputs.externalCalls());
+            Set<Node> sharing = commands.leadingTo(inputs.sharedUses());
             commands.sites()
                     .filter(Call.class::isInstance)
-                    .forEach(call -> addNestedCalls(commands, (Call) call, application, external));
+                    .forEach(call -> addNestedCalls(commands, (Call) call, application, external, sharing));
 
             Reach queries = collaborators.reachOf(Stream.concat(
                             entries(application, Application.Bean::queries).keySet().stream(),
@@ -132,6 +136,8 @@ public final class ApplicationAnalysis {
             ReflectionUtils.doWithFields(held.getClass(), isCallback ? used::add : unused::add);
         }
         unused.removeAll(used);
+        // A constructor may have passed the bean on to something that commands use.
+        unused.removeIf(field -> objects.graph().callsApplicationThrough(ResolvableType.forField(field)));
         return unused;
     }
 
@@ -180,7 +186,8 @@ public final class ApplicationAnalysis {
                         .map(method -> new Signature(type, method.name, method.desc, false)));
     }
 
-    private void addNestedCalls(Reach commands, Call call, Application application, Set<Node> external) {
+    private void addNestedCalls(
+            Reach commands, Call call, Application application, Set<Node> external, Set<Node> sharing) {
         Signature named = commands.signature(call);
         if (named == null
                 || !call.isVirtual()
@@ -197,6 +204,8 @@ public final class ApplicationAnalysis {
                             named.owner(),
                             method,
                             external.contains(body),
+                            sharing.contains(body)
+                                    || !Stream.of(method.getParameterTypes()).allMatch(InputRule::isThreadSafe),
                             entry == null ? null : findings.placeOf(entry, call)));
                 }
             }

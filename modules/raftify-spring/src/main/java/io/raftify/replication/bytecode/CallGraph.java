@@ -30,6 +30,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.ResolvableType;
 
 /**
  * All code that some methods can run, by rapid type analysis: a virtual call leads to every class known to have an instance. It
@@ -342,6 +343,13 @@ public final class CallGraph {
                 .filter(calls -> !receivers.containsKey(calls.getKey()) && !isLibrary.test(calls.getKey()))
                 .flatMap(calls -> calls.getValue().stream())
                 .toList();
+    }
+
+    /** Whether a call on a type of the application may reach an object of this type, or of one of its type arguments. */
+    boolean callsApplicationThrough(ResolvableType declared) {
+        return Stream.concat(Stream.of(declared), Stream.of(declared.getGenerics()))
+                .flatMap(type -> ownLevels(type.toClass()))
+                .anyMatch(virtualCalls::containsKey);
     }
 
     void link(Node from, Node to) {

@@ -29,6 +29,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.BeanUtils;
+import org.springframework.util.ClassUtils;
 
 /** A command may depend only on the state, its arguments and its context. */
 @NullMarked
@@ -60,6 +61,8 @@ final class InputRule {
                                     + "|(org/springframework|com/google/common|com/github/benmanes/caffeine)/cache/\\w*Cache (get|asMap)")));
 
     private static final Set<Cause> VARYING_VALUES = Set.of(Cause.CLOCK, Cause.RANDOM, Cause.UUID);
+    private static final Pattern THREAD_SAFE = Pattern.compile(
+            "java\\.(lang\\.String$|util\\.UUID|math\\.|time\\.)|org\\.slf4j\\.|io\\.micrometer\\.|\\S+\\.(ObjectProvider|CommandContext)$");
     private static final Pattern READS_TIME =
             Pattern.compile("java/time/\\S+ now\\(Ljava/time/Clock;|\\S+ (instant|millis)\\(");
     private static final Pattern FORMATS = Pattern.compile("java/lang/String format");
@@ -94,6 +97,31 @@ final class InputRule {
     /** The checked calls that do I/O or run unknown code, also those in {@code @Deterministic} methods. */
     List<Site> externalCalls() {
         return external;
+    }
+
+    /** The uses of unreplicated fields of beans, and of static ones, through which a command and a request may disturb each other. */
+    List<Site> sharedUses() {
+        return reach.sites().filter(this::isSharedUse).toList();
+    }
+
+    private boolean isSharedUse(Site site) {
+        Field field = reach.field(site);
+        if (field == null || field.isSynthetic() || state.contains(field) || !isLongLived(field)) {
+            return false;
+        }
+        // The fields of the application's objects are judged one by one. The variables of a lambda are not.
+        boolean followed = code.contains(field.getType())
+                && holdsOnly(field, value -> !value.getClass().isHidden());
+        return site.opcode() == Opcodes.PUTFIELD
+                || site.opcode() == Opcodes.PUTSTATIC
+                || !(followed || isThreadSafe(field.getType()));
+    }
+
+    /** Whether threads can share an object of the type without a lock. */
+    static boolean isThreadSafe(Class<?> type) {
+        return ClassUtils.isPrimitiveOrWrapper(type)
+                || type.isEnum()
+                || THREAD_SAFE.matcher(type.getName()).lookingAt();
     }
 
     /** Whether the checked calls can lead to code that the analysis does not follow, such as the listeners of a Spring event. */

@@ -32,6 +32,8 @@ final class LoggedValues {
     private static final Pattern COMPUTES = Pattern.compile(
             "java/(lang/(invoke/StringConcatFactory|String|Long|Integer|Double|Math)|util/(UUID|concurrent/(TimeUnit|ThreadLocalRandom))|time/\\S+) (?!\\S*(/function/|\\)V))");
 
+    private static final Set<Integer> DIVISIONS = Set.of(Opcodes.IDIV, Opcodes.LDIV, Opcodes.IREM, Opcodes.LREM);
+
     private final Reach reach;
 
     /** The instructions and arguments that have been followed, which ends a loop or a recursion. */
@@ -81,6 +83,10 @@ final class LoggedValues {
                             .allMatch(call -> !call.isLater() && resultIsOnlyLogged(call));
         }
         boolean arithmetic = opcode >= Opcodes.IADD && opcode <= Opcodes.I2S;
+        if (operand == 1 && DIVISIONS.contains(opcode)) {
+            // It throws only on the members that have a zero.
+            return false;
+        }
         return opcode == Opcodes.CHECKCAST || (arithmetic && resultIsOnlyLogged(user));
     }
 
@@ -95,10 +101,12 @@ final class LoggedValues {
         if (call.is(FILLS_LOG_CONTEXT)) {
             return reach.sites().noneMatch(site -> site instanceof Call other && other.is(READS_LOG_CONTEXT));
         }
+        // The targets of a call on an interface or on a class of the JDK are not all known.
         List<Code> targets = reach.targets(call);
         return call.is(LOGS)
                 || call.is(CHECKS_FOR_NULL)
                 || (!targets.isEmpty()
+                        && call.opcode() != Opcodes.INVOKEINTERFACE
                         && !call.owner().startsWith("java/")
                         && targets.stream().allMatch(target -> argumentIsOnlyLogged(target, argument)));
     }

@@ -2,7 +2,6 @@ package io.raftify.replication.call;
 
 import io.raftify.annotation.CommandContext;
 import io.raftify.replication.ReplicatedMethod;
-import io.raftify.replication.advice.ConcurrencyLimits;
 import io.raftify.replication.apply.AppliedContext;
 import io.raftify.replication.isolation.Copier;
 import io.raftify.replication.isolation.StateExits;
@@ -66,9 +65,7 @@ public final class ReplicatedMethodInterceptor implements MethodInterceptor {
 
     @Override
     public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
-        if (ConcurrencyLimits.hasPermits() && gate.inside() == Inside.NOTHING) {
-            return ConcurrencyLimits.withoutPermits(() -> invoke(invocation));
-        }
+
         if (!calls.isReady() && noteEarlyAccess(invocation)) {
             return invocation.proceed();
         }

@@ -33,7 +33,7 @@ import tools.jackson.databind.node.ObjectNode;
  * </pre>
  *
  * <p>A tree beside a graph serves upcasters, and releases that ignore the graphs. Those fail at {@link #NO_TREE}. The
- * {@code false} says that such a tree lacks content that its graph has.
+ * {@code false} says that each graph beside a tree adds only an order to it, so that an upcaster may edit that tree.
  *
  * @since 0.1.0
  */
@@ -102,7 +102,7 @@ public final class CallPayload {
                 && payload[payload.length - 1] == (byte) 0xff;
     }
 
-    static byte[] join(CborFormat format, byte[] trees, List<byte @Nullable []> graphs, boolean treesAreComplete) {
+    static byte[] join(CborFormat format, byte[] trees, List<byte @Nullable []> graphs, boolean treesMayBeEdited) {
         if (graphs.stream().allMatch(Objects::isNull)) {
             return trees;
         }
@@ -117,7 +117,7 @@ public final class CallPayload {
                     out.writeBinary(graph);
                 }
             }
-            if (!treesAreComplete) {
+            if (treesMayBeEdited) {
                 out.writeBoolean(false);
             }
             out.writeBoolean(true);
@@ -133,10 +133,10 @@ public final class CallPayload {
 
     /**
      * The payload with the arguments that the last upcaster returned. A graph follows its tree to any position. An edited tree replaces
-     * its graph, which adds only identities and orders to it.
+     * its graph, if that adds only an order.
      *
      * @param onLoss runs if a graph was replaced
-     * @throws UnfitValueException if that would lose content
+     * @throws UnfitValueException if that could lose content, a constant or the lookups of a map
      */
     @SuppressWarnings("ReferenceEquality")
     byte[] with(ArrayNode upcast, Runnable onLoss) {
@@ -159,12 +159,12 @@ public final class CallPayload {
         if (hasNewObjects
                 && moved.stream().filter(Objects::nonNull).count()
                         < graphs.valueStream().filter(JsonNode::isBinary).count()) {
-            if (graphs.valueStream().anyMatch(BooleanNode.FALSE::equals)) {
+            if (graphs.valueStream().noneMatch(BooleanNode.FALSE::equals)) {
                 throw notEditable();
             }
             onLoss.run();
         }
-        return join(format, format.writeTree(upcast), moved, true);
+        return join(format, format.writeTree(upcast), moved, false);
     }
 
     private static UnfitValueException notEditable() {

@@ -51,7 +51,7 @@ final class ExactArguments {
 
         @Nullable Object[] trees = Arrays.copyOf(arguments, arguments.length, Object[].class);
         List<byte @Nullable []> graphs = new ArrayList<>();
-        boolean treesAreComplete = true;
+        boolean treesMayBeEdited = true;
         for (int i = 0; i < method.argumentTypes().size(); i++) {
             Type type = method.argumentTypes().get(i);
             Losses losses = codec.lossesOfArgument(type, arguments[i]);
@@ -74,9 +74,8 @@ final class ExactArguments {
                     trees[i] = CallPayload.NO_TREE;
                 } else if (losses.isTreeComplete()) {
                     report(method, i, losses.omitted());
-                } else {
-                    treesAreComplete = false;
                 }
+                treesMayBeEdited &= losses == null || losses.difference() != null || losses.losesOnlyOrder();
             } catch (UnfitValueException noGraph) {
                 String obstacle = Objects.requireNonNull(noGraph.getMessage());
                 if (losses == null) {
@@ -96,7 +95,7 @@ final class ExactArguments {
                                 + (losses.content() != null ? losses.content() : losses.behavior()) + obstacle + ".");
             }
         }
-        byte[] payload = CallPayload.join(codec.format(), codec.encodeCall(method, trees), graphs, treesAreComplete);
+        byte[] payload = CallPayload.join(codec.format(), codec.encodeCall(method, trees), graphs, treesMayBeEdited);
         var unused = codec.decodeCall(method, payload);
         return payload;
     }

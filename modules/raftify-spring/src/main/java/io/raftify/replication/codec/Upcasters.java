@@ -279,10 +279,9 @@ public final class Upcasters {
         return call.with(arguments, () -> {
             if (codec instanceof CborCommandCodec cbor) {
                 cbor.inexact()
-                        .add("An upcaster of the " + method
-                                + " has edited an argument. Constants in that argument arrive as"
-                                + " copies, and its sets and maps no longer sort or ignore case unless their declared types do."
-                                + " To keep those, rename fields with @Formerly instead.");
+                        .add(
+                                "An upcaster of the " + method
+                                        + " has edited an argument, whose sets and maps therefore no longer sort what is added to them. Declare them as EnumSet, EnumMap, SortedSet or SortedMap, or rename fields with @Formerly instead.");
             }
         });
     }

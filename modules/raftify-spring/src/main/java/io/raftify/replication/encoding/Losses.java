@@ -79,28 +79,37 @@ public final class Losses {
         return difference == null && content == null;
     }
 
+    /** Whether the tree gives the same values and lookups, so that a graph would add only an order. */
+    public boolean losesOnlyOrder() {
+        return isTreeComplete() && lookups == null && !constant;
+    }
+
     /**
      * The object from which a graph takes a field. Beside a complete tree, a transient field has the value that the tree would give it.
      * Applications rely on that to keep a password out of the log.
      */
     public Object holderOf(Field field, Object original) {
-        Object copy = copies != null && isTreeComplete() && Modifier.isTransient(field.getModifiers())
-                ? copies.get(original)
-                : null;
-        // A value that the constructor has created again may refer to other objects, which must not become copies.
-        return copy == null
-                        || Differences.between(
-                                        ReflectionUtils.getField(field, original),
-                                        ReflectionUtils.getField(field, copy))
-                                == null
-                ? original
-                : copy;
+        Object copy = copies != null && Modifier.isTransient(field.getModifiers()) ? copies.get(original) : null;
+        if (copies == null || copy == null || !isTreeComplete()) {
+            return original;
+        }
+        // A value that the constructor creates again may refer to other objects, which must not become copies.
+        Object value = ReflectionUtils.getField(field, original);
+        boolean mayHideMore = value != null && hasTransientFields(value) && !copies.containsKey(value);
+        return mayHideMore || Differences.between(value, ReflectionUtils.getField(field, copy)) != null
+                ? copy
+                : original;
+    }
+
+    private static boolean hasTransientFields(Object value) {
+        ClassModel model = ClassModel.of(value.getClass());
+        return !ClassModel.isJdk(value.getClass())
+                && model.treeFields().size() < model.stateFields().size();
     }
 
     /** Called for an object whose serialized fields are the same in its copy. */
     void noteCopy(Object original, Object copy) {
-        ClassModel model = ClassModel.of(original.getClass());
-        if (model.treeFields().size() < model.stateFields().size()) {
+        if (hasTransientFields(original)) {
             copies = copies != null ? copies : new IdentityHashMap<>();
             copies.put(original, copy);
         }
