@@ -1,0 +1,1172 @@
+package io.raftify.replication.agreement;
+
+import static io.raftify.replication.agreement.Standing.CONFIRMED;
+import static io.raftify.replication.agreement.Standing.COPYING;
+import static io.raftify.replication.agreement.Standing.FORWARDING;
+import static io.raftify.replication.agreement.Standing.UNCONFIRMED;
+
+import io.raftify.replication.agreement.Entry.Command;
+import io.raftify.replication.agreement.Entry.Mark;
+import io.raftify.replication.agreement.Entry.Note;
+import io.raftify.replication.agreement.Entry.Seal;
+import io.raftify.replication.agreement.Event.Replay;
+import io.raftify.replication.agreement.Report.Claim;
+import io.raftify.replication.agreement.Report.Vote;
+import io.raftify.replication.agreement.Summary.Loss;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whose state counts, as one member sees it.
+ *
+ * <p>Raft makes the members agree on the commands, but they can compute different results from them: during a deployment, after a
+ * change of settings, or through a mistake. This class keeps one promise in spite of that: <em>an answer that a caller has received
+ * stays true.</em>
+ *
+ * <p>A <em>build</em> is a version of the code and its settings. One build <em>decides</em> at a time, and the leader writes the
+ * evidence of what it computed into the log. A <em>note</em> is a hash of the outcomes so far. At a <em>mark</em>, every member computes
+ * a digest of its state. A <em>seal</em> follows some entries later, and says which digest counts and which build decides.
+ *
+ * <ol>
+ *   <li>A member is confirmed until it runs a command that another build decides. A seal that it matches confirms it again.
+ *   <li>Only confirmed state leaves a member. {@link #mayExpose} is the one gate.
+ *   <li>A member that contradicts a note or a seal copies sealed state from a peer.
+ *   <li>A leader takes commands only if it is confirmed and runs the deciding build. Otherwise it switches or hands over.
+ *   <li>Only a switch changes the deciding build. It needs a quorum that has left the old build, and one that has stored the state.
+ *   <li>A seal is final, so the voters can outvote the leader before it seals, but not on outcomes that callers may have seen.
+ *   <li>A leader whose build has no quorum holds its answers until they are sealed, so that another build can continue without it.
+ *   <li>If no running voter is confirmed, a voter with a {@link Claim} takes over. Otherwise the cluster waits, and says for what.
+ * </ol>
+ *
+ * <p>For example, build X charges a fee of 1, and build Y charges 2. A member restarts with Y and runs a payment, so it is unconfirmed
+ * and answers no query. The next note contradicts it, so it copies the state with the fee of 1. When a second member of three runs Y,
+ * the leader pauses commands and seals. Both members copy and store that state, the leader hands over, and its successor appends the
+ * switch. Only payments after the switch cost 2.
+ *
+ * <p>This class has no clock, lock, thread or I/O, and it is not thread-safe. A <em>shell</em> passes events to {@link #step} and
+ * performs the actions. The other public methods change nothing, and their answers hold until the next step.
+ */
+public final class Agreement {
+
+    /** In place of a build. */
+    public static final long NONE = 0;
+
+    /** In place of an index that is never reached. */
+    public static final long NEVER = Long.MAX_VALUE;
+
+    private static final int MAX_REPLACED = 16;
+
+    /** What the shell does with the next committed entry. */
+    public enum Next {
+        APPLY,
+        PASS_OVER,
+        /** Leave the state at the mark, and deliver the entries after it as {@link Event.Foreseen}. */
+        LOOK_AHEAD,
+        /** Wait for a digest or a snapshot. */
+        WAIT
+    }
+
+    private final String self;
+    private final long build;
+    private final List<Action> actions = new ArrayList<>();
+
+    // What the log says, up to the last entry that was applied or passed over.
+
+    private long index;
+    private long term;
+    private long lastCommand;
+    private Seal lastSeal = Summary.INITIAL.lastSeal();
+
+    /** The builds that a switch has replaced, oldest first. */
+    private List<Long> replaced = List.of();
+
+    /** The mark that waits for its seal, or 0. A later mark or a new term cancels it. */
+    private long openMark;
+
+    private boolean markHolds;
+
+    /** No answer that depends on a command after this entry may leave any member yet. */
+    private long heldAfter = NEVER;
+
+    /** The highest index so far. It is ahead of {@link #index} while the member applies entries again after a load. */
+    private long reached;
+
+    // What this member knows about its own state.
+
+    private Standing standing = COPYING;
+
+    /** The last entry up to which the state was confirmed, or -1. */
+    private long confirmedThrough = -1;
+
+    /** The last command that this member may have computed wrongly. Only the seal of a later mark confirms the state. */
+    private long lastDoubt;
+
+    /** This member's running hashes that no note or seal has covered yet. */
+    private final Deque<Note> unchecked = new ArrayDeque<>();
+
+    /** This member's digest at the open mark, once it is computed. */
+    private @Nullable Digest captured;
+
+    /** The seal of the open mark, if it has arrived before this member's digest. */
+    private @Nullable Seal earlySeal;
+
+    /** Set while the state lacks data that the deciding build has. Such a state is confirmed only for the build that lost the data. */
+    private @Nullable Loss loss;
+
+    /** Whether the leader has voted for another digest, and no seal has settled the difference yet. */
+    private boolean disputed;
+
+    private boolean prepared;
+    private boolean answeredLastCommand;
+    private long lastReplayDifference;
+    private long trustedThrough;
+
+    // What waits for this member's state.
+
+    private boolean readerWaits;
+    private boolean snapshotDue;
+    private boolean storing;
+
+    /** Whether a replay of the log might not lead to this state again. The member applies nothing until the state is stored. */
+    private boolean mustStore;
+
+    /** The last command in the snapshot on disk, or -1 if that snapshot does not lead to the current state. */
+    private long stored;
+
+    /** For each peer that wants a copy, the index that the copy must have reached. */
+    private final Map<String, Long> copyRequests = new LinkedHashMap<>();
+
+    /** A mark at which the member no longer pauses, because its seal will not come or takes too long. */
+    private long abandonedMark;
+
+    private boolean awaitsCopy;
+    private int copyAttempts;
+
+    /** Whether a copy did not match its seal. The next attempt waits for another seal, which makes the source notice that. */
+    private boolean copyWasWrong;
+
+    // What this member knows about the others.
+
+    private List<String> voters = List.of();
+    private final Map<String, Report> reports = new LinkedHashMap<>();
+    private final Set<String> silent = new HashSet<>();
+    private @Nullable Report leader;
+    private boolean leaving;
+
+    // What only a leader uses.
+
+    /** The term in which this member leads, or 0. */
+    private long ledTerm;
+
+    private Wait wait = Wait.LEADER;
+
+    /** Whether a mark or a seal of this leader is on its way through the log. There is at most one. */
+    private boolean appending;
+
+    /** Whether this leader has refused all commands since it appended its last mark. */
+    private boolean quiet;
+
+    /** Whether a quorum has voted against this leader, which now repeats the vote while commands pause. */
+    private boolean recounting;
+
+    private boolean handingOver;
+
+    /** Whether a switch took too long. The deciding build continues until the next routine comparison. */
+    private boolean postponed;
+
+    private boolean comparisonDue;
+
+    public Agreement(String self, long build) {
+        require(build != NONE, "a member has a build");
+        this.self = self;
+        this.build = build;
+    }
+
+    /** Takes one event into account, and returns what the shell must do now, in order. */
+    public List<Action> step(Event event) {
+        handle(event);
+        compareWithLeader();
+        if (leads()) {
+            lead();
+        }
+        serveWhatWaits();
+        requestCopy();
+        checkInvariants();
+        List<Action> result = actions.isEmpty() ? List.of() : List.copyOf(actions);
+        actions.clear();
+        return result;
+    }
+
+    private void handle(Event event) {
+        if (event instanceof Event.Applied applied) {
+            apply(applied);
+        } else if (event instanceof Event.Heard heard) {
+            hear(heard.report());
+        } else if (event instanceof Event.PassedOver passed) {
+            require(isStopped(), "only a member without a usable state passes over entries");
+            read(passed.entry());
+        } else if (event instanceof Event.Foreseen foreseen) {
+            foresee(foreseen.entry());
+        } else if (event instanceof Event.Captured digest) {
+            capture(digest);
+        } else if (event instanceof Event.Loaded loaded) {
+            load(loaded);
+        } else if (event instanceof Event.Stored snapshot) {
+            storing = false;
+            stored = snapshot.summary().lastCommand();
+            mustStore &= snapshotDue;
+        } else if (event instanceof Event.ReaderWaits) {
+            readerWaits = true;
+        } else if (event instanceof Event.SnapshotDue) {
+            snapshotDue = true;
+        } else if (event instanceof Event.ComparisonDue) {
+            comparisonDue = leads();
+            postponed = false;
+            copyWasWrong = false;
+            standing = standing == FORWARDING ? COPYING : standing;
+        } else if (event instanceof Event.CopyRequested request) {
+            copyRequests.put(request.peer(), request.atLeast());
+        } else if (event instanceof Event.CopyFailed) {
+            awaitsCopy = false;
+            copyAttempts++;
+        } else if (event instanceof Event.Silent lost) {
+            forget(lost.peer());
+        } else if (event instanceof Event.Voters changed) {
+            voters = List.copyOf(changed.voters());
+        } else if (event instanceof Event.Elected elected) {
+            beginTerm(elected.term());
+        } else if (event instanceof Event.Deposed) {
+            ledTerm = 0;
+        } else if (event instanceof Event.Leaving departure) {
+            leaving = departure.leaving();
+        } else if (event instanceof Event.TimedOut) {
+            giveUp();
+        } else if (event instanceof Event.Trusted trusted) {
+            trust(trusted.through());
+        } else {
+            throw new IllegalArgumentException("There is no rule for " + event);
+        }
+    }
+
+    // The gate and the question
+
+    /**
+     * The one gate: whether what this member has computed up to that command may leave it. A result, a retry, an event or an effect asks
+     * with the index of its command. Whatever reads the current state asks {@link #mayExposeState}.
+     */
+    public boolean mayExpose(long command) {
+        return command <= confirmedThrough && command <= heldAfter && !disputed && earlySeal == null;
+    }
+
+    /** Whether the current state may leave this member. */
+    public boolean mayExposeState() {
+        return mayExpose(lastCommand);
+    }
+
+    /**
+     * The one question: can another voter continue the confirmed state if these members go? A stop, a removal and a demotion wait for
+     * it. If this member is among them, the shell first sends {@link Event.Leaving}, which pauses commands until the member has gone.
+     */
+    public boolean canContinueWithout(Collection<String> members) {
+        if (leads() && !hasCaughtUp()) {
+            return false;
+        }
+        // While this leader could still take a command, no report tells whether its successor will have the state.
+        boolean takesStateAlong = leads() && decides() && members.contains(self);
+        if (takesStateAlong && !isSettled()) {
+            return false;
+        }
+        List<Report> staying = new ArrayList<>(currentVoters());
+        staying.removeIf(voter -> members.contains(voter.member()) || voter.leaving());
+        long remaining =
+                voters.stream().filter(voter -> !members.contains(voter)).count();
+        for (Report voter : staying) {
+            // A member of another build has the latest state only while no leader takes commands.
+            boolean keepsUp = takesStateAlong
+                    ? voter.sealedMark() == lastSeal.mark()
+                    : leads() || voter.waitsFor() != null || voter.build() == deciding();
+            boolean mayLead = !replaced.contains(voter.build())
+                    || 2L * count(staying, other -> other.build() == voter.build()) > remaining;
+            if (voter.standing() == CONFIRMED && keepsUp && mayLead) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether a member that has started and caught up may report that it is ready. An orchestrator then stops the next member, so the member that completes the quorum of a new build waits until that build can continue. */
+    public boolean isReady() {
+        List<Report> current = currentVoters();
+        if (build == deciding()) {
+            return true;
+        }
+        if (buildOfQuorum(current) != build) {
+            return knowsAllVoters(current);
+        }
+        return canContinueWithout(current.stream()
+                .filter(voter -> voter.build() != build)
+                .map(Report::member)
+                .toList());
+    }
+
+    /** Whether an operator may transfer the leadership to that member. Any other member would hand it back at once. */
+    public boolean mayTransferTo(String member) {
+        return find(currentVoters(), voter -> voter.member().equals(member) && decides(voter)) != null;
+    }
+
+    /** Whether the shell may append a command now. */
+    public boolean mayTakeCommands() {
+        return leads() && (wait == Wait.NOTHING || wait == Wait.VOTES);
+    }
+
+    /** What the cluster waits for, as far as this member knows. */
+    public Wait waitsFor() {
+        if (leads()) {
+            return wait;
+        }
+        Wait reported = leader != null && leader.term() >= term ? leader.waitsFor() : null;
+        return reported != null ? reported : Wait.LEADER;
+    }
+
+    public Standing standing() {
+        return standing;
+    }
+
+    /** The build that decides the next command; {@link #NONE} in a new cluster. */
+    public long deciding() {
+        return lastSeal.build();
+    }
+
+    /** What the shell announces to the peers, whenever it has changed. */
+    public Report report() {
+        return new Report(
+                self,
+                build,
+                standing,
+                index,
+                term,
+                lastSeal.mark(),
+                stored,
+                loss == null,
+                prepared,
+                captured == null ? null : new Vote(openMark, beforeLoss(captured)),
+                wantsSeal(),
+                claim(),
+                leaving,
+                leads() ? wait : null);
+    }
+
+    // Following the log (rule 1)
+
+    /** What the shell does with the next committed entry. */
+    public Next next() {
+        if (isStopped()) {
+            return Next.PASS_OVER;
+        }
+        if (earlySeal != null || mustStore) {
+            return Next.WAIT;
+        }
+        // A seal confirms the state at its mark. Under load, a member that went on would have left that state when the
+        // seal arrives.
+        boolean pauses = openMark == index && openMark != abandonedMark && openMark != 0 && needsSealedState();
+        return pauses ? Next.LOOK_AHEAD : Next.APPLY;
+    }
+
+    private void apply(Event.Applied applied) {
+        require(!isStopped() && earlySeal == null && !mustStore, "the shell applies an entry only if next() allows it");
+        Entry entry = applied.entry();
+        if (entry.content() instanceof Command) {
+            unchecked.add(new Note(entry.index(), applied.outcomes()));
+            answeredLastCommand = applied.replay() == Replay.ANSWERED;
+            if (applied.replay() == Replay.DIFFERENT) {
+                lastReplayDifference = entry.index();
+            }
+            if (build != deciding() || applied.replay() == Replay.DIFFERENT) {
+                standing = UNCONFIRMED;
+                lastDoubt = entry.index();
+            }
+        }
+        if (standing == CONFIRMED) {
+            confirmedThrough = entry.index();
+        }
+        if (entry.note() != null && !matches(entry.note())) {
+            contradict(entry.index());
+        }
+        read(entry);
+    }
+
+    /** Learns what an entry says about the cluster. A member does this even if it has no usable state. */
+    private void read(Entry entry) {
+        require(entry.index() == index + 1, "entries arrive in order");
+        index = entry.index();
+        if (entry.term() != term) {
+            term = entry.term();
+            closeMark();
+        }
+        if (index > reached) {
+            reached = index;
+            appending &= !(term == ledTerm && (entry.content() instanceof Mark || entry.content() instanceof Seal));
+        }
+        if (entry.content() instanceof Command) {
+            lastCommand = index;
+        } else if (entry.content() instanceof Mark mark) {
+            open(mark);
+        } else if (entry.content() instanceof Seal seal && seal.mark() == openMark) {
+            receive(seal);
+        }
+    }
+
+    private boolean matches(Note note) {
+        while (!unchecked.isEmpty() && unchecked.element().command() <= note.command()) {
+            Note own = unchecked.remove();
+            if (own.command() == note.command()) {
+                return own.outcomes() == note.outcomes();
+            }
+        }
+        // An earlier note or a seal has covered that command.
+        return true;
+    }
+
+    private void open(Mark mark) {
+        closeMark();
+        openMark = index;
+        markHolds = mark.hold();
+        if (markHolds) {
+            // The hold begins here and not at the seal, because commands between the two would otherwise be answered
+            // without a seal.
+            heldAfter = Math.min(heldAfter, index);
+        }
+        if (!isStopped()) {
+            actions.add(new Action.Capture(index));
+        }
+    }
+
+    private void closeMark() {
+        openMark = 0;
+        captured = null;
+        earlySeal = null;
+    }
+
+    private void foresee(Entry entry) {
+        require(next() == Next.LOOK_AHEAD, "the shell looks ahead only if next() says so");
+        if (entry.term() != term || entry.content() instanceof Mark) {
+            abandonedMark = openMark;
+        } else if (entry.content() instanceof Seal seal) {
+            receive(seal);
+        }
+    }
+
+    private void capture(Event.Captured digest) {
+        if (digest.mark() == openMark && !isStopped()) {
+            captured = digest.digest();
+            if (earlySeal != null) {
+                receive(earlySeal);
+            }
+        }
+    }
+
+    private void receive(Seal seal) {
+        Digest own = captured;
+        if (own == null && !isStopped()) {
+            earlySeal = seal;
+            return;
+        }
+        boolean isSwitch = seal.build() != deciding();
+        if (isSwitch) {
+            replaceBuild(seal.build());
+        }
+        lastSeal = seal;
+        heldAfter = markHolds ? seal.mark() : NEVER;
+        disputed = false;
+        copyWasWrong = false;
+        closeMark();
+        if (own != null && !isStopped()) {
+            compare(own, seal, isSwitch);
+        }
+    }
+
+    private void replaceBuild(long successor) {
+        List<Long> builds = new ArrayList<>(replaced);
+        builds.remove(Long.valueOf(successor));
+        builds.add(deciding());
+        replaced = List.copyOf(builds.subList(Math.max(0, builds.size() - MAX_REPLACED), builds.size()));
+    }
+
+    private void compare(Digest own, Seal seal, boolean isSwitch) {
+        boolean endsTrust = trustedThrough != 0 && seal.mark() > trustedThrough;
+        if (loss != null && loss.index() < seal.mark() && own.equals(seal.digest())) {
+            // The state that counts lacks the same data, as after a switch to the build that dropped it.
+            loss = null;
+        }
+        if (!beforeLoss(own).equals(seal.digest())) {
+            contradict(seal.mark());
+        } else if (loss == null || loss.build() == build) {
+            unchecked.removeIf(note -> note.command() < seal.mark());
+            prepared = true;
+            standing = lastDoubt < seal.mark() ? CONFIRMED : UNCONFIRMED;
+            confirmedThrough = standing == CONFIRMED ? index : Math.max(confirmedThrough, seal.mark());
+            // The build that decides now could not compute this state from an older snapshot.
+            if (standing == CONFIRMED && isSealed() && ((isSwitch && stored < lastCommand) || endsTrust)) {
+                mustStore = true;
+                snapshotDue = true;
+            }
+        }
+        if (endsTrust) {
+            trustedThrough = 0;
+        }
+    }
+
+    /** A state that this build has only loaded stands for the complete state from which it was loaded. */
+    private Digest beforeLoss(Digest digest) {
+        return loss != null && loss.build() == build && loss.after().equals(digest) ? loss.before() : digest;
+    }
+
+    /** The leader's vote shows a difference long before the seal does, if the seal waits for a voter that is down. */
+    private void compareWithLeader() {
+        // A member that must store has sealed state. If its gate closed, it could neither store nor reach the next
+        // seal.
+        if (captured != null && !mustStore && !leads() && leader != null && leader.build() == build) {
+            Vote vote = leader.vote();
+            disputed |=
+                    vote != null && vote.mark() == openMark && !vote.digest().equals(beforeLoss(captured));
+        }
+    }
+
+    // Letting the state out (rule 2)
+
+    private void serveWhatWaits() {
+        if (isStopped()) {
+            copyRequests.keySet().forEach(peer -> actions.add(new Action.RefuseCopy(peer)));
+            copyRequests.clear();
+        }
+        if (standing == CONFIRMED && waitsFor() == Wait.SWITCH && stored < lastCommand && !storing) {
+            snapshotDue = true;
+        }
+        if (!mayExposeState()) {
+            return;
+        }
+        if (readerWaits) {
+            readerWaits = false;
+            actions.add(new Action.ServeReaders());
+        }
+        if (openMark != 0 && captured == null) {
+            // Without this digest, whoever loads the state could not check it against the coming seal.
+            return;
+        }
+        if (snapshotDue && !storing) {
+            snapshotDue = false;
+            storing = true;
+            actions.add(new Action.Store(summary()));
+        }
+        if (!copyRequests.isEmpty() && isSealed()) {
+            for (String peer : List.copyOf(copyRequests.keySet())) {
+                if (copyRequests.getOrDefault(peer, NEVER) <= index) {
+                    copyRequests.remove(peer);
+                    actions.add(new Action.SendCopy(peer, summary()));
+                }
+            }
+        }
+    }
+
+    private boolean isSealed() {
+        return lastCommand < lastSeal.mark();
+    }
+
+    /** Whether something waits that only the seal of the current state can let out. */
+    private boolean needsSealedState() {
+        return ((readerWaits || snapshotDue) && !mayExposeState()) || (!copyRequests.isEmpty() && !isSealed());
+    }
+
+    private boolean wantsSeal() {
+        if (isStopped()) {
+            return copyWasWrong;
+        }
+        return needsSealedState() || (standing == UNCONFIRMED && (!prepared || waitsFor() == Wait.SWITCH));
+    }
+
+    private Summary summary() {
+        return new Summary(
+                index,
+                term,
+                lastCommand,
+                lastSeal,
+                replaced,
+                openMark,
+                markHolds,
+                heldAfter,
+                captured,
+                List.copyOf(unchecked),
+                loss);
+    }
+
+    // Replacing the state (rule 3)
+
+    private boolean isStopped() {
+        return standing == COPYING || standing == FORWARDING;
+    }
+
+    private void contradict(long entry) {
+        if (entry <= trustedThrough) {
+            standing = UNCONFIRMED;
+            confirmedThrough = -1;
+            lastDoubt = Math.max(lastDoubt, entry);
+        } else {
+            stop(COPYING);
+        }
+    }
+
+    private void stop(Standing reason) {
+        standing = reason;
+        confirmedThrough = -1;
+        captured = null;
+        mustStore = false;
+        unchecked.clear();
+    }
+
+    private void requestCopy() {
+        if (standing != COPYING || awaitsCopy || copyWasWrong) {
+            return;
+        }
+        List<String> sources = new ArrayList<>();
+        for (Report peer : reports.values()) {
+            if (peer.standing() == CONFIRMED && isUsableBy(build, peer)) {
+                sources.add(peer.member());
+            }
+        }
+        if (!sources.isEmpty()) {
+            awaitsCopy = true;
+            actions.add(new Action.RequestCopy(sources.get(Math.floorMod(copyAttempts, sources.size())), index));
+        }
+    }
+
+    private static boolean isUsableBy(long build, Report peer) {
+        return peer.complete() || peer.build() == build;
+    }
+
+    private void load(Event.Loaded event) {
+        Summary summary = event.summary();
+        restore(summary);
+        Digest loaded = event.loaded();
+        if (loaded == null) {
+            prepared = false;
+            stop(FORWARDING);
+            return;
+        }
+        if (event.copy() && !beforeLoss(event.written()).equals(lastSeal.digest())) {
+            // The source has changed since the seal, or another build has dropped data from it.
+            copyWasWrong = true;
+            copyAttempts++;
+            stop(COPYING);
+            return;
+        }
+        boolean lostByOtherBuild = loss != null && loss.build() != build;
+        if (!loaded.equals(event.written())) {
+            loss = new Loss(build, index, event.written(), loaded);
+            if (lostByOtherBuild) {
+                // No seal can tell whether both losses together have left the state that counts.
+                contradict(index);
+                return;
+            }
+        }
+        if (lostByOtherBuild) {
+            // If the log goes on with a switch to that build, its seal confirms this state.
+            standing = UNCONFIRMED;
+            confirmedThrough = -1;
+        } else if (event.copy()) {
+            prepared = true;
+            stored = -1;
+            mustStore = true;
+            snapshotDue = true;
+        }
+    }
+
+    private void restore(Summary summary) {
+        index = summary.index();
+        term = summary.term();
+        lastCommand = summary.lastCommand();
+        lastSeal = summary.lastSeal();
+        replaced = summary.replaced();
+        openMark = summary.openMark();
+        markHolds = summary.markHolds();
+        heldAfter = summary.heldAfter();
+        captured = summary.captured();
+        unchecked.clear();
+        unchecked.addAll(summary.unchecked());
+        loss = summary.loss();
+
+        // Only confirmed state passes the gate, so whatever can be loaded was confirmed.
+        standing = CONFIRMED;
+        confirmedThrough = index;
+        reached = Math.max(reached, index);
+        stored = lastCommand;
+        lastDoubt = 0;
+        lastReplayDifference = 0;
+        abandonedMark = 0;
+        earlySeal = null;
+        disputed = false;
+        answeredLastCommand = false;
+        storing = false;
+        mustStore = false;
+        awaitsCopy = false;
+    }
+
+    // Hearing from the others
+
+    private void hear(Report report) {
+        reports.put(report.member(), report);
+        silent.remove(report.member());
+        if (report.waitsFor() != null && (leader == null || report.term() >= leader.term())) {
+            leader = report;
+        } else if (leader != null && leader.member().equals(report.member())) {
+            leader = null;
+        }
+    }
+
+    private void forget(String peer) {
+        reports.remove(peer);
+        copyRequests.remove(peer);
+        silent.add(peer);
+        if (leader != null && leader.member().equals(peer)) {
+            leader = null;
+        }
+    }
+
+    /**
+     * The reports of the voters that have reached the current term, including this member's own. An older report may come from before a
+     * restart with another build, and it says nothing about the commands that the last leader left behind.
+     */
+    private List<Report> currentVoters() {
+        List<Report> current = new ArrayList<>();
+        for (String voter : voters) {
+            Report report = voter.equals(self) ? report() : reports.get(voter);
+            if (report != null && report.term() >= term) {
+                current.add(report);
+            }
+        }
+        return current;
+    }
+
+    /** Whether every voter has either reported in this term or is unreachable. */
+    private boolean knowsAllVoters(List<Report> current) {
+        return current.size() + voters.stream().filter(silent::contains).count() == voters.size();
+    }
+
+    private int quorum() {
+        return voters.size() / 2 + 1;
+    }
+
+    private long buildOfQuorum(List<Report> current) {
+        Report member = find(current, one -> count(current, other -> other.build() == one.build()) >= quorum());
+        return member == null ? NONE : member.build();
+    }
+
+    // Leading (rule 4)
+
+    private boolean leads() {
+        return ledTerm != 0;
+    }
+
+    private boolean hasCaughtUp() {
+        return term == ledTerm && index == reached;
+    }
+
+    private boolean decides() {
+        return standing == CONFIRMED && build == deciding();
+    }
+
+    private boolean decides(Report voter) {
+        return voter.standing() == CONFIRMED && voter.build() == deciding();
+    }
+
+    /** Whether this leader has paused commands and has sealed all that it took. */
+    private boolean isSettled() {
+        return quiet && !appending && openMark == 0;
+    }
+
+    private void beginTerm(long newTerm) {
+        ledTerm = newTerm;
+        wait = Wait.LEADER;
+        silent.clear();
+        disputed = false;
+        appending = false;
+        quiet = false;
+        recounting = false;
+        handingOver = false;
+        postponed = false;
+    }
+
+    /** The note for the next entry that this leader appends. It covers the outcomes that callers may have seen, and no others. */
+    public @Nullable Note note() {
+        if (leads() && hasCaughtUp() && standing == CONFIRMED) {
+            for (Iterator<Note> latest = unchecked.descendingIterator(); latest.hasNext(); ) {
+                Note note = latest.next();
+                if (mayExpose(note.command())) {
+                    return note;
+                }
+            }
+        }
+        return null;
+    }
+
+    private void lead() {
+        if (!hasCaughtUp()) {
+            wait = Wait.LEADER;
+        } else if (handingOver) {
+            wait = Wait.HAND_OVER;
+        } else if (standing != CONFIRMED) {
+            wait = leadUnconfirmed();
+        } else if (build != deciding()) {
+            wait = leadWithOtherBuild();
+        } else {
+            wait = leadWithDecidingBuild();
+        }
+        quiet &= !mayTakeCommands();
+    }
+
+    private Wait leadWithDecidingBuild() {
+        boolean mixed = hearsOtherBuild();
+        Wait pause = Wait.NOTHING;
+        if (mustStore) {
+            pause = Wait.SNAPSHOT;
+        } else if (leaving) {
+            pause = Wait.DEPARTURE;
+        } else if (recounting) {
+            pause = Wait.SEAL;
+        } else if (mixed && !postponed) {
+            pause = prepareSwitch();
+        }
+        if (handingOver) {
+            return Wait.HAND_OVER;
+        }
+        boolean hold = mixed && isAlone();
+        boolean holdChanges = hold != (heldAfter != NEVER);
+        boolean settles = pause != Wait.NOTHING && !mustStore && !quiet;
+        Wait vote = seal(holdChanges || lastCommand > heldAfter || settles ? Purpose.NOW : Purpose.ON_REQUEST, hold);
+        return pause == Wait.NOTHING ? vote : pause;
+    }
+
+    private Wait handOver(Report successor) {
+        if (!appending) {
+            handingOver = true;
+            actions.add(new Action.HandOver(successor.member()));
+        }
+        return Wait.HAND_OVER;
+    }
+
+    private void giveUp() {
+        abandonedMark = openMark;
+        postponed |= wait == Wait.SWITCH || wait == Wait.REPORTS;
+        handingOver = false;
+        recounting = false;
+    }
+
+    // Switching to another build (rule 5)
+
+    private boolean hearsOtherBuild() {
+        for (Report peer : reports.values()) {
+            if (peer.build() != build && voters.contains(peer.member())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The deciding build pauses commands once a quorum could continue with another build, and hands over once that has the state. */
+    private Wait prepareSwitch() {
+        List<Report> current = currentVoters();
+        long next = buildOfQuorum(current);
+        Predicate<Report> willing = voter -> voter.build() == next && !voter.leaving();
+        if (next == build
+                || count(current, willing.and(voter -> voter.prepared() || voter.standing() == CONFIRMED)) < quorum()) {
+            return Wait.NOTHING;
+        }
+        Predicate<Report> able = willing.and(this::hasStored).and(voter -> voter.sealedMark() == lastSeal.mark());
+        Report successor = find(current, able);
+        return successor != null && isSettled() && count(current, able) >= quorum() ? handOver(successor) : Wait.SWITCH;
+    }
+
+    private boolean hasStored(Report voter) {
+        return voter.standing() == CONFIRMED && voter.stored() >= lastCommand;
+    }
+
+    private Wait leadWithOtherBuild() {
+        List<Report> current = currentVoters();
+        Report decider = find(current, this::decides);
+        if (mayDecide(build, current) && !(postponed && decider != null)) {
+            boolean safe = deciding() == NONE
+                    || count(current, voter -> hasStored(voter) && isUsableBy(build, voter)) >= quorum();
+            seal(safe ? Purpose.SWITCH : Purpose.ON_REQUEST, false);
+            return Wait.SWITCH;
+        }
+        // This member may have been elected for a switch, and may only lack the reports that allow it.
+        boolean informed = postponed || knowsAllVoters(current);
+        Report successor = decider != null
+                ? decider
+                : find(current, voter -> voter.standing() == CONFIRMED && mayDecide(voter.build(), current));
+        if (informed && successor != null) {
+            return handOver(successor);
+        }
+        // The voters that could decide need a seal to copy this state.
+        seal(Purpose.ON_REQUEST, false);
+        return informed ? stranded(current) : Wait.REPORTS;
+    }
+
+    /** Whether the builds that the voters run allow that one to decide. No timeout makes this true. */
+    private boolean mayDecide(long candidate, List<Report> current) {
+        if (candidate == deciding() || deciding() == NONE) {
+            return true;
+        }
+        long ofQuorum = buildOfQuorum(current);
+        if (ofQuorum != NONE) {
+            return candidate == ofQuorum;
+        }
+        return current.size() >= quorum()
+                && knowsAllVoters(current)
+                && find(current, voter -> voter.build() == deciding()) == null
+                && !replaced.contains(candidate);
+    }
+
+    // Marking, voting and sealing (rule 6)
+
+    /** What the next seal of this leader is for. */
+    private enum Purpose {
+        /** The leader needs none, but it seals for a member that asks, and for a routine comparison. */
+        ON_REQUEST,
+        /** The leader needs a seal of its current state. */
+        NOW,
+        /** The seal makes this member's build decide, with the state that this member has. */
+        SWITCH
+    }
+
+    /** Takes the next step from a mark to its seal. Returns what the vote waits for. */
+    private Wait seal(Purpose purpose, boolean hold) {
+        if (appending) {
+            return Wait.NOTHING;
+        }
+        if (openMark == 0 && (purpose != Purpose.ON_REQUEST || comparisonDue || anyoneWantsSeal())) {
+            appendMark(hold);
+        }
+        return captured == null ? Wait.NOTHING : countVotes(captured, purpose, hold);
+    }
+
+    private Wait countVotes(Digest digest, Purpose purpose, boolean hold) {
+        if (standing == CONFIRMED && loss != null && !digest.equals(loss.after())) {
+            // This state has changed since it was loaded, so it no longer stands for the complete state.
+            return resign();
+        }
+        int against = largestOpposition(beforeLoss(digest));
+        if (against + missingVotes() < quorum()) {
+            appendSeal(digest, purpose);
+            return Wait.NOTHING;
+        }
+        if (against < quorum()) {
+            return against == 0 ? Wait.NOTHING : Wait.VOTES;
+        }
+        if (quiet && note() == null) {
+            return resign();
+        }
+        // Callers may have seen outcomes that the voters have not checked. A voter that contradicts them loses its
+        // vote.
+        recounting = true;
+        appendMark(hold);
+        return Wait.SEAL;
+    }
+
+    private Wait resign() {
+        recounting = false;
+        stop(COPYING);
+        return leadUnconfirmed();
+    }
+
+    private void appendSeal(Digest digest, Purpose purpose) {
+        recounting = false;
+        Claim claim = claim();
+        if (claim == Claim.ANSWERED || claim == Claim.TRUSTED) {
+            actions.add(new Action.Warn(claim, claim == Claim.ANSWERED ? lastSeal.mark() : 0));
+        }
+        // Only a switch drops data for all members.
+        append(
+                purpose == Purpose.SWITCH
+                        ? new Seal(openMark, digest, build)
+                        : new Seal(openMark, beforeLoss(digest), deciding()));
+    }
+
+    private boolean anyoneWantsSeal() {
+        for (Report peer : reports.values()) {
+            if (peer.wantsSeal() && peer.sealedMark() == lastSeal.mark()) {
+                return true;
+            }
+        }
+        return wantsSeal();
+    }
+
+    private void appendMark(boolean hold) {
+        comparisonDue = false;
+        quiet = true;
+        append(new Mark(hold));
+    }
+
+    private void append(Entry.Content content) {
+        appending = true;
+        actions.add(new Action.Append(content));
+    }
+
+    /** The size of the largest group of voters that share a digest other than the leader's. */
+    private int largestOpposition(Digest own) {
+        int largest = 0;
+        for (String voter : voters) {
+            Digest digest = voteOf(voter);
+            if (digest != null && !digest.equals(own)) {
+                long group = voters.stream()
+                        .filter(other -> digest.equals(voteOf(other)))
+                        .count();
+                largest = Math.max(largest, (int) group);
+            }
+        }
+        return largest;
+    }
+
+    private @Nullable Digest voteOf(String voter) {
+        Report report = reports.get(voter);
+        Vote vote = report == null || abstains(report) ? null : report.vote();
+        return vote != null && vote.mark() == openMark ? vote.digest() : null;
+    }
+
+    private int missingVotes() {
+        int missing = 0;
+        for (String voter : voters) {
+            Report report = reports.get(voter);
+            if (!voter.equals(self) && voteOf(voter) == null && (report == null || !abstains(report))) {
+                missing++;
+            }
+        }
+        return missing;
+    }
+
+    /** Only confirmed voters of the leader's build vote. A voter that has not reached the mark may still become confirmed. */
+    private boolean abstains(Report voter) {
+        return voter.build() != build || (voter.standing() != CONFIRMED && voter.index() >= openMark);
+    }
+
+    // Holding answers (rule 7)
+
+    /** Whether the loss of this leader could leave a quorum in which nobody runs the deciding build. */
+    private boolean isAlone() {
+        int same = 0;
+        for (String voter : voters) {
+            Report report = reports.get(voter);
+            if (voter.equals(self) || (report != null && report.build() == build && !report.leaving())) {
+                same++;
+            }
+        }
+        return same < quorum();
+    }
+
+    // Continuing without a confirmed voter (rule 8)
+
+    private Claim claim() {
+        if (standing != UNCONFIRMED) {
+            return Claim.NONE;
+        }
+        if (confirmedThrough >= heldAfter) {
+            return Claim.HELD;
+        }
+        if (trustedThrough != 0 && trustedThrough >= lastCommand) {
+            return Claim.TRUSTED;
+        }
+        boolean contradictsNothing = confirmedThrough >= lastSeal.mark() && lastReplayDifference <= lastSeal.mark();
+        return answeredLastCommand && contradictsNothing ? Claim.ANSWERED : Claim.NONE;
+    }
+
+    private Wait leadUnconfirmed() {
+        List<Report> current = currentVoters();
+        Report confirmed = find(current, this::decides);
+        if (confirmed == null) {
+            confirmed = find(current, voter -> voter.standing() == CONFIRMED);
+        }
+        if (confirmed != null) {
+            return handOver(confirmed);
+        }
+        if (!knowsAllVoters(current)) {
+            return Wait.REPORTS;
+        }
+        Predicate<Report> mayTakeOver = voter ->
+                voter.claim() == Claim.TRUSTED || (voter.claim() != Claim.NONE && mayDecide(voter.build(), current));
+        if (mayTakeOver.test(report())) {
+            // The seal is a switch, because this build has computed the commands since the last seal.
+            seal(Purpose.SWITCH, false);
+            return Wait.SEAL;
+        }
+        Report heir = find(current, mayTakeOver);
+        return heir != null ? handOver(heir) : stranded(current);
+    }
+
+    private Wait stranded(List<Report> current) {
+        return find(current, voter -> voter.build() == deciding()) == null ? Wait.DECIDING_BUILD : Wait.STATE;
+    }
+
+    private void trust(long through) {
+        trustedThrough = through;
+        if (isStopped()) {
+            // No copy is requested in between, because it would replace the state that the operator has chosen.
+            awaitsCopy = true;
+            actions.add(new Action.Reload());
+        }
+    }
+
+    // Invariants
+
+    private void checkInvariants() {
+        require(
+                lastCommand <= index && index <= reached && openMark <= index,
+                "nothing is known beyond the last entry");
+        require(
+                standing != CONFIRMED || confirmedThrough == index,
+                "a confirmed state is confirmed up to the last entry");
+        require(standing == CONFIRMED || !mayExposeState(), "only a confirmed state passes the gate");
+        require(!isStopped() || confirmedThrough < 0, "nothing passes the gate of a member without a usable state");
+        require(
+                standing != CONFIRMED || loss == null || loss.build() == build,
+                "a loss is confirmed only for its build");
+        require(openMark != 0 || (captured == null && earlySeal == null), "a digest belongs to the open mark");
+        require(heldAfter >= lastSeal.mark(), "what is sealed is not held");
+        require(!mustStore || storing || snapshotDue, "a member that waits for a snapshot has asked for one");
+        require(!replaced.contains(deciding()), "the deciding build is not replaced");
+        require(
+                !mayTakeCommands() || (decides() && loss == null && hasCaughtUp()),
+                "commands are taken only with the deciding build and its complete state");
+    }
+
+    private static void require(boolean condition, String invariant) {
+        if (!condition) {
+            throw new IllegalStateException("This invariant is broken: " + invariant + ".");
+        }
+    }
+
+    private static @Nullable Report find(List<Report> candidates, Predicate<Report> condition) {
+        for (Report candidate : candidates) {
+            if (condition.test(candidate)) {
+                return candidate;
+            }
+        }
+        return null;
+    }
+
+    private static int count(List<Report> candidates, Predicate<Report> condition) {
+        int count = 0;
+        for (Report candidate : candidates) {
+            count += condition.test(candidate) ? 1 : 0;
+        }
+        return count;
+    }
+}

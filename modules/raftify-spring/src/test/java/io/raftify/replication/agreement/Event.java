@@ -1,0 +1,85 @@
+package io.raftify.replication.agreement;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Something that has happened to a member. Its shell passes each event to {@link Agreement#step}. */
+public sealed interface Event {
+
+    /**
+     * The state was replaced by the member's own snapshot, by the leader's, or by a copy. This is the first event after a start. The
+     * shell has abandoned its unfinished digest, snapshot and copy, and continues with the entry after {@code summary.index()}.
+     *
+     * @param written the digest of the state as its writer had it
+     * @param loaded the digest of the state as this build has it; null if this build cannot read it
+     */
+    record Loaded(Summary summary, Digest written, @Nullable Digest loaded, boolean copy) implements Event {}
+
+    /**
+     * The next committed entry was applied. No reader has seen its effect yet.
+     *
+     * @param outcomes the running hash of all outcomes so far
+     */
+    record Applied(Entry entry, long outcomes, Replay replay) implements Event {}
+
+    /** How a command compares with the member's replay record, which holds only what has passed the gate. */
+    enum Replay {
+        /** The record has nothing else to say. */
+        UNKNOWN,
+        /** The member answered this command as the leader, with the same running hash. */
+        ANSWERED,
+        /** The record has another running hash, or another digest. */
+        DIFFERENT
+    }
+
+    /** The next committed entry was read, but not applied. */
+    record PassedOver(Entry entry) implements Event {}
+
+    /** While the member pauses at a mark, the shell has read a later committed entry. It delivers that entry again in its turn. */
+    record Foreseen(Entry entry) implements Event {}
+
+    /** The digest that {@link Action.Capture} asked for is ready. */
+    record Captured(long mark, Digest digest) implements Event {}
+
+    /** The snapshot that {@link Action.Store} asked for is on disk. */
+    record Stored(Summary summary) implements Event {}
+
+    /** A linearizable query has reached its read index, or an outcome is needed, but the gate is closed. */
+    record ReaderWaits() implements Event {}
+
+    /** The member needs a snapshot, a checkpoint or a backup. */
+    record SnapshotDue() implements Event {}
+
+    /** It is time for a routine comparison, and for another attempt at whatever was given up. */
+    record ComparisonDue() implements Event {}
+
+    /** A peer has performed {@link Action.RequestCopy}. */
+    record CopyRequested(String peer, long atLeast) implements Event {}
+
+    /** The requested copy has failed or timed out. */
+    record CopyFailed() implements Event {}
+
+    /** A peer's report has arrived. */
+    record Heard(Report report) implements Event {}
+
+    /** A peer is unreachable or was removed. The shell repeats this event after every election. */
+    record Silent(String peer) implements Event {}
+
+    /** These are the voters, as of the last entry that the shell has delivered. */
+    record Voters(List<String> voters) implements Event {}
+
+    /** This member leads in that term. */
+    record Elected(long term) implements Event {}
+
+    /** This member no longer leads. */
+    record Deposed() implements Event {}
+
+    /** This member is about to stop, or to be removed or demoted. With {@code false}, that has ended or was refused. */
+    record Leaving(boolean leaving) implements Event {}
+
+    /** Commands have been refused, or the member has paused at a mark, for an election timeout. The shell waits longer each time, so that a slow copy or digest can still finish. */
+    record TimedOut() implements Event {}
+
+    /** An operator accepts what this member computes up to that entry, even where the log contradicts it. */
+    record Trusted(long through) implements Event {}
+}

@@ -1,0 +1,404 @@
+package io.raftify.replication.agreement.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftify.replication.agreement.Standing;
+import io.raftify.replication.agreement.Wait;
+import io.raftify.replication.agreement.simulation.Step.Kind;
+import org.junit.jupiter.api.Test;
+
+/** Sequences of ordinary events in which answers were once taken back, or in which a healthy cluster stopped. */
+class AgreementScriptTests {
+
+    /** The result of {@link Call#RESULT} is the build's rule: a payment costs 80 with X, 88 with Y and 95 with Z. */
+    private static final Build X = new Build(1, 80, Build.ALL_FIELDS, false);
+
+    private static final Build Y = new Build(2, 88, Build.ALL_FIELDS, false);
+    private static final Build Z = new Build(3, 95, Build.ALL_FIELDS, false);
+    private static final Build NEW_LOG_MESSAGE = new Build(2, 80, Build.ALL_FIELDS, false);
+    private static final Build WITHOUT_FIELD = new Build(2, 80, 0b10, false);
+
+    @Test
+    void resolveWaitsForTheBuildThatMayHaveAnswered() {
+        Script cluster = new Script(3, 0, X, Y);
+        cluster.redeploy(1, Y);
+        int pay = cluster.commit(Call.RESULT);
+        cluster.crash(0, 2);
+        cluster.start(2, Y);
+        cluster.settle();
+
+        assertThat(cluster.resolve(1, pay)).isNull();
+        assertThat(cluster.resolve(2, pay)).isNull();
+        assertThat(cluster.waitsFor(1)).isEqualTo(Wait.DECIDING_BUILD);
+
+        cluster.start(0, X);
+        cluster.settle();
+
+        assertThat(cluster.resolve(1, pay)).isEqualTo(80);
+        assertThat(cluster.deciding()).isEqualTo(Y);
+    }
+
+    @Test
+    void resolveStaysTrueIfTheLostLeaderHeldItsAnswer() {
+        Script cluster = new Script(3, 0, X, Y);
+        cluster.redeploy(1, Y);
+        cluster.stop(2);
+        int pay = cluster.commit(Call.RESULT);
+        cluster.perform(Kind.APPLY, 0, 1);
+        assertThat(cluster.resolve(0, pay)).isNull();
+        cluster.crash(0);
+        cluster.start(2, Y);
+        cluster.perform(Kind.ELECT, 1);
+        cluster.settle();
+
+        assertThat(cluster.resolve(1, pay)).isEqualTo(88);
+
+        cluster.start(0, X);
+        cluster.settle();
+
+        assertThat(cluster.resolve(0, pay)).isEqualTo(88);
+    }
+
+    @Test
+    void queryOfTheLastOldMemberSurvivesItsDisk() {
+        Script cluster = new Script(3, 0, X, Y);
+        cluster.redeploy(1, Y);
+        cluster.stop(2);
+        cluster.call(Call.VOID);
+        Long shown = cluster.value(0);
+        cluster.perform(Kind.LOSE_DISK, 0);
+        cluster.start(2, Y);
+        cluster.settle();
+
+        assertThat(shown).isNotNull();
+        assertThat(cluster.value(1)).isEqualTo(shown);
+        assertThat(cluster.value(2)).isEqualTo(shown);
+    }
+
+    @Test
+    void clusterWaitsForTheOldBuildIfItsDiskIsLostBeforeAnyCopy() {
+        Script cluster = new Script(3, 0, X, Y);
+        cluster.redeploy(1, Y);
+        cluster.crash(2);
+        cluster.call(Call.PLAIN);
+        cluster.commit(Call.VOID);
+        // Member 1 stores the log, but is too slow to apply it.
+        for (int i = 0; i < 3; i++) {
+            cluster.settleWithout(1);
+            cluster.perform(Kind.REPLICATE, 1, 10);
+        }
+        cluster.perform(Kind.QUERY, 0);
+        long shown = cluster.member(0).lastAnswer().value();
+        assertThat(cluster.member(0).answeredQueries()).isOne();
+        cluster.perform(Kind.LOSE_DISK, 0);
+        cluster.start(2, Y);
+        cluster.start(0, Y);
+        cluster.settle();
+
+        assertThat(cluster.value(1)).isNull();
+        assertThat(cluster.waitsFor(1)).isEqualTo(Wait.DECIDING_BUILD);
+
+        cluster.crash(0);
+        cluster.start(0, X);
+        cluster.settle();
+
+        assertThat(cluster.value(1)).isEqualTo(shown);
+    }
+
+    @Test
+    void retryGetsTheFirstResultFromEveryLeaderAlthoughTheStatesAreEqual() {
+        Script cluster = new Script(3, 0, X, Y);
+        cluster.redeploy(1, Y);
+        int pay = cluster.call(Call.RESULT);
+        assertThat(cluster.resolve(0, pay)).isEqualTo(80);
+        cluster.redeploy(2, Y);
+        cluster.redeploy(0, Y);
+
+        for (int member = 0; member < 3; member++) {
+            cluster.perform(Kind.TRANSFER, member);
+            cluster.settle();
+            assertThat(cluster.leader()).isEqualTo(member);
+            assertThat(cluster.resolve(member, pay)).isEqualTo(80);
+        }
+        assertThat(cluster.resolve(cluster.leader(), cluster.call(Call.RESULT))).isEqualTo(88);
+    }
+
+    @Test
+    void canaryThatIsRolledBackDoesNotShowTheFieldThatItDropped() {
+        Script cluster = new Script(5, 0, X, WITHOUT_FIELD);
+        cluster.call(Call.FIRST_FIELD);
+        long data = cluster.member(0).state().first().value();
+        cluster.redeploy(3, WITHOUT_FIELD);
+        cluster.redeploy(4, WITHOUT_FIELD);
+        cluster.perform(Kind.SNAPSHOT, 4);
+        cluster.settle();
+        cluster.cutOff(3, 4);
+        cluster.crash(4);
+        cluster.start(4, X);
+        cluster.settle();
+
+        assertThat(cluster.member(4).state().first().value()).isZero();
+        assertThat(cluster.member(4).rules().mayExposeState()).isFalse();
+
+        cluster.cutOff();
+
+        assertThat(cluster.query(4)).extracting(state -> state.first().value()).isEqualTo(data);
+    }
+
+    @Test
+    void harmlessEditSurvivesTheLossOfTheLastOldMember() {
+        Script cluster = new Script(3, 0, X, NEW_LOG_MESSAGE);
+        cluster.redeploy(1, NEW_LOG_MESSAGE);
+        cluster.stop(2);
+        int answered = cluster.call(Call.RESULT);
+        cluster.commit(Call.VOID);
+        cluster.crash(0);
+        cluster.start(2, NEW_LOG_MESSAGE);
+        cluster.settle();
+
+        assertThat(cluster.waitsFor(2)).isEqualTo(Wait.NOTHING);
+        assertThat(cluster.resolve(2, answered)).isEqualTo(80);
+        assertThat(cluster.resolve(2, cluster.call(Call.PLAIN))).isNotNull();
+        assertThat(cluster.times(Reached.TAKE_OVER_BY_WHO_ANSWERED)).isZero();
+    }
+
+    @Test
+    void formerLeaderContinuesWithAHarmlessEditAfterAllHaveCrashed() {
+        Script cluster = new Script(3, 0, X, NEW_LOG_MESSAGE);
+        cluster.call(Call.VOID);
+        Long shown = cluster.value(0);
+        cluster.crash(0, 1, 2);
+        cluster.start(0, NEW_LOG_MESSAGE);
+        cluster.start(1, NEW_LOG_MESSAGE);
+        cluster.perform(Kind.ELECT, 1);
+        cluster.settle();
+
+        assertThat(cluster.value(1)).isNotNull().isEqualTo(shown);
+        assertThat(cluster.resolve(1, cluster.call(Call.RESULT))).isEqualTo(80);
+        assertThat(cluster.times(Reached.TAKE_OVER_BY_WHO_ANSWERED)).isOne();
+    }
+
+    @Test
+    void formerLeaderDoesNotContinueOverACommandThatOnlyAFollowerHasAnswered() {
+        Script cluster = new Script(3, 0, X, Y);
+        cluster.call(Call.PLAIN);
+        int pay = cluster.commit(Call.RESULT);
+        cluster.perform(Kind.APPLY, 2, 1);
+        assertThat(cluster.resolve(2, pay)).isEqualTo(80);
+        cluster.crash(0, 1, 2);
+        cluster.start(0, Y);
+        cluster.start(1, Y);
+        cluster.settle();
+
+        assertThat(cluster.resolve(0, pay)).isNull();
+        assertThat(cluster.waitsFor(0)).isEqualTo(Wait.DECIDING_BUILD);
+    }
+
+    @Test
+    void replacedBuildDoesNotDecideAgainWhenAThirdRollsOut() {
+        Script cluster = new Script(3, 0, X, Y, Z);
+        cluster.redeploy(1, Y);
+        cluster.redeploy(2, Y);
+        assertThat(cluster.deciding()).isEqualTo(Y);
+        cluster.redeploy(1, Z);
+        cluster.perform(Kind.ELECT, 0);
+        cluster.settle();
+
+        assertThat(cluster.resolve(0, cluster.call(Call.RESULT))).isEqualTo(88);
+
+        cluster.stop(2);
+
+        assertThat(cluster.deciding()).isEqualTo(Z);
+        assertThat(cluster.resolve(0, cluster.call(Call.RESULT))).isEqualTo(95);
+    }
+
+    @Test
+    void canaryDoesNotDecideAfterAllHaveStopped() {
+        Script cluster = new Script(3, 0, X, Y);
+        cluster.call(Call.RESULT);
+        cluster.redeploy(1, Y);
+        for (int member = 0; member < 3; member++) {
+            cluster.member(member).shutDown();
+        }
+        cluster.start(0, X);
+        cluster.start(1, Y);
+        cluster.perform(Kind.ELECT, 1);
+        cluster.settle();
+
+        assertThat(cluster.leader()).isZero();
+        assertThat(cluster.resolve(1, cluster.call(Call.RESULT))).isEqualTo(80);
+
+        cluster.redeploy(1, X);
+
+        assertThat(cluster.resolve(1, cluster.call(Call.RESULT))).isEqualTo(80);
+    }
+
+    @Test
+    void removalOfTheLastOldVoterWaitsUntilAnotherHasTheState() {
+        Script cluster = new Script(2, 0, X, Y);
+        cluster.redeploy(1, Y);
+        int pay = cluster.commit(Call.RESULT);
+        cluster.perform(Kind.REMOVE, 0);
+        cluster.settleWithout(1);
+
+        assertThat(cluster.isVoter(0)).isTrue();
+        assertThat(cluster.waitsFor(0)).isEqualTo(Wait.DEPARTURE);
+
+        cluster.settle();
+
+        assertThat(cluster.isVoter(0)).isFalse();
+        assertThat(cluster.resolve(1, pay)).isEqualTo(80);
+        assertThat(cluster.resolve(1, cluster.call(Call.RESULT))).isEqualTo(88);
+    }
+
+    @Test
+    void transferToACanaryIsRefusedWithoutAnElection() {
+        Script cluster = new Script(3, 0, X, Y);
+        cluster.redeploy(1, Y);
+        long term = cluster.term();
+        cluster.perform(Kind.TRANSFER, 1);
+        cluster.settle();
+
+        assertThat(cluster.term()).isEqualTo(term);
+
+        cluster.perform(Kind.TRANSFER, 2);
+        cluster.settle();
+
+        assertThat(cluster.leader()).isEqualTo(2);
+        assertThat(cluster.term()).isEqualTo(term + 1);
+    }
+
+    @Test
+    void learnersCopyFromASingleVoterInsteadOfStoppingIt() {
+        Script cluster = new Script(1, 2, X);
+        cluster.perform(Kind.CHANGE_INPUT, 1, 7);
+        cluster.perform(Kind.CHANGE_INPUT, 2, 7);
+        cluster.call(Call.INPUT_VOID);
+        Long shown = cluster.value(0);
+        cluster.perform(Kind.COMPARE, 0);
+        cluster.settle();
+
+        assertThat(cluster.waitsFor(0)).isEqualTo(Wait.NOTHING);
+        assertThat(cluster.value(1)).isNotNull().isEqualTo(shown);
+        assertThat(cluster.value(2)).isEqualTo(shown);
+    }
+
+    @Test
+    void reorderedSettingThatIsPartOfTheBuildShowsNoWrongQueryOrEvent() {
+        Script cluster = new Script(3, 0, X, Y);
+        cluster.redeploy(1, Y);
+        cluster.commit(Call.VOID);
+        int pay = cluster.commit(Call.RESULT);
+        cluster.perform(Kind.APPLY, 1, 2);
+
+        assertThat(cluster.member(1).rules().mayExpose(pay)).isFalse();
+        assertThat(cluster.value(1)).isNotNull().isEqualTo(cluster.value(0));
+        assertThat(cluster.resolve(1, cluster.call(Call.RESULT))).isEqualTo(80);
+    }
+
+    @Test
+    void reorderedSettingThatIsNotRecognizedCostsACopyWhileCallsContinue() {
+        Script cluster = new Script(3, 0, X);
+        cluster.perform(Kind.CHANGE_INPUT, 1, 7);
+        cluster.perform(Kind.CHANGE_INPUT, 2, 7);
+        int first = cluster.call(Call.INPUT_RESULT);
+        int second = cluster.call(Call.INPUT_RESULT);
+
+        assertThat(cluster.leader()).isZero();
+        assertThat(cluster.resolve(1, first)).isZero();
+        assertThat(cluster.resolve(2, second)).isZero();
+        assertThat(cluster.value(1)).isNotNull().isEqualTo(cluster.value(0));
+    }
+
+    @Test
+    void memberThatReplaysAClockReadingLaterCopiesFromItsPeers() {
+        Script cluster = new Script(3, 0, X);
+        int beforeDeadline = cluster.call(Call.INPUT_RESULT);
+        cluster.crash(2);
+        cluster.perform(Kind.CHANGE_INPUT, 2, 1);
+        cluster.start(2, X);
+        cluster.settle();
+
+        assertThat(cluster.standing(2)).isEqualTo(Standing.CONFIRMED);
+        assertThat(cluster.resolve(2, beforeDeadline)).isZero();
+        assertThat(cluster.value(2)).isNotNull().isEqualTo(cluster.value(0));
+        assertThat(cluster.times(Reached.GAP_WITHIN_ONE_BUILD)).isZero();
+    }
+
+    @Test
+    void leaderWhoseStateWasChangedOutsideACommandIsOutvoted() {
+        Script cluster = new Script(3, 0, X);
+        cluster.call(Call.PLAIN);
+        Long shown = cluster.value(1);
+        cluster.perform(Kind.TAMPER, 0, 1);
+        cluster.perform(Kind.COMPARE, 0);
+        cluster.settle();
+
+        assertThat(cluster.leader()).isNotZero();
+        assertThat(cluster.value(0)).isNotNull().isEqualTo(shown);
+    }
+
+    @Test
+    void oldBuildContinuesIfTheSwitchTakesTooLong() {
+        Script cluster = new Script(3, 0, X, Y);
+        cluster.redeploy(1, Y);
+        cluster.call(Call.VOID);
+        cluster.perform(Kind.REDEPLOY, 2, 1);
+        cluster.commit(Call.VOID);
+
+        cluster.perform(Kind.ANNOUNCE, 2);
+        cluster.settleWithout(2);
+        assertThat(cluster.waitsFor(0)).isEqualTo(Wait.SWITCH);
+
+        cluster.perform(Kind.TIME_OUT, 0);
+
+        assertThat(cluster.resolve(1, cluster.call(Call.RESULT))).isEqualTo(80);
+
+        cluster.perform(Kind.COMPARE, 0);
+        cluster.settle();
+
+        assertThat(cluster.resolve(1, cluster.call(Call.RESULT))).isEqualTo(88);
+    }
+
+    @Test
+    void leaderServesWhileTheVoteWaitsForAStoppedVoter() {
+        Script cluster = new Script(3, 0, X);
+        cluster.crash(2);
+        cluster.perform(Kind.TAMPER, 1, 1);
+        cluster.perform(Kind.COMPARE, 0);
+        cluster.settle();
+
+        assertThat(cluster.waitsFor(0)).isEqualTo(Wait.VOTES);
+        assertThat(cluster.resolve(0, cluster.call(Call.RESULT))).isEqualTo(80);
+        assertThat(cluster.value(1)).isNull();
+
+        cluster.start(2, X);
+        cluster.settle();
+
+        assertThat(cluster.value(1)).isNotNull().isEqualTo(cluster.value(0));
+    }
+
+    @Test
+    void memberThatCompletesAQuorumIsReadyOnlyWhenTheNewBuildCanContinue() {
+        Script cluster = new Script(3, 0, X, Y);
+        cluster.redeploy(1, Y);
+        assertThat(cluster.member(1).rules().isReady()).isTrue();
+        cluster.stop(2);
+        cluster.call(Call.RESULT);
+        cluster.start(2, Y);
+        cluster.perform(Kind.REPLICATE, 2, 100);
+        for (int i = 0; i < 10; i++) {
+            cluster.perform(Kind.APPLY, 2, 100);
+            cluster.perform(Kind.HASH, 2);
+        }
+        cluster.perform(Kind.HEAR, 2, 0);
+        cluster.perform(Kind.HEAR, 2, 1);
+
+        assertThat(cluster.member(2).rules().isReady()).isFalse();
+
+        cluster.settle();
+
+        assertThat(cluster.member(2).rules().isReady()).isTrue();
+        assertThat(cluster.deciding()).isEqualTo(Y);
+    }
+}

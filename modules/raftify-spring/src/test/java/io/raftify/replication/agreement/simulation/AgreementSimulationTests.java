@@ -1,0 +1,61 @@
+package io.raftify.replication.agreement.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftify.testing.TestRounds;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+class AgreementSimulationTests {
+
+    private static final long SEED = Long.getLong("raftify.test.seed", 1);
+
+    @Test
+    void noAnswerIsTakenBackAndTheClusterHeals() {
+        simulate(Integer.getInteger("raftify.rounds", TestRounds.of(3_000, 10_000)));
+    }
+
+    @Test
+    @Tag("slow")
+    void theSameHoldsInAMillionRuns() {
+        simulate(1_000_000);
+    }
+
+    @Test
+    void failingRunShrinksToTheStepsThatCauseIt() {
+        Build original = new Build(1, 1, Build.ALL_FIELDS, false);
+        Build editedUnderTheSameId = new Build(1, 2, Build.ALL_FIELDS, false);
+        Setup setup = new Setup(3, 0, List.of(original, editedUnderTheSameId), Setup.Ending.RECOVER, -1);
+        Step cause = new Step(Step.Kind.RESTART, 1, 1);
+        List<Step> steps = new ArrayList<>(Collections.nCopies(40, new Step(Step.Kind.ROUND, 0, Cluster.EVERYONE)));
+        assertThat(Simulation.replay(setup, steps, null)).isNull();
+        steps.add(20, cause);
+        String message = "A state that a reader has seen was taken back.";
+        assertThat(Simulation.replay(setup, steps, null)).isEqualTo(message);
+
+        List<Step> shortest =
+                new Simulation.Failure(0, message, setup, steps).shrink().steps();
+
+        assertThat(shortest).contains(cause).hasSizeLessThan(5);
+        assertThat(Simulation.replay(setup, shortest, null)).isEqualTo(message);
+    }
+
+    private static void simulate(int runs) {
+        System.out.println("AgreementSimulationTests: -Draftify.test.seed=" + SEED + " -Draftify.rounds=" + runs);
+        Simulation simulation = new Simulation();
+        Simulation.Failure failure = simulation.run(SEED, runs);
+        if (failure != null) {
+            Simulation.Failure shortest = failure.shrink();
+            System.out.println(shortest.story());
+            throw new AssertionError(shortest.toString());
+        }
+        System.out.println("Runs that reached each situation: " + simulation.reached());
+        // A few thousand runs with another seed can miss the rarest situation.
+        if (runs >= (SEED == 1 ? 3_000 : 100_000)) {
+            assertThat(simulation.reached()).containsOnlyKeys(Reached.values()).doesNotContainValue(0L);
+        }
+    }
+}

@@ -1,0 +1,525 @@
+package io.raftify.replication.agreement.simulation;
+
+import io.raftify.replication.agreement.Action;
+import io.raftify.replication.agreement.Agreement;
+import io.raftify.replication.agreement.Digest;
+import io.raftify.replication.agreement.Entry;
+import io.raftify.replication.agreement.Event;
+import io.raftify.replication.agreement.Report;
+import io.raftify.replication.agreement.Standing;
+import io.raftify.replication.agreement.Summary;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The shell around one {@link Agreement}. It performs actions only when a step of the run says so, and decides nothing itself. */
+final class Member {
+
+    private static final List<String> NAMES = List.of("n0", "n1", "n2", "n3", "n4", "n5", "n6");
+
+    /** How many of its earlier reports can still arrive. */
+    static final int REPORTS_IN_FLIGHT = 3;
+
+    /** A snapshot or a copy. */
+    record Image(Summary summary, State state) {
+
+        static final Image EMPTY = new Image(Summary.INITIAL, State.INITIAL);
+
+        int index() {
+            return (int) summary.index();
+        }
+    }
+
+    /** An entry of the replay record. Only some have a digest. */
+    private record Recorded(State state, boolean asLeader, boolean withDigest) {}
+
+    private final Cluster cluster;
+    private final int number;
+
+    // The disk.
+    private Image snapshot = Image.EMPTY;
+    private final TreeMap<Integer, Recorded> replayRecord = new TreeMap<>();
+    int logStart;
+    int logEnd;
+
+    // The process.
+    private Build build;
+    private int input;
+    private @Nullable Agreement rules;
+    private State state = State.INITIAL;
+    int committed;
+    private int delivered;
+    private int foreseen;
+    private long ledTerm;
+    private final Deque<Recorded> unanswered = new ArrayDeque<>();
+    private int readIndex = -1;
+    private boolean readerAnnounced;
+    private int answeredQueries;
+    private State lastAnswer = State.INITIAL;
+    private boolean replayedDifferently;
+    private Event.@Nullable Captured hashing;
+    private @Nullable Image writing;
+    private Action.@Nullable RequestCopy copyRequest;
+    private boolean copyRequestSent;
+    private @Nullable Image arrivingCopy;
+    private @Nullable Member successor;
+
+    // The network.
+    private final @Nullable Report[] announced = new Report[REPORTS_IN_FLIGHT];
+
+    /** For each peer, the report or the silence that this member has heard last. */
+    private final @Nullable Object[] heard = new Object[NAMES.size()];
+
+    Member(Cluster cluster, int number, Build build) {
+        this.cluster = cluster;
+        this.number = number;
+        this.build = build;
+    }
+
+    int number() {
+        return number;
+    }
+
+    String name() {
+        return NAMES.get(number);
+    }
+
+    int bit() {
+        return 1 << number;
+    }
+
+    boolean isIn(int members) {
+        return (members & bit()) != 0;
+    }
+
+    boolean isUp() {
+        return rules != null;
+    }
+
+    Agreement rules() {
+        return Objects.requireNonNull(rules);
+    }
+
+    Build build() {
+        return build;
+    }
+
+    State state() {
+        return state;
+    }
+
+    Image snapshot() {
+        return snapshot;
+    }
+
+    int delivered() {
+        return delivered;
+    }
+
+    int answeredQueries() {
+        return answeredQueries;
+    }
+
+    State lastAnswer() {
+        return lastAnswer;
+    }
+
+    boolean hasReplayedDifferently() {
+        return replayedDifferently;
+    }
+
+    boolean isWriting() {
+        return writing != null;
+    }
+
+    boolean believesToLead() {
+        return ledTerm != 0;
+    }
+
+    @Nullable Report heardFrom(Member peer) {
+        return heard[peer.number] instanceof Report report ? report : null;
+    }
+
+    // The process
+
+    void start(Build newBuild) {
+        build = newBuild;
+        rules = new Agreement(name(), build.id());
+        committed = snapshot.index();
+        Arrays.fill(heard, null);
+        replayedDifferently = false;
+        cluster.trace(this, "starts with", build);
+        cluster.checker().started(this);
+        load(snapshot, false);
+    }
+
+    /** Forgets everything that is not on the disk, and that many entries at the end of the replay record. */
+    void crash(int unrecorded) {
+        cluster.trace(this, "stops", "");
+        rules = null;
+        ledTerm = 0;
+        readIndex = -1;
+        readerAnnounced = false;
+        successor = null;
+        copyRequest = null;
+        cluster.raft().lose(this);
+        cluster.checker().interrupted(bit());
+        cluster.members().forEach(peer -> peer.refusedBy(this));
+        for (int i = 0; i < unrecorded; i++) {
+            replayRecord.pollLastEntry();
+        }
+    }
+
+    /** Writes a last snapshot if the gate allows that, and stops. */
+    void shutDown() {
+        step(new Event.SnapshotDue());
+        finishHash();
+        finishSnapshot();
+        finishSnapshot();
+        crash(0);
+    }
+
+    void loseDisk() {
+        cluster.checker().losesDisk(this);
+        snapshot = Image.EMPTY;
+        replayRecord.clear();
+        logStart = 0;
+        logEnd = 0;
+    }
+
+    void changeInput(int value) {
+        input = value;
+    }
+
+    void tamper(int amount) {
+        if (rules().standing() == Standing.CONFIRMED) {
+            state = state.tamper(delivered, amount);
+        }
+    }
+
+    void trust() {
+        cluster.checker().trusted(this);
+        replayRecord.clear();
+        step(new Event.Trusted(committed));
+    }
+
+    void lead(long term) {
+        ledTerm = term;
+        for (int peer = 0; peer < heard.length; peer++) {
+            heard[peer] = heard[peer] instanceof Report ? heard[peer] : null;
+        }
+        step(new Event.Elected(term));
+    }
+
+    void depose() {
+        if (ledTerm != 0) {
+            ledTerm = 0;
+            successor = null;
+            step(new Event.Deposed());
+        }
+    }
+
+    // Events and actions
+
+    void step(Event event) {
+        cluster.trace(this, "gets", event);
+        Standing before = rules().standing();
+        List<Action> actions = rules().step(event);
+        if (before == Standing.CONFIRMED && rules().standing() == Standing.COPYING && event instanceof Event.Heard) {
+            cluster.checker().isOutvoted(this);
+        }
+        // The outcomes first, because a note that an action appends may cover them.
+        while (!unanswered.isEmpty()
+                && rules().mayExpose(unanswered.element().state.command())) {
+            Recorded answer = unanswered.remove();
+            replayRecord.putIfAbsent(answer.state.command(), answer);
+            cluster.checker().exposesOutcome(this, answer.state, answer.asLeader);
+        }
+        for (int i = 0; i < actions.size(); i++) {
+            perform(actions.get(i));
+        }
+    }
+
+    private void perform(Action action) {
+        cluster.trace(this, "does", action);
+        if (action instanceof Action.Append append) {
+            cluster.raft()
+                    .append(this, append.content(), null, cluster.raft().last().voters());
+        } else if (action instanceof Action.Capture capture) {
+            hashing = new Event.Captured(capture.mark(), state.digest());
+        } else if (action instanceof Action.ServeReaders) {
+            readerAnnounced = false;
+            if (readIndex >= 0 && readIndex <= delivered) {
+                answerQuery();
+            }
+        } else if (action instanceof Action.Store store) {
+            cluster.checker().exposesState(this);
+            cluster.countIf(store.summary().openMark() != 0, Reached.SNAPSHOT_AT_OPEN_MARK);
+            writing = new Image(store.summary(), state);
+        } else if (action instanceof Action.RequestCopy request) {
+            copyRequest = request;
+            copyRequestSent = false;
+            arrivingCopy = null;
+        } else if (action instanceof Action.SendCopy send) {
+            cluster.checker().exposesState(this);
+            cluster.member(send.peer()).offer(this, new Image(send.summary(), state));
+        } else if (action instanceof Action.RefuseCopy refusal) {
+            cluster.member(refusal.peer()).refusedBy(this);
+        } else if (action instanceof Action.Reload) {
+            load(snapshot, false);
+        } else if (action instanceof Action.HandOver handOver) {
+            successor = cluster.member(handOver.voter());
+            cluster.checker().handsOver(this);
+        } else if (action instanceof Action.Warn) {
+            cluster.checker().warned(this);
+        }
+    }
+
+    // The log
+
+    /** Delivers at most that many committed entries, as far as the rules allow. Returns whether it has delivered any. */
+    boolean apply(int entries) {
+        for (int done = 0; done < entries; done++) {
+            Agreement.Next next = rules().next();
+            int index = (next == Agreement.Next.LOOK_AHEAD ? Math.max(foreseen, delivered) : delivered) + 1;
+            if (index > committed || next == Agreement.Next.WAIT) {
+                return done > 0;
+            }
+            Logged logged = cluster.raft().get(index);
+            if (logged.entry().content() instanceof Entry.Seal) {
+                cluster.countIf(hashing != null, Reached.SEAL_BEFORE_DIGEST);
+                cluster.checker().readsSeal(this, logged);
+            }
+            if (next == Agreement.Next.LOOK_AHEAD) {
+                cluster.count(Reached.PAUSE_AT_MARK);
+                foreseen = index;
+                step(new Event.Foreseen(logged.entry()));
+                continue;
+            }
+            delivered = index;
+            foreseen = 0;
+            if (logged.voters() != cluster.raft().get(index - 1).voters()) {
+                step(cluster.raft().votersAt(index));
+            }
+            step(next == Agreement.Next.APPLY ? run(logged) : new Event.PassedOver(logged.entry()));
+            serveQuery();
+        }
+        return true;
+    }
+
+    private Event run(Logged logged) {
+        Event.Replay replay = Event.Replay.UNKNOWN;
+        Call call = logged.call();
+        if (call != null) {
+            int index = logged.index();
+            state = state.run(index, call, build, input, logged.deciding() == build.id());
+            Recorded recorded = replayRecord.get(index);
+            if (recorded != null && differs(recorded, state)) {
+                replay = Event.Replay.DIFFERENT;
+                replayedDifferently = true;
+                cluster.checker().contradictsRecord(this);
+            } else if (recorded != null && recorded.asLeader) {
+                replay = Event.Replay.ANSWERED;
+            }
+            cluster.countIf(!unanswered.isEmpty() && believesToLead(), Reached.ANSWER_HELD);
+            unanswered.add(new Recorded(state, logged.entry().term() == ledTerm, index % 3 == 0));
+        }
+        return new Event.Applied(logged.entry(), state.outcomes(), replay);
+    }
+
+    private static boolean differs(Recorded recorded, State replayed) {
+        return recorded.state.outcomes() != replayed.outcomes()
+                || (recorded.withDigest && recorded.state.value() != replayed.value());
+    }
+
+    /** Whether the replay record contradicts that state. */
+    boolean remembersOtherThan(State replayed) {
+        Recorded recorded = replayRecord.get(replayed.command());
+        return recorded != null && differs(recorded, replayed);
+    }
+
+    /** Whether the replay record shows that this member has answered the last command of its state, as the leader. */
+    boolean remembersAnswering() {
+        Recorded recorded = replayRecord.get(state.command());
+        return recorded != null && recorded.asLeader;
+    }
+
+    boolean finishHash() {
+        Event.Captured digest = hashing;
+        if (digest != null) {
+            hashing = null;
+            step(digest);
+            cluster.checker().compares(this);
+        }
+        return digest != null;
+    }
+
+    // Snapshots and copies
+
+    boolean finishSnapshot() {
+        Image image = writing;
+        if (image != null) {
+            writing = null;
+            snapshot = image;
+            step(new Event.Stored(image.summary));
+        }
+        return image != null;
+    }
+
+    void compact() {
+        logStart = snapshot.index();
+    }
+
+    void install(Image image) {
+        snapshot = image;
+        logStart = image.index();
+        logEnd = image.index();
+        committed = image.index();
+        replayRecord.clear();
+        load(image, false);
+    }
+
+    private void load(Image image, boolean copy) {
+        State loaded = image.state.loadWith(build, image.index());
+        Digest digest = loaded == null ? null : loaded.digest();
+        state = loaded == null ? State.INITIAL : loaded;
+        delivered = image.index();
+        foreseen = 0;
+        unanswered.clear();
+        hashing = null;
+        writing = null;
+        copyRequest = null;
+        arrivingCopy = null;
+        cluster.countIf(loaded == null, Reached.FORWARDING);
+        cluster.checker().loads(this);
+        step(new Event.Loaded(image.summary, image.state.digest(), digest, copy));
+        step(cluster.raft().votersAt(delivered));
+        serveQuery();
+    }
+
+    private void refusedBy(Member source) {
+        if (isUp()
+                && copyRequest != null
+                && copyRequestSent
+                && copyRequest.peer().equals(source.name())) {
+            failCopy();
+        }
+    }
+
+    private void offer(Member source, Image copy) {
+        if (copyRequest != null
+                && copyRequestSent
+                && copyRequest.peer().equals(source.name())
+                && copyRequest.atLeast() <= copy.index()) {
+            arrivingCopy = copy;
+        }
+    }
+
+    /** Takes the next step of a copy: the request reaches the source, or the copy has arrived in full. */
+    boolean advanceCopy() {
+        Action.RequestCopy request = copyRequest;
+        if (request == null) {
+            return false;
+        }
+        Member source = cluster.member(request.peer());
+        if (!cluster.raft().connects(this, source)) {
+            failCopy();
+        } else if (!copyRequestSent) {
+            copyRequestSent = true;
+            source.step(new Event.CopyRequested(name(), request.atLeast()));
+        } else if (arrivingCopy != null && arrivingCopy.index() <= committed) {
+            Image copy = arrivingCopy;
+            replayRecord.clear();
+            load(copy, true);
+            cluster.countIf(rules().standing() == Standing.COPYING, Reached.COPY_REJECTED);
+            if (rules().standing() == Standing.CONFIRMED) {
+                cluster.checker().hasCopied(this, copy.summary);
+            }
+        } else {
+            return false;
+        }
+        return true;
+    }
+
+    /** A copy replaces the state in place, so a failure leaves nothing usable. */
+    void failCopy() {
+        if (copyRequest != null) {
+            cluster.count(Reached.COPY_FAILED);
+            copyRequest = null;
+            state = State.INITIAL;
+            step(new Event.CopyFailed());
+        }
+    }
+
+    // Readers
+
+    void query() {
+        if (readIndex < 0) {
+            readIndex = cluster.raft().readIndex(this);
+            serveQuery();
+        }
+    }
+
+    private void serveQuery() {
+        if (readIndex < 0 || readIndex > delivered) {
+            return;
+        }
+        if (rules().mayExposeState()) {
+            answerQuery();
+        } else if (!readerAnnounced) {
+            readerAnnounced = true;
+            step(new Event.ReaderWaits());
+        }
+    }
+
+    private void answerQuery() {
+        readIndex = -1;
+        answeredQueries++;
+        lastAnswer = state;
+        cluster.checker().answersQuery(this);
+    }
+
+    /** A retry or {@code resolve()} reads the stored outcome of the last command up to that entry; null if the gate is closed. */
+    @Nullable Long resolve(int index) {
+        State earlier = state.at(index);
+        if (earlier.command() == 0 || index > delivered || !rules().mayExpose(earlier.command())) {
+            return null;
+        }
+        cluster.count(Reached.RETRY);
+        cluster.checker().exposesOutcome(this, earlier, false);
+        return earlier.outcome();
+    }
+
+    // Peers
+
+    void announce() {
+        Report report = rules().report();
+        if (!report.equals(announced[0])) {
+            System.arraycopy(announced, 0, announced, 1, REPORTS_IN_FLIGHT - 1);
+            announced[0] = report;
+        }
+    }
+
+    /** Receives one of a peer's last reports, or notices that the peer is unreachable. Returns whether that was news. */
+    boolean hear(Member peer, int age) {
+        Object news = age > 0 || cluster.raft().connects(this, peer) ? peer.announced[age] : peer.name();
+        if (news == null || news.equals(heard[peer.number]) || peer.equals(this)) {
+            return false;
+        }
+        heard[peer.number] = news;
+        cluster.countIf(age > 0, Reached.STALE_REPORT);
+        step(news instanceof Report report ? new Event.Heard(report) : new Event.Silent(peer.name()));
+        cluster.checker().compares(this);
+        return true;
+    }
+
+    boolean finishHandOver() {
+        Member chosen = successor;
+        successor = null;
+        return chosen != null && cluster.transfer(this, chosen);
+    }
+}

@@ -1,0 +1,87 @@
+package io.raftify.replication.agreement.simulation;
+
+import io.raftify.replication.agreement.Agreement;
+import java.io.File;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import javax.tools.ToolProvider;
+import org.jspecify.annotations.Nullable;
+
+/** Removes one condition from a copy of the source of {@link Agreement}. White space in {@code original} does not count. */
+record Mutation(String rule, String original, String replacement) {
+
+    private static final String PACKAGE = Agreement.class.getPackageName();
+    private static final Path SOURCE = Path.of("src/test/java", PACKAGE.replace('.', '/'), "Agreement.java");
+    private static final Path LIST = Path.of("src/test/resources/agreement-mutations.txt");
+
+    static List<Mutation> all() throws IOException {
+        List<String> lines = Files.readAllLines(LIST).stream()
+                .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                .toList();
+        List<Mutation> mutations = new ArrayList<>();
+        for (int i = 0; i < lines.size(); i += 3) {
+            mutations.add(new Mutation(
+                    lines.get(i),
+                    lines.get(i + 1).substring(1),
+                    lines.get(i + 2).substring(1)));
+        }
+        return mutations;
+    }
+
+    String mutatedSource() throws IOException {
+        String source = Files.readString(SOURCE);
+        String pattern = original.chars()
+                .filter(character -> !Character.isWhitespace(character))
+                .mapToObj(character -> Pattern.quote(Character.toString(character)))
+                .collect(Collectors.joining("\\s*"));
+        Matcher matcher = Pattern.compile(pattern).matcher(source);
+        if (matcher.results().count() != 1) {
+            throw new IllegalStateException(
+                    "The mutation '" + rule + "' does not match exactly one place. Update it in " + LIST + ".");
+        }
+        return matcher.replaceFirst(Matcher.quoteReplacement(replacement));
+    }
+
+    /** Compiles the mutated class into that directory, and simulates it. Returns {@link Simulation#firstFailure}. */
+    @SuppressWarnings("unchecked")
+    Map.@Nullable Entry<Long, String> simulate(Path directory, long firstSeed, int runs)
+            throws IOException, ReflectiveOperationException {
+        Path source = Files.writeString(directory.resolve("Agreement.java"), mutatedSource());
+        URL classes = locationOf(Agreement.class);
+        String classPath = String.join(File.pathSeparator, pathOf(classes), pathOf(locationOf(Nullable.class)));
+        String[] arguments = {"-proc:none", "-cp", classPath, "-d", directory.toString(), source.toString()};
+        if (ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments) != 0) {
+            throw new IllegalStateException("The mutation '" + rule + "' does not compile. Update it in " + LIST + ".");
+        }
+        URL[] mutatedFirst = {directory.toUri().toURL(), classes};
+        try (URLClassLoader loader = new URLClassLoader(mutatedFirst, ClassLoader.getPlatformClassLoader())) {
+            var method = loader.loadClass(Simulation.class.getName())
+                    .getDeclaredMethod("firstFailure", long.class, int.class);
+            method.setAccessible(true);
+            return (Map.Entry<Long, String>) method.invoke(null, firstSeed, runs);
+        }
+    }
+
+    private static URL locationOf(Class<?> type) {
+        return type.getProtectionDomain().getCodeSource().getLocation();
+    }
+
+    private static String pathOf(URL url) {
+        return Path.of(URI.create(url.toString())).toString();
+    }
+
+    @Override
+    public String toString() {
+        return rule;
+    }
+}
