@@ -40,6 +40,7 @@ class SupportedTypesTests {
     static void readTypes() throws IOException {
         supported.addAll(JavaApi.supportedTypes(JavaApi.SUPPORTED_TYPES));
         publicClassFiles.addAll(JavaApi.productStubs(file -> !file.contains("/wire/")
+                        && !file.startsWith("io/raftify/asm/")
                         && (file.startsWith("io/raftify/") || supported.contains(JavaApi.topLevelType(file))))
                 .keySet());
     }
