@@ -13,6 +13,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,6 +29,7 @@ import software.amazon.awssdk.services.s3.S3ServiceClientConfiguration;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.NoSuchUploadException;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
@@ -42,6 +44,7 @@ final class S3BackupStore implements BackupStore {
     static final int PART_BYTES = 16 << 20;
     static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(5);
     private static final int MAX_PARTS = 10_000;
+    private static final int NOT_IMPLEMENTED = 501;
 
     private final S3Client s3;
     private final Runnable onClose;
@@ -49,12 +52,16 @@ final class S3BackupStore implements BackupStore {
     private final String prefix;
     private final AwsRequestOverrideConfiguration timeout;
 
+    /** A bucket with Object Lock demands {@code Content-MD5}, and a directory bucket rejects it. */
+    private volatile boolean sendsMd5;
+
     /** The prefix is empty, or ends with a slash. */
     S3BackupStore(S3Client s3, Runnable onClose, String bucket, String prefix, Duration timeout) {
         this.s3 = s3;
         this.onClose = onClose;
         this.bucket = bucket;
         this.prefix = prefix;
+        this.sendsMd5 = !bucket.endsWith("--x-s3");
         this.timeout = AwsRequestOverrideConfiguration.builder()
                 .apiCallTimeout(timeout)
                 .addPlugin(S3BackupStore::omitOptionalChecksums)
@@ -146,14 +153,18 @@ final class S3BackupStore implements BackupStore {
     }
 
     private void abort(String key, String id) throws IOException {
-        call(() -> s3.abortMultipartUpload(
-                request -> request.bucket(bucket).key(key).uploadId(id).overrideConfiguration(timeout)));
+        try {
+            call(() -> s3.abortMultipartUpload(
+                    request -> request.bucket(bucket).key(key).uploadId(id).overrideConfiguration(timeout)));
+        } catch (NoSuchFileException ended) {
+            log.debug("The upload of {} was completed or aborted by another leader", key, ended);
+        }
     }
 
     private static <T> T call(Supplier<T> request) throws IOException {
         try {
             return request.get();
-        } catch (NoSuchKeyException missing) {
+        } catch (NoSuchKeyException | NoSuchUploadException missing) {
             throw new NoSuchFileException(null, null, missing.getMessage());
         } catch (SdkException failed) {
             throw new IOException(failed.getMessage(), failed);
@@ -214,12 +225,12 @@ final class S3BackupStore implements BackupStore {
                         .uploadId();
             }
             int number = parts.size() + 1;
-            String tag = call(() -> s3.uploadPart(
+            String tag = send(md5 -> s3.uploadPart(
                             request -> request.bucket(bucket)
                                     .key(key)
                                     .uploadId(id)
                                     .partNumber(number)
-                                    .contentMD5(md5())
+                                    .contentMD5(md5)
                                     .overrideConfiguration(timeout),
                             body()))
                     .eTag();
@@ -245,7 +256,24 @@ final class S3BackupStore implements BackupStore {
             return failed;
         }
 
-        /** A bucket with Object Lock demands it. Null on a JVM that forbids MD5, where other buckets still work. */
+        /** Sends the buffer with its MD5, and again without it if the bucket does not support the header. */
+        private <T> T send(Function<@Nullable String, T> request) throws IOException {
+            String md5 = sendsMd5 ? md5() : null;
+            try {
+                return call(() -> request.apply(md5));
+            } catch (IOException failed) {
+                if (md5 != null
+                        && failed.getCause() instanceof S3Exception answer
+                        && answer.statusCode() == NOT_IMPLEMENTED) {
+                    T response = call(() -> request.apply(null));
+                    sendsMd5 = false;
+                    return response;
+                }
+                throw failed;
+            }
+        }
+
+        /** Null on a JVM that forbids MD5, where buckets without Object Lock still work. */
         private @Nullable String md5() {
             try {
                 MessageDigest md5 = MessageDigest.getInstance("MD5");
@@ -264,11 +292,9 @@ final class S3BackupStore implements BackupStore {
 
         void complete() throws IOException {
             if (id == null) {
-                call(() -> s3.putObject(
-                        request -> request.bucket(bucket)
-                                .key(key)
-                                .contentMD5(md5())
-                                .overrideConfiguration(timeout),
+                send(md5 -> s3.putObject(
+                        request ->
+                                request.bucket(bucket).key(key).contentMD5(md5).overrideConfiguration(timeout),
                         body()));
                 return;
             }

@@ -18,12 +18,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.util.DigestUtils;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 
-/** A mock with rules that SeaweedFS lacks: Amazon's for Object Lock, and MinIO's for listing uploads. */
+/** A mock with rules that SeaweedFS lacks: Amazon's for Object Lock and for directory buckets, and MinIO's for listing uploads. */
 @Tag("extended")
 class StrictS3Tests {
 
@@ -37,9 +39,13 @@ class StrictS3Tests {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", this::handle);
         server.start();
+        store = open("bucket");
+    }
+
+    private BackupStore open(String bucket) {
         String endpoint = "http://127.0.0.1:" + server.getAddress().getPort();
-        store = S3Stores.open(
-                "bucket",
+        return S3Stores.open(
+                bucket,
                 "",
                 new BackupProperties.S3(endpoint, SeaweedFs.REGION, true),
                 new DefaultListableBeanFactory());
@@ -58,6 +64,45 @@ class StrictS3Tests {
         store.write("large", out -> out.write(new byte[S3BackupStore.PART_BYTES + 1]));
 
         assertThat(requests).filteredOn(request -> request.startsWith("PUT")).hasSize(3);
+    }
+
+    @Test
+    void aDirectoryBucketGetsNoContentMd5() throws IOException {
+        try (BackupStore directory = open("directory--usw2-az1--x-s3")) {
+            directory.write("large", out -> out.write(new byte[S3BackupStore.PART_BYTES + 1]));
+            directory.write("small", out -> out.write(1));
+        }
+
+        assertThat(requests).filteredOn(request -> request.startsWith("PUT")).hasSize(3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, S3BackupStore.PART_BYTES + 1})
+    void aBucketOfAnyNameRejectsContentMd5OnlyOnce(int size) throws IOException {
+        try (BackupStore directory = open("directory")) {
+            directory.write("first", out -> out.write(new byte[size]));
+            directory.write("second", out -> out.write(1));
+        }
+
+        assertThat(requests).containsOnlyOnce("PUT /directory/second");
+    }
+
+    @Test
+    void anotherUnsupportedRequestDoesNotEndContentMd5() throws IOException {
+        assertThatThrownBy(() -> store.write("unsupported", out -> out.write(1)))
+                .hasMessageContaining("Not implemented");
+
+        store.write("small", out -> out.write(1));
+
+        assertThat(requests).containsOnlyOnce("PUT /bucket/small");
+    }
+
+    /** A former leader has completed or aborted its upload since the listing. */
+    @Test
+    void anUploadThatHasEndedNeedsNoDiscarding() throws IOException {
+        store.discardIncomplete("shop/ab");
+
+        assertThat(requests).contains("DELETE /bucket/shop/ab/2");
     }
 
     /** This server always answers the header with 100, so its absence is checked too. */
@@ -111,10 +156,24 @@ class StrictS3Tests {
             return;
         }
         String md5 = Base64.getEncoder().encodeToString(DigestUtils.md5Digest(exchange.getRequestBody()));
+        String sentMd5 = exchange.getRequestHeaders().getFirst("Content-MD5");
+        boolean directory = path.startsWith("/directory");
         if (path.endsWith("denied")) {
             answer(exchange, 400, "<Error><Message>The key is disabled</Message></Error>");
-        } else if (method.equals("PUT")
-                && !md5.equals(exchange.getRequestHeaders().getFirst("Content-MD5"))) {
+        } else if (path.endsWith("unsupported")) {
+            answer(exchange, 501, "<Error><Message>Not implemented</Message></Error>");
+        } else if (path.endsWith("ab/2")) {
+            answer(exchange, 404, "<Error><Code>NoSuchUpload</Code></Error>");
+        } else if ("session".equals(exchange.getRequestURI().getQuery())) {
+            answer(
+                    exchange,
+                    200,
+                    "<Result><Credentials><AccessKeyId>id</AccessKeyId><SecretAccessKey>key</SecretAccessKey>"
+                            + "<SessionToken>token</SessionToken><Expiration>2999-01-01T00:00:00Z</Expiration>"
+                            + "</Credentials></Result>");
+        } else if (directory && sentMd5 != null) {
+            answer(exchange, 501, "<Error><Message>This bucket does not support Content Md5 header</Message></Error>");
+        } else if (!directory && method.equals("PUT") && !md5.equals(sentMd5)) {
             answer(exchange, 400, "<Error><Message>Object Lock needs Content-MD5</Message></Error>");
         } else if (method.equals("GET") && !exchange.getRequestURI().getQuery().contains("prefix")) {
             answer(
