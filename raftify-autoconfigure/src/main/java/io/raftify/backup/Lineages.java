@@ -1,5 +1,8 @@
 package io.raftify.backup;
 
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -12,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The verified backups of all clusters of one name. Within a cluster, the higher log index is newer. A cluster that began from the newest
  * backup of another continues it. Any other two clusters compete, and only an operator can choose between them.
+ * Every list has the lineage with the latest backup first, because the log indexes of two lineages are unrelated.
  */
 final class Lineages {
 
@@ -36,6 +40,26 @@ final class Lineages {
         return origins.get(clusterId);
     }
 
+    /** The newest backup of each cluster. A cluster precedes those that it continues, whatever its clock says. */
+    private List<StoredBackup> latestFirst() {
+        Comparator<StoredBackup> age = Comparator.comparing(
+                        (StoredBackup newest) -> Collections.max(timesOfLineage(newest)))
+                .thenComparingInt(newest -> timesOfLineage(newest).size());
+        return newestByCluster.values().stream().sorted(age.reversed()).toList();
+    }
+
+    /** The time of a cluster's newest backup, and of the newest backup of each cluster that it continues. */
+    private List<Instant> timesOfLineage(StoredBackup newest) {
+        List<Instant> times = new ArrayList<>(List.of(newest.time()));
+        ancestors(newest.clusterId()).forEach((ancestor, index) -> {
+            StoredBackup last = newestByCluster.get(ancestor);
+            if (last != null && last.index() <= index) {
+                times.add(last.time());
+            }
+        });
+        return times;
+    }
+
     /** The newest backup of each lineage. */
     List<StoredBackup> newest() {
         Map<String, Long> continued = new HashMap<>();
@@ -55,7 +79,7 @@ final class Lineages {
     }
 
     private List<StoredBackup> beyond(Map<String, Long> indexes) {
-        return newestByCluster.values().stream()
+        return latestFirst().stream()
                 .filter(backup -> !abandoned.contains(backup.clusterId()))
                 .filter(backup -> backup.index() > indexes.getOrDefault(backup.clusterId(), -1L))
                 .toList();
@@ -72,14 +96,14 @@ final class Lineages {
         return ancestors;
     }
 
-    /** By cluster: the running one first, and descendants before their ancestors. Within each, newest first. */
+    /** By cluster: the running one first, and abandoned ones last. Within each, newest first. */
     List<StoredBackup> all(@Nullable String running) {
         Map<String, List<StoredBackup>> byCluster =
                 backups.stream().collect(Collectors.groupingBy(StoredBackup::clusterId));
-        return newestByCluster.keySet().stream()
+        return latestFirst().stream()
+                .map(StoredBackup::clusterId)
                 .sorted(Comparator.comparing((String cluster) -> !cluster.equals(running))
-                        .thenComparing(abandoned::contains)
-                        .thenComparingInt(cluster -> -ancestors(cluster).size()))
+                        .thenComparing(abandoned::contains))
                 .flatMap(cluster -> byCluster.getOrDefault(cluster, List.of()).stream())
                 .toList();
     }

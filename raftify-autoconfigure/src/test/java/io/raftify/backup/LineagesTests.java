@@ -57,8 +57,56 @@ class LineagesTests {
         assertThat(newest()).containsExactly(a, b);
     }
 
+    @Test
+    void theLatestLineageIsFirstHoweverLongOrOftenRestoredAnOlderOneWas() {
+        String pilotsParent = backup("first-pilot", "20240101", 9000);
+        origin("pilot", "first-pilot", 9000);
+        String pilot = backup("pilot", "20240601", 50_000);
+        String earlier = backup("lost", "20260309", 90);
+        String latest = backup("lost", "20260310", 100);
+        String own = backup("running", "20260311", 2);
+
+        assertThat(all("running")).containsExactly(own, latest, earlier, pilot, pilotsParent);
+        assertThat(newest()).containsExactly(own, latest, pilot);
+        assertThat(lineages().missingFrom("running"))
+                .extracting(StoredBackup::name)
+                .containsExactly(latest, pilot, pilotsParent);
+        assertThat(lineages("lost").all("running"))
+                .extracting(StoredBackup::name)
+                .containsExactly(own, pilot, pilotsParent, latest, earlier);
+    }
+
+    @Test
+    void aWrongClockDoesNotDecideWithinALineage() {
+        String pilot = backup("pilot", "20240601", 50_000);
+        String fromTheFuture = backup("parent", "20990101", 1);
+        String parent = backup("parent", "20260310", 100);
+        origin("child", "parent", 100);
+        String child = backup("child", "19700101", 100);
+
+        assertThat(all("running")).containsExactly(child, parent, fromTheFuture, pilot);
+        assertThat(newest()).containsExactly(child, pilot);
+    }
+
+    @Test
+    void aClusterThatRanOnAfterItsCopyIsListedBeforeIt() {
+        origin("copy", "production", 10);
+        String copy = backup("copy", "20260101", 5000);
+        String production = backup("production", "20260310", 100);
+
+        assertThat(all("running")).containsExactly(production, copy);
+    }
+
+    private List<String> all(String running) {
+        return lineages().all(running).stream().map(StoredBackup::name).toList();
+    }
+
     private String backup(String cluster, long index) {
-        String name = "shop/" + cluster + "/20260310T120000Z-" + index + ".zip";
+        return backup(cluster, "20260310", index);
+    }
+
+    private String backup(String cluster, String day, long index) {
+        String name = "shop/" + cluster + "/" + day + "T120000Z-" + index + ".zip";
         files.put(name, 1L);
         files.put(name + ".sha256", 1L);
         return name;
