@@ -90,7 +90,30 @@ final class BackupJob {
         cancelled.completeExceptionally(new IOException("the application is stopping"));
     }
 
+    /** A run that a change of leader interrupts has not failed. The next leader removes its upload, and writes the backup. */
     void run(String clusterId) throws IOException {
+        NodeStatus before = node.status();
+        try {
+            backUpIfDue(clusterId);
+        } catch (IOException | RuntimeException failed) {
+            if (!leaderChangedSince(before)) {
+                throw failed;
+            }
+            log.info("A change of leader has interrupted a backup to {}, so the next leader writes it", store);
+            log.debug("The cause of the interrupted backup", failed);
+        }
+    }
+
+    private boolean leaderChangedSince(NodeStatus before) {
+        if (node.status().leading()) {
+            // A leader that was paused may not have heard of its successor yet.
+            await(node.readIndex(QUORUM_TIMEOUT).exceptionally(noQuorum -> 0L));
+        }
+        NodeStatus now = node.status();
+        return now.term() != before.term() || now.leading() != before.leading();
+    }
+
+    private void backUpIfDue(String clusterId) throws IOException {
         ClusterBackups backups = new ClusterBackups(store, node.status().clusterName(), clusterId);
         List<StoredBackup> listed = refresh(backups);
         Optional<StoredBackup> first =

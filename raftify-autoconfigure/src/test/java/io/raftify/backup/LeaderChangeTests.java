@@ -1,0 +1,198 @@
+package io.raftify.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.raftify.member.FreePorts;
+import io.raftify.node.ClusterChange;
+import io.raftify.node.RaftNode;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
+
+/** Two real members with a schedule each, and one directory in which the test can hold up an upload. */
+@Tag("slow")
+class LeaderChangeTests {
+
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
+    private static final ConditionFactory PATIENTLY = await().atMost(TIMEOUT);
+
+    private static List<ConfigurableApplicationContext> members;
+
+    private final List<BackupSchedule> schedules = new ArrayList<>();
+
+    @TempDir
+    Path location;
+
+    @BeforeAll
+    static void startMembers(@TempDir Path directory) {
+        List<Integer> ports = FreePorts.find(2);
+        List<CompletableFuture<ConfigurableApplicationContext>> starting = IntStream.range(0, 2)
+                .mapToObj(member -> new SpringApplicationBuilder(
+                                BackupJobTests.Application.class, BackupJobTests.Counter.class)
+                        .web(WebApplicationType.NONE)
+                        .registerShutdownHook(false)
+                        .properties(
+                                "raftify.node-id=n" + member,
+                                "raftify.cluster.name=shop",
+                                "raftify.data-dir=" + directory.resolve("n" + member),
+                                "raftify.proposal.timeout=60s",
+                                "raftify.cluster.peers.n0=127.0.0.1:" + ports.get(0),
+                                "raftify.cluster.peers.n1=127.0.0.1:" + ports.get(1)))
+                .map(application -> CompletableFuture.supplyAsync(application::run, task -> new Thread(task).start()))
+                .toList();
+        members = starting.stream().map(CompletableFuture::join).toList();
+        members.get(0).getBean(BackupJobTests.Counter.class).increment();
+    }
+
+    @AfterAll
+    static void stopMembers() {
+        members.forEach(ConfigurableApplicationContext::close);
+    }
+
+    @AfterEach
+    void stopSchedules() {
+        schedules.forEach(BackupSchedule::close);
+    }
+
+    @Test
+    void uploadThatTheNextLeaderRemovesIsNoFailure() {
+        lead(0);
+        HeldStore former = new HeldStore();
+        former.uploads.drainPermits();
+        BackupSchedule schedule = schedule(0, former);
+        schedule(1, new HeldStore());
+        PATIENTLY.until(former.uploads::hasQueuedThreads);
+
+        lead(1);
+        PATIENTLY.until(() -> verifiedBackups() > 0);
+        int listings = former.listings.get();
+        former.uploads.release();
+
+        PATIENTLY.until(() -> former.listings.get() > listings);
+        assertThat(schedule.warning()).isNull();
+        assertThat(schedules).extracting(BackupSchedule::failures).containsOnly(0L);
+    }
+
+    @Test
+    void uploadThatDisappearsUnderOneLeaderIsAFailure() throws IOException {
+        lead(0);
+        HeldStore store = new HeldStore();
+        store.uploads.drainPermits();
+        BackupSchedule schedule = schedule(0, store);
+        PATIENTLY.until(store.uploads::hasQueuedThreads);
+
+        store.discardIncomplete("shop/" + node(0).clusterId());
+        store.uploads.release();
+
+        PATIENTLY.until(() -> schedule.failures() == 1);
+    }
+
+    /** Each change comes just after the leader has begun a backup, and so meets one of its first steps. */
+    @Test
+    void frequentChangesOfLeaderCauseNoFailure() {
+        List<HeldStore> stores = List.of(new HeldStore(), new HeldStore());
+        schedule(0, stores.get(0), Duration.ofMillis(1));
+        schedule(1, stores.get(1), Duration.ofMillis(1));
+
+        for (int round = 0; round < 30; round++) {
+            lead(round % 2);
+            members.get(0).getBean(BackupJobTests.Counter.class).increment();
+            AtomicInteger listings = stores.get(round % 2).listings;
+            int before = listings.get();
+            PATIENTLY.pollInterval(Duration.ofMillis(1)).until(() -> listings.get() > before);
+        }
+
+        PATIENTLY.until(() -> verifiedBackups() > 0);
+        assertThat(schedules).extracting(BackupSchedule::failures).containsOnly(0L);
+    }
+
+    private static RaftNode node(int member) {
+        return members.get(member).getBean(RaftNode.class);
+    }
+
+    private static void lead(int member) {
+        PATIENTLY.ignoreExceptions().until(() -> {
+            node(member).change(ClusterChange.lead("n" + member), TIMEOUT).join();
+            return node(member).status().leading();
+        });
+    }
+
+    private BackupSchedule schedule(int member, BackupStore store) {
+        return schedule(member, store, INTERVAL);
+    }
+
+    private BackupSchedule schedule(int member, BackupStore store, Duration interval) {
+        BackupJob job = new BackupJob(node(member), store, interval, new Retention(2, 0), Clock.systemUTC(), Set.of());
+        BackupSchedule schedule = new BackupSchedule(node(member), job, "the store", interval);
+        schedules.add(schedule);
+        schedule.start();
+        return schedule;
+    }
+
+    private long verifiedBackups() throws IOException {
+        return StoredBackup.among(new DirectoryBackupStore(location).list("shop")).stream()
+                .filter(StoredBackup::verified)
+                .count();
+    }
+
+    private final class HeldStore implements BackupStore {
+
+        private final BackupStore real = new DirectoryBackupStore(location);
+        private final AtomicInteger listings = new AtomicInteger();
+
+        /** An upload needs the permit to finish. */
+        private final Semaphore uploads = new Semaphore(1);
+
+        @Override
+        public void write(String name, Content content) throws IOException {
+            real.write(name, out -> {
+                content.writeTo(out);
+                uploads.acquireUninterruptibly();
+                uploads.release();
+            });
+        }
+
+        @Override
+        public void read(String name, OutputStream out) throws IOException {
+            real.read(name, out);
+        }
+
+        @Override
+        public SortedMap<String, Long> list(String directory) throws IOException {
+            listings.incrementAndGet();
+            return real.list(directory);
+        }
+
+        @Override
+        public void delete(String name) throws IOException {
+            real.delete(name);
+        }
+
+        @Override
+        public void discardIncomplete(String directory) throws IOException {
+            real.discardIncomplete(directory);
+        }
+    }
+}
