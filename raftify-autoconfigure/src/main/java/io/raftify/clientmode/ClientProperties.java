@@ -4,6 +4,7 @@ import io.raftify.client.ClientOptions;
 import io.raftify.connection.RaftConnectionDetails;
 import io.raftify.node.InvalidSettingException;
 import io.raftify.node.PeerAddress;
+import io.raftify.replication.support.Compatibility;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -11,6 +12,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.core.env.PropertyResolver;
 
 /**
  * Client mode.
@@ -21,6 +23,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param clusterName The raftify.cluster.name of the members. By default, the client stays with the cluster that answers first.
  * @param discovery Whether to try the addresses that members advertise when none of the listed ones works.
  * @param queriesOnFollowers Whether queries go to a follower, where a slow one does not delay commands.
+ * @param followOtherCluster Whether to change to another cluster when the listed addresses lead there. Otherwise calls fail.
  */
 @ConfigurationProperties("raftify.client")
 record ClientProperties(
@@ -30,7 +33,8 @@ record ClientProperties(
         @DefaultValue("false") boolean allowInsecure,
         @Nullable String clusterName,
         @DefaultValue("true") boolean discovery,
-        @DefaultValue("false") boolean queriesOnFollowers) {
+        @DefaultValue("false") boolean queriesOnFollowers,
+        @DefaultValue("false") boolean followOtherCluster) {
 
     private static final String MEMBERS = "raftify.client.members";
     private static final Pattern LOOPBACK = Pattern.compile("(?i)localhost|127(\\.\\d{1,3}){3}|\\[?::1]?");
@@ -48,7 +52,8 @@ record ClientProperties(
                 plaintext || allowInsecure,
                 name == null ? clusterName : name,
                 false,
-                queriesOnFollowers);
+                queriesOnFollowers,
+                followOtherCluster);
     }
 
     /** Null for plain text. */
@@ -57,10 +62,14 @@ record ClientProperties(
         return bundle == null || bundle.isBlank() ? null : bundle.strip();
     }
 
-    ClientOptions options() {
+    /** Before preview 5, a client called only the listed addresses, and followed them. An explicit property takes precedence. */
+    ClientOptions options(PropertyResolver environment) {
+        boolean earlier = Compatibility.of(environment).isBeforePreview5();
         return ClientOptions.defaults()
                 .withClusterName(Objects.requireNonNullElse(clusterName, ""))
-                .withDiscovery(discovery)
+                .withDiscovery(discovery && (!earlier || environment.containsProperty("raftify.client.discovery")))
+                .withFollowOtherCluster(followOtherCluster
+                        || (earlier && !environment.containsProperty("raftify.client.follow-other-cluster")))
                 .withQueriesOnFollowers(queriesOnFollowers);
     }
 

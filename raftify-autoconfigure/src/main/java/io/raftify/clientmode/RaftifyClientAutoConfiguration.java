@@ -47,7 +47,8 @@ public final class RaftifyClientAutoConfiguration {
             ObjectProvider<RaftConnectionDetails> connectionDetails,
             ObjectProvider<SslBundles> bundles,
             CertificateWatch certificates,
-            ObjectProvider<ClientCustomizer> customizers) {
+            ObjectProvider<ClientCustomizer> customizers,
+            Environment environment) {
         RaftConnectionDetails details = connectionDetails.getIfAvailable();
         ClientProperties properties = details == null ? configured : configured.overriddenBy(details);
         List<String> members = properties.checkedMembers();
@@ -63,8 +64,14 @@ public final class RaftifyClientAutoConfiguration {
         return new ClusterConnection(
                 members,
                 credentials,
-                channel -> all.forEach(each -> each.customize(channel)),
-                properties.options(),
+                channel -> {
+                    if (Compatibility.of(environment).isBeforePreview5()) {
+                        // The client's own service config would override a customizer's defaultLoadBalancingPolicy.
+                        channel.defaultServiceConfig(null);
+                    }
+                    all.forEach(each -> each.customize(channel));
+                },
+                properties.options(environment),
                 () -> RemoteCluster.headersOf(all));
     }
 

@@ -43,11 +43,18 @@ class ConnectionDetailsTests {
     @Test
     void detailsEndDiscoveryButKeepTlsAndTheName() {
         ClientProperties configured = new ClientProperties(
-                List.of("a:1"), Duration.ofSeconds(1), new ClientProperties.Ssl("tls"), false, "shop", true, true);
+                List.of("a:1"),
+                Duration.ofSeconds(1),
+                new ClientProperties.Ssl("tls"),
+                false,
+                "shop",
+                true,
+                true,
+                true);
 
         assertThat(configured.overriddenBy(() -> List.of("b:2")))
                 .isEqualTo(new ClientProperties(
-                        List.of("b:2"), configured.timeout(), configured.ssl(), false, "shop", false, true));
+                        List.of("b:2"), configured.timeout(), configured.ssl(), false, "shop", false, true, true));
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -7,35 +7,56 @@ package io.raftify.client;
  */
 public final class ClientOptions {
 
-    private static final ClientOptions DEFAULTS = new ClientOptions("", true, false);
-
     final String clusterName;
     final boolean discovery;
     final boolean queriesOnFollowers;
+    final boolean followOtherCluster;
 
-    private ClientOptions(String clusterName, boolean discovery, boolean queriesOnFollowers) {
+    private ClientOptions(
+            String clusterName, boolean discovery, boolean queriesOnFollowers, boolean followOtherCluster) {
         this.clusterName = clusterName;
         this.discovery = discovery;
         this.queriesOnFollowers = queriesOnFollowers;
+        this.followOtherCluster = followOtherCluster;
     }
 
-    /** The client stays with the cluster that answers first, learns its members, and prefers the leader. */
+    /**
+     * The client stays with the cluster that answers first, learns its members, and prefers the leader. If the system property
+     * {@code raftify.compatibility} is {@code preview-4} or {@code preview-3}, it instead calls only its own addresses, and follows them.
+     */
     public static ClientOptions defaults() {
-        return DEFAULTS;
+        boolean earlier = isBeforePreview5();
+        return new ClientOptions("", !earlier, false, earlier);
+    }
+
+    /** This module has no Spring environment, so it reads the property from the sources that a JVM has. */
+    static boolean isBeforePreview5() {
+        String release = System.getProperty("raftify.compatibility", System.getenv("RAFTIFY_COMPATIBILITY"));
+        return release != null && release.strip().matches("(?i)preview[-_]?[34]");
     }
 
     /** Accepts only members with this {@code raftify.cluster.name}. */
     public ClientOptions withClusterName(String name) {
-        return new ClientOptions(name.strip(), discovery, queriesOnFollowers);
+        return new ClientOptions(name.strip(), discovery, queriesOnFollowers, followOtherCluster);
     }
 
     /** Whether the client tries the addresses that members advertise when none of its own works. */
     public ClientOptions withDiscovery(boolean enabled) {
-        return new ClientOptions(clusterName, enabled, queriesOnFollowers);
+        return new ClientOptions(clusterName, enabled, queriesOnFollowers, followOtherCluster);
     }
 
     /** Whether queries go to a follower, where a slow one does not delay commands. */
     public ClientOptions withQueriesOnFollowers(boolean enabled) {
-        return new ClientOptions(clusterName, discovery, enabled);
+        return new ClientOptions(clusterName, discovery, enabled, followOtherCluster);
+    }
+
+    /**
+     * Whether the client changes to another cluster when its addresses lead there, as after the switch of a proxy. Otherwise its calls
+     * fail. In neither case is a command that one cluster may have applied sent to another.
+     *
+     * @since 0.1.0
+     */
+    public ClientOptions withFollowOtherCluster(boolean enabled) {
+        return new ClientOptions(clusterName, discovery, queriesOnFollowers, enabled);
     }
 }

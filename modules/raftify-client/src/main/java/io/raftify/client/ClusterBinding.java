@@ -18,6 +18,10 @@ final class ClusterBinding {
 
     private static final int REPLACEMENT_ANSWERS = 4;
 
+    private static final String TO_FOLLOW =
+            ". To call that cluster instead, restart the client or set raftify.client.follow-other-cluster=true";
+
+    private final ClientOptions options;
     private volatile ClientInfo expected;
     private volatile boolean bound;
     private volatile boolean sessions;
@@ -32,9 +36,10 @@ final class ClusterBinding {
     /** When the client's cluster last reported that it serves, or first answered. */
     private long servedAt;
 
-    /** The name is empty for any. */
-    ClusterBinding(String name) {
-        this.expected = ClientInfo.newBuilder().setClusterName(name).build();
+    ClusterBinding(ClientOptions options) {
+        this.options = options;
+        this.expected =
+                ClientInfo.newBuilder().setClusterName(options.clusterName).build();
     }
 
     ClientInfo expected() {
@@ -66,9 +71,10 @@ final class ClusterBinding {
             MemberInfo member, boolean isListed, Supplier<List<Connection>> others, int listed) {
         String name = expected.getClusterName();
         String id = expected.getClusterId();
-        if (!name.isEmpty() && !name.equals(member.getClusterName())) {
+        boolean anyName = options.followOtherCluster && options.clusterName.isEmpty();
+        if (!name.isEmpty() && !name.equals(member.getClusterName()) && !anyName) {
             return "it belongs to the cluster '" + member.getClusterName() + "', but this client calls '" + name
-                    + "'. Correct the client's addresses";
+                    + "'. Correct the client's addresses" + (options.clusterName.isEmpty() ? TO_FOLLOW : "");
         }
         if (bound && id.equals(member.getClusterId())) {
             if (member.getSessions()) {
@@ -85,8 +91,7 @@ final class ClusterBinding {
                 return "it has not joined the cluster '" + name + "'";
             }
             if (!isSuccessor(member, isListed, others.get(), listed)) {
-                return "it belongs to another cluster named '" + name
-                        + "'. Correct the client's addresses, or restart the client if that cluster has replaced its own";
+                return "it belongs to another cluster named '" + name + "'. Correct the client's addresses" + TO_FOLLOW;
             }
             if (!member.getRecoveredClusterId().equals(id)) {
                 replacements.incrementAndGet();
@@ -109,6 +114,9 @@ final class ClusterBinding {
 
     /** One reassigned address must not be mistaken for a restore, even while the client's cluster is down. */
     private boolean isSuccessor(MemberInfo member, boolean isListed, List<Connection> others, int listed) {
+        if (options.followOtherCluster && isListed) {
+            return others.stream().filter(Connection::isListed).noneMatch(Connection::isHealthy);
+        }
         if (!candidate.equals(member.getClusterId())) {
             candidate = member.getClusterId();
             candidateSince = System.nanoTime();

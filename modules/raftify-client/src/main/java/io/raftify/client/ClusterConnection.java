@@ -224,7 +224,7 @@ public final class ClusterConnection implements AutoCloseable {
         BooleanSupplier serving = () -> members.usable().stream()
                 .anyMatch(member -> problemOf(member) == null && member.link().heardSince(asked));
         Members.await(HEALTH_WAIT, () -> {
-            for (Connection member : members.usable()) {
+            for (Connection member : members.probed()) {
                 if (probed.add(member)) {
                     member.reconnectIfDown(asked);
                     if (!member.isHealthy()) {

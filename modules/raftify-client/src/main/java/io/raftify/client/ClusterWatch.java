@@ -79,6 +79,10 @@ public final class ClusterWatch {
     private void open() {
         close();
         members.maintain(System.nanoTime(), connection::probe);
+        if (!members.usable().contains(member)) {
+            member = members.first(false);
+        }
+        members.using(member);
         current = new Stream(member);
         current.start();
     }
@@ -88,6 +92,7 @@ public final class ClusterWatch {
         private final Connection target;
         private final Pulse link;
         private final ManagedChannel channel;
+        private final int replacements = members.cluster().replacements();
         private @Nullable ClientCall<WatchRequest, Changes> call;
         private long lastHeard = System.nanoTime();
         private boolean answered;
@@ -134,6 +139,14 @@ public final class ClusterWatch {
         @Override
         public void onMessage(Changes frame) {
             if (ended || call == null) {
+                return;
+            }
+            if (!target.isListed()) {
+                members.maintain(System.nanoTime(), connection::probe);
+            }
+            if (!members.usable().contains(target)
+                    || replacements != members.cluster().replacements()) {
+                reopenAfter(0);
                 return;
             }
             observer.received(frame);

@@ -41,7 +41,7 @@ final class Connection {
     /** Below the time after which common gateways forget a connection. */
     private static final long IDLE_MINUTES = 2;
 
-    /** Otherwise every connection to a name would go to its first address. */
+    /** Otherwise every connection to a name would go to its first address. It overrides a default load-balancing policy. */
     private static final Map<String, ?> ANY_ADDRESS =
             Map.of("loadBalancingConfig", List.of(Map.of("pick_first", Map.of("shuffleAddressList", true))));
 
@@ -66,6 +66,10 @@ final class Connection {
 
     private volatile MemberInfo lastReport = MemberInfo.getDefaultInstance();
     private volatile boolean reachable = true;
+
+    /** Whether the last answer was refused because of its cluster. */
+    private volatile boolean foreign;
+
     private volatile long connectingSince;
     private volatile long connectLimit = FIRST_CONNECT_NANOS;
 
@@ -83,7 +87,7 @@ final class Connection {
         this.members = members;
         ManagedChannelBuilder<?> builder = Grpc.newChannelBuilder(address, credentials)
                 .idleTimeout(IDLE_MINUTES, TimeUnit.MINUTES)
-                .defaultServiceConfig(ANY_ADDRESS)
+                .defaultServiceConfig(ClientOptions.isBeforePreview5() ? null : ANY_ADDRESS)
                 .intercept(new Greetings(this, members.cluster()));
         customizer.accept(builder);
         this.channel = builder.build();
@@ -116,6 +120,11 @@ final class Connection {
 
     boolean isReachable() {
         return reachable;
+    }
+
+    /** Whether the address has last answered as another cluster than the one that the client calls now. */
+    boolean leadsElsewhere() {
+        return foreign && !clusterId().equals(members.cluster().expected().getClusterId());
     }
 
     MemberInfo lastReport() {
@@ -212,6 +221,8 @@ final class Connection {
             heard(on, report);
         } else if (on.equals(link)) {
             lastReport = Objects.requireNonNullElse(report, MemberInfo.getDefaultInstance());
+            // A member that has not joined a cluster yet may be about to join the client's.
+            foreign = report == null || !report.getClusterId().isEmpty();
             unreachable(on, refusal);
             replace(on);
         }
@@ -224,6 +235,7 @@ final class Connection {
             lastReport = Objects.requireNonNullElse(on.info(), MemberInfo.getDefaultInstance());
             problem = lastReport.getProblem().isEmpty() ? null : lastReport.getProblem();
             reachable = true;
+            foreign = false;
             connectingSince = 0;
             connectLimit = MIN_CONNECT_NANOS;
             if (report != null && isHealthy()) {
@@ -316,13 +328,18 @@ final class Connection {
                 used.mute();
             }
             channel.enterIdle();
-            List<CallStream> open;
-            synchronized (streams) {
-                link = new Pulse();
-                open = List.copyOf(streams.values());
-                streams.clear();
-            }
-            open.forEach(CallStream::retire);
+            retireStreams();
         }
+    }
+
+    /** Gives new calls new streams, and forgets which member has reported. */
+    void retireStreams() {
+        List<CallStream> open;
+        synchronized (streams) {
+            link = new Pulse();
+            open = List.copyOf(streams.values());
+            streams.clear();
+        }
+        open.forEach(CallStream::retire);
     }
 }

@@ -185,6 +185,7 @@ final class Failover<T> {
         }
         cancel.run();
         if (next != null) {
+            members.using(next.member());
             next.send();
         }
     }

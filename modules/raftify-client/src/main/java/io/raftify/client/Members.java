@@ -19,6 +19,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
@@ -33,6 +34,8 @@ final class Members {
 
     static final int MAX_PENDING_CALLS = 16_384;
     static final long MAX_PENDING_BYTES = 64 << 20;
+
+    private static final System.Logger log = System.getLogger(Members.class.getName());
 
     private static final int MAX_LEARNED = 32;
     private static final long REFRESH_SECONDS = 30;
@@ -53,6 +56,7 @@ final class Members {
     private final AtomicLong pendingBytes = new AtomicLong();
     private final OncePerSecond leaderSearch = new OncePerSecond();
     private final OncePerSecond search = new OncePerSecond();
+    private final AtomicBoolean fellBack = new AtomicBoolean();
     private final @Nullable ClassLoader application = Thread.currentThread().getContextClassLoader();
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(
             1,
@@ -87,7 +91,7 @@ final class Members {
         this.options = options;
         this.credentials = credentials;
         this.customizer = customizer;
-        this.cluster = new ClusterBinding(options.clusterName);
+        this.cluster = new ClusterBinding(options);
         this.listed = addresses.stream()
                 .map(address -> new Connection(address, true, this, credentials, customizer))
                 .toList();
@@ -104,9 +108,33 @@ final class Members {
         return listed;
     }
 
-    /** Learned addresses are a last resort, because the listed ones may lead through a proxy on purpose. */
+    /**
+     * The addresses for calls. Learned ones are a last resort, because the listed ones may lead through a proxy on purpose. They get
+     * no calls while a listed address leads to another cluster.
+     */
     List<Connection> usable() {
-        return preferred().isListed() && listed.stream().anyMatch(Connection::isHealthy) ? listed : all;
+        return listed.stream().anyMatch(Connection::leadsElsewhere) ? listed : probed();
+    }
+
+    /** The addresses to ask for reports. Even unusable ones show whether the client's cluster still runs, or was replaced. */
+    List<Connection> probed() {
+        return listed.stream().anyMatch(Connection::isHealthy) ? listed : all;
+    }
+
+    /** Logs when requests leave the listed addresses. */
+    void using(Connection member) {
+        if (member.isListed()) {
+            if (member.isHealthy() && fellBack.get()) {
+                fellBack.set(false);
+            }
+        } else if (!fellBack.getAndSet(true)) {
+            log.log(
+                    System.Logger.Level.WARNING,
+                    "No listed address works, so this client now also calls " + member.address()
+                            + " and other addresses that the members have advertised. Check "
+                            + listed.stream().map(Connection::address).toList()
+                            + ", and turn off raftify.client.discovery if calls must not bypass a proxy.");
+        }
     }
 
     ClusterBinding cluster() {
@@ -123,11 +151,17 @@ final class Members {
 
     /** See {@link ClusterBinding#refusal}. */
     @Nullable String refusal(Connection from, MemberInfo report) {
-        return cluster.refusal(
+        int replacements = cluster.replacements();
+        String refusal = cluster.refusal(
                 report,
                 from.isListed(),
                 () -> all.stream().filter(other -> !other.equals(from)).toList(),
                 listed.size());
+        if (cluster.replacements() != replacements) {
+            // A proxy may leave open streams with the former cluster.
+            all.forEach(Connection::retireStreams);
+        }
+        return refusal;
     }
 
     /** A client keeps to one follower, so that its slow queries hold up only one. */
@@ -168,7 +202,14 @@ final class Members {
     }
 
     private Connection preferred() {
-        return Objects.requireNonNull(preferred.get());
+        Connection usual = Objects.requireNonNull(preferred.get());
+        if (usual.isListed() || usable().contains(usual)) {
+            return usual;
+        }
+        Connection next =
+                listed.stream().filter(Connection::isHealthy).findFirst().orElse(listed.get(0));
+        preferInstead(usual, next);
+        return next;
     }
 
     void prefer(Connection member) {
@@ -187,8 +228,7 @@ final class Members {
     }
 
     void foundLeader(Connection leader) {
-        Connection current = preferred();
-        if (leader.isListed() || !current.isListed() || !current.isHealthy()) {
+        if (usable().contains(leader)) {
             prefer(leader);
         }
     }
@@ -198,12 +238,9 @@ final class Members {
         for (Connection member : all) {
             member.reconnectIfDown(now);
         }
-        Connection usual = preferred();
-        boolean searching = options.queriesOnFollowers
-                || !usual.isListed()
-                || (!usual.isHealthy() && usable().size() > listed.size());
+        boolean searching = options.queriesOnFollowers || probed().size() > listed.size();
         if (searching && cluster.isBound() && search.isDue(now)) {
-            usable().forEach(probe);
+            probed().forEach(probe);
         }
     }
 
@@ -270,10 +307,8 @@ final class Members {
         Consumer<Connection> probe = idleProbe;
         Connection usual = preferred();
         if (probe != null && !closed) {
-            (usual.isHealthy() && usual.channel().getState(false) == ConnectivityState.READY
-                            ? List.of(usual)
-                            : usable())
-                    .forEach(probe);
+            boolean connected = usual.isHealthy() && usual.channel().getState(false) == ConnectivityState.READY;
+            (connected && usual.isListed() ? List.of(usual) : probed()).forEach(probe);
         }
     }
 
