@@ -4,7 +4,6 @@ import io.raftify.client.ClientOptions;
 import io.raftify.connection.RaftConnectionDetails;
 import io.raftify.node.InvalidSettingException;
 import io.raftify.node.PeerAddress;
-import io.raftify.replication.support.Compatibility;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -12,7 +11,6 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
-import org.springframework.core.env.PropertyResolver;
 
 /**
  * Client mode.
@@ -62,14 +60,11 @@ record ClientProperties(
         return bundle == null || bundle.isBlank() ? null : bundle.strip();
     }
 
-    /** Before preview 5, a client called only the listed addresses, and followed them. An explicit property takes precedence. */
-    ClientOptions options(PropertyResolver environment) {
-        boolean earlier = Compatibility.of(environment).isBeforePreview5();
+    ClientOptions options() {
         return ClientOptions.defaults()
                 .withClusterName(Objects.requireNonNullElse(clusterName, ""))
-                .withDiscovery(discovery && (!earlier || environment.containsProperty("raftify.client.discovery")))
-                .withFollowOtherCluster(followOtherCluster
-                        || (earlier && !environment.containsProperty("raftify.client.follow-other-cluster")))
+                .withDiscovery(discovery)
+                .withFollowOtherCluster(followOtherCluster)
                 .withQueriesOnFollowers(queriesOnFollowers);
     }
 

@@ -71,7 +71,7 @@ public final class RaftifyClientAutoConfiguration {
                     }
                     all.forEach(each -> each.customize(channel));
                 },
-                properties.options(environment),
+                properties.options(),
                 () -> RemoteCluster.headersOf(all));
     }
 

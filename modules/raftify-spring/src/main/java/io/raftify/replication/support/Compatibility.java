@@ -60,7 +60,8 @@ public enum Compatibility {
                 ? Map.of(
                         "raftify.format.max-level", formatLevel,
                         "raftify.deployment.standby", false,
-                        "raftify.client.discovery", false)
+                        "raftify.client.discovery", false,
+                        "raftify.client.follow-other-cluster", true)
                 : Map.of();
     }
 
