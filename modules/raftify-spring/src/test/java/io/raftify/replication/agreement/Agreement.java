@@ -126,9 +126,16 @@ public final class Agreement {
     /** Whether the leader has voted for another digest, and no seal has settled the difference yet. */
     private boolean disputed;
 
+    /** Whether this build has matched a seal or loaded a copy. Until then, no leader pauses commands for a switch to it. */
     private boolean prepared;
+
+    /** Whether the replay record shows that this member answered the last command, with the outcomes that it has now. */
     private boolean answeredLastCommand;
+
+    /** The last command that has contradicted the replay record. */
     private long lastReplayDifference;
+
+    /** The entry up to which an operator accepts this member's state, or 0. */
     private long trustedThrough;
 
     // What waits for this member's state.
@@ -481,8 +488,7 @@ public final class Agreement {
             earlySeal = seal;
             return;
         }
-        boolean isSwitch = seal.build() != deciding();
-        if (isSwitch) {
+        if (seal.build() != deciding()) {
             replaceBuild(seal.build());
         }
         lastSeal = seal;
@@ -491,7 +497,7 @@ public final class Agreement {
         copyWasWrong = false;
         closeMark();
         if (own != null && !isStopped()) {
-            compare(own, seal, isSwitch);
+            compare(own, seal);
         }
     }
 
@@ -502,7 +508,8 @@ public final class Agreement {
         replaced = List.copyOf(builds.subList(Math.max(0, builds.size() - MAX_REPLACED), builds.size()));
     }
 
-    private void compare(Digest own, Seal seal, boolean isSwitch) {
+    /** A matching seal confirms the state as it was at the mark. The member may have run doubtful commands since then. */
+    private void compare(Digest own, Seal seal) {
         boolean endsTrust = trustedThrough != 0 && seal.mark() > trustedThrough;
         if (loss != null && loss.index() < seal.mark() && own.equals(seal.digest())) {
             // The state that counts lacks the same data, as after a switch to the build that dropped it.
@@ -515,8 +522,8 @@ public final class Agreement {
             prepared = true;
             standing = lastDoubt < seal.mark() ? CONFIRMED : UNCONFIRMED;
             confirmedThrough = standing == CONFIRMED ? index : Math.max(confirmedThrough, seal.mark());
-            // The build that decides now could not compute this state from an older snapshot.
-            if (standing == CONFIRMED && isSealed() && ((isSwitch && stored < lastCommand) || endsTrust)) {
+            // After a restart, nobody would vouch for the replay that has led to this state.
+            if (endsTrust && standing == CONFIRMED && isSealed()) {
                 mustStore = true;
                 snapshotDue = true;
             }
@@ -544,11 +551,13 @@ public final class Agreement {
 
     // Letting the state out (rule 2)
 
+    /** Everything that reads the state leaves here, behind the gate. */
     private void serveWhatWaits() {
         if (isStopped()) {
             copyRequests.keySet().forEach(peer -> actions.add(new Action.RefuseCopy(peer)));
             copyRequests.clear();
         }
+        // A switch needs a quorum that has stored the state.
         if (standing == CONFIRMED && waitsFor() == Wait.SWITCH && stored < lastCommand && !storing) {
             snapshotDue = true;
         }
@@ -615,6 +624,7 @@ public final class Agreement {
         return standing == COPYING || standing == FORWARDING;
     }
 
+    /** The log shows that this state is wrong. Only an operator's trust lets the member keep it. */
     private void contradict(long entry) {
         if (entry <= trustedThrough) {
             standing = UNCONFIRMED;
@@ -833,6 +843,7 @@ public final class Agreement {
         quiet &= !mayTakeCommands();
     }
 
+    /** The ordinary leader. It takes commands unless it has a reason to pause, and it seals what it took before a pause. */
     private Wait leadWithDecidingBuild() {
         boolean mixed = hearsOtherBuild();
         Wait pause = Wait.NOTHING;
@@ -863,6 +874,7 @@ public final class Agreement {
         return Wait.HAND_OVER;
     }
 
+    /** A timeout ends a pause, but it never decides whose state counts. */
     private void giveUp() {
         abandonedMark = openMark;
         postponed |= wait == Wait.SWITCH || wait == Wait.REPORTS;
@@ -899,6 +911,7 @@ public final class Agreement {
         return voter.standing() == CONFIRMED && voter.stored() >= lastCommand;
     }
 
+    /** A confirmed leader whose build does not decide takes no commands. It switches if it may, and otherwise hands over. */
     private Wait leadWithOtherBuild() {
         List<Report> current = currentVoters();
         Report decider = find(current, this::decides);
@@ -959,7 +972,13 @@ public final class Agreement {
         return captured == null ? Wait.NOTHING : countVotes(captured, purpose, hold);
     }
 
+    /** The leader seals unless the voters against it, together with those that have not voted yet, could be a quorum. */
     private Wait countVotes(Digest digest, Purpose purpose, boolean hold) {
+        if (loss != null && loss.index() >= openMark) {
+            // This digest came with a copy, and describes the state before this build dropped data from it.
+            appendMark(hold);
+            return Wait.NOTHING;
+        }
         if (standing == CONFIRMED && loss != null && !digest.equals(loss.after())) {
             // This state has changed since it was loaded, so it no longer stands for the complete state.
             return resign();
@@ -975,13 +994,14 @@ public final class Agreement {
         if (quiet && note() == null) {
             return resign();
         }
-        // Callers may have seen outcomes that the voters have not checked. A voter that contradicts them loses its
-        // vote.
+        // Callers may have seen outcomes that the voters have not checked yet. The next mark carries them,
+        // and a voter that contradicts them loses its vote.
         recounting = true;
         appendMark(hold);
         return Wait.SEAL;
     }
 
+    /** This leader has learned that its own state is wrong. */
     private Wait resign() {
         recounting = false;
         stop(COPYING);
@@ -1074,6 +1094,7 @@ public final class Agreement {
 
     // Continuing without a confirmed voter (rule 8)
 
+    /** Why this state may count although no seal has confirmed it. */
     private Claim claim() {
         if (standing != UNCONFIRMED) {
             return Claim.NONE;
@@ -1088,6 +1109,7 @@ public final class Agreement {
         return answeredLastCommand && contradictsNothing ? Claim.ANSWERED : Claim.NONE;
     }
 
+    /** A leader that is not confirmed looks for a voter that is. Only if there is none does a claim count. */
     private Wait leadUnconfirmed() {
         List<Report> current = currentVoters();
         Report confirmed = find(current, this::decides);

@@ -379,6 +379,23 @@ class AgreementScriptTests {
     }
 
     @Test
+    void leaderThatCopiesAtItsOwnMarkAndDropsDataMarksAgain() {
+        Script cluster = new Script(1, 1, X, WITHOUT_FIELD);
+        cluster.call(Call.FIRST_FIELD);
+        cluster.perform(Kind.COMPARE, 0);
+        cluster.settle();
+        Long shown = cluster.value(0);
+        cluster.member(0).shutDown();
+        cluster.start(0, WITHOUT_FIELD);
+        cluster.perform(Kind.TAMPER, 0, 1);
+        cluster.settle();
+
+        assertThat(cluster.deciding()).isEqualTo(WITHOUT_FIELD);
+        assertThat(cluster.times(Reached.COPY)).isPositive();
+        assertThat(cluster.value(0)).isNotNull().isEqualTo(shown);
+    }
+
+    @Test
     void memberThatCompletesAQuorumIsReadyOnlyWhenTheNewBuildCanContinue() {
         Script cluster = new Script(3, 0, X, Y);
         cluster.redeploy(1, Y);

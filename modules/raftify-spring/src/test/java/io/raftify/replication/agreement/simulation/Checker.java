@@ -37,8 +37,8 @@ final class Checker {
         boolean warned;
         /** The last seal that it has read since it loaded its state, which it may have foreseen. */
         int seal;
-        /** The entry after which its state was loaded. */
-        int loadedAt;
+        /** Whether it has computed its state from the first entry on, and has not given that state up. */
+        boolean original;
         /** A mark at which it has heard that the leader has another digest, or 0. */
         long disputedMark;
         /** The first command since the last seal that has contradicted its replay record, or 0. */
@@ -103,10 +103,18 @@ final class Checker {
         steady &= ~members;
     }
 
-    void loads(Member member) {
+    void requestsCopy(Member member) {
+        of(member).original = false;
+    }
+
+    void loads(Member member, Summary summary) {
         Observed known = of(member);
-        known.seal = 0;
-        known.loadedAt = member.delivered();
+        // The writer may have foreseen a seal.
+        known.seal = member.delivered();
+        while (cluster.raft().get(known.seal).sealedMark() < summary.lastSeal().mark()) {
+            known.seal++;
+        }
+        known.original = member.delivered() == 0;
         known.disputedMark = 0;
         known.contradicted = 0;
         known.shown = null;
@@ -193,7 +201,7 @@ final class Checker {
         if (asLeader) {
             cluster.count(Reached.RESULT);
             of(member).answered = state.command();
-            of(member).answeredInTerm = cluster.raft().isLeader(member) ? state.command() : 0;
+            of(member).answeredInTerm = isOwnInThisTerm(member, state.command()) ? state.command() : 0;
         }
         tellOutcome(state);
     }
@@ -279,11 +287,15 @@ final class Checker {
         Violation.unless(
                 of(leader).answeredInTerm <= evidence, "A leader hands over before its outcomes are in the log.");
         int last = cluster.raft().last().lastCommand();
-        boolean tookLast = cluster.raft().isLeader(leader)
-                && cluster.raft().get(last).entry().term()
-                        == cluster.raft().last().entry().term();
+        boolean tookLast = isOwnInThisTerm(leader, last);
         Violation.unless(
                 disturbed || !tookLast || last <= evidence, "A leader hands over while its commands are on their way.");
+    }
+
+    private boolean isOwnInThisTerm(Member member, int command) {
+        Raft raft = cluster.raft();
+        return raft.isLeader(member)
+                && raft.get(command).entry().term() == raft.last().entry().term();
     }
 
     void isOutvoted(Member leader) {
@@ -311,6 +323,24 @@ final class Checker {
                 .deciding();
         Violation.unless(
                 report == null || report.build() == deciding, "A transfer goes to a member that cannot decide.");
+    }
+
+    /** Another voter must be able to decide, by the builds that the member which has asked the question has heard of. */
+    void letsGo(Member asking, Member leaving) {
+        Logged read = cluster.raft().get(Math.max(asking.delivered(), of(asking).seal));
+        int remaining = cluster.raft().get(asking.delivered()).voters() & ~leaving.bit();
+        boolean able = false;
+        for (Build build : cluster.setup().builds()) {
+            int running = 0;
+            for (Member voter : cluster.members()) {
+                Report report = voter.equals(asking) ? asking.rules().report() : asking.heardFrom(voter);
+                running |= report != null && report.build() == build.id() ? voter.bit() & remaining : 0;
+            }
+            boolean replaced =
+                    (read.replaced() & cluster.raft().get(asking.delivered()).replaced() & (1 << build.id())) != 0;
+            able |= replaced ? Raft.isQuorum(running, remaining) : running != 0;
+        }
+        Violation.unless(able, "A member leaves although no other voter could decide.");
     }
 
     /** Checks an entry that the leader appends, and returns it with its ground truth. */
@@ -354,6 +384,13 @@ final class Checker {
         } else {
             Violation.unless(last.allows(state), "A seal contradicts the log.");
             checkVote(leader, last, mark);
+            boolean incomplete = state.first().lostAt() > unwantedThrough[0]
+                    || state.second().lostAt() > unwantedThrough[1];
+            Violation.unless(
+                    !incomplete
+                            || build != last.deciding()
+                            || !seal.digest().equals(state.at(mark).digest()),
+                    "A seal drops data without a switch.");
             if (state.foreign() > last.sealedMark()) {
                 guessed = checkTakeOver(leader, last);
             }
@@ -390,7 +427,7 @@ final class Checker {
                 boolean intact = theirs.taint() == 0
                         && theirs.foreign() == 0
                         && last.replaced() <= 1
-                        && of(voter).loadedAt == 0
+                        && of(voter).original
                         && !voter.hasReplayedDifferently()
                         && (report == null || report.build() == leader.build().id());
                 boolean sameOutcomes = theirs.command() == last.lastCommand()
@@ -421,10 +458,11 @@ final class Checker {
         }
         for (Member voter : cluster.members()) {
             State state = voter.state();
-            boolean able = voter.isIn(steady & last.voters())
-                    && voter.build().id() == last.deciding()
-                    && state.command() == last.lastCommand()
-                    && last.allows(state);
+            boolean able =
+                    voter.isIn(steady & cluster.raft().get(leader.delivered()).voters())
+                            && voter.build().id() == last.deciding()
+                            && state.command() == last.lastCommand()
+                            && last.allows(state);
             boolean simple = !disturbed && last.guess() == 0 && last.amnesty() == 0 && !hasLostData(state);
             Violation.unless(!able || !simple, "A member guesses although a running voter has the state.");
         }

@@ -323,9 +323,12 @@ final class Cluster {
         Member member = members.get(step.member());
         List<String> names = List.of(member.name());
         if (step.kind() == Step.Kind.STOP || step.kind() == Step.Kind.REDEPLOY) {
-            if (raft.isVoter(member) && raft.voterCount() > 1 && !member.rules().canContinueWithout(names)) {
-                count(Reached.DEPARTURE_DELAYED);
-                return false;
+            if (raft.isVoter(member) && raft.voterCount() > 1) {
+                if (!member.rules().canContinueWithout(names)) {
+                    count(Reached.DEPARTURE_DELAYED);
+                    return false;
+                }
+                checker.letsGo(member, member);
             }
             boolean unfinished =
                     member.delivered() < raft.last().index() || !member.rules().mayExposeState();
@@ -344,6 +347,7 @@ final class Cluster {
         if (!departureAppended) {
             departureAppended = leader != null && leader.rules().canContinueWithout(names);
             if (departureAppended && leader != null) {
+                checker.letsGo(leader, member);
                 raft.append(leader, new Entry.Blank(), null, raft.last().voters() & ~member.bit());
             }
             return departureAppended;

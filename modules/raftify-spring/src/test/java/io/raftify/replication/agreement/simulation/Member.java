@@ -261,6 +261,7 @@ final class Member {
             cluster.countIf(store.summary().openMark() != 0, Reached.SNAPSHOT_AT_OPEN_MARK);
             writing = new Image(store.summary(), state);
         } else if (action instanceof Action.RequestCopy request) {
+            cluster.checker().requestsCopy(this);
             copyRequest = request;
             copyRequestSent = false;
             arrivingCopy = null;
@@ -305,7 +306,9 @@ final class Member {
             if (logged.voters() != cluster.raft().get(index - 1).voters()) {
                 step(cluster.raft().votersAt(index));
             }
-            step(next == Agreement.Next.APPLY ? run(logged) : new Event.PassedOver(logged.entry()));
+            // A change of the voters can decide a vote against this member, so the question is asked again.
+            boolean passes = rules().next() == Agreement.Next.PASS_OVER;
+            step(passes ? new Event.PassedOver(logged.entry()) : run(logged));
             serveQuery();
         }
         return true;
@@ -395,7 +398,7 @@ final class Member {
         copyRequest = null;
         arrivingCopy = null;
         cluster.countIf(loaded == null, Reached.FORWARDING);
-        cluster.checker().loads(this);
+        cluster.checker().loads(this, image.summary);
         step(new Event.Loaded(image.summary, image.state.digest(), digest, copy));
         step(cluster.raft().votersAt(delivered));
         serveQuery();
