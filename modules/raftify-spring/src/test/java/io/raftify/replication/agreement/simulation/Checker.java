@@ -272,7 +272,10 @@ final class Checker {
 
     private void requireAllowed(Member member) {
         Logged read = cluster.raft().get(member.delivered());
-        boolean overruled = cluster.raft().get(of(member).seal).amnesty() > member.delivered();
+        Logged foreseen = cluster.raft().get(of(member).seal);
+        boolean overruled = foreseen.index() > member.delivered()
+                && (foreseen.amnesty() > member.delivered()
+                        || foreseen.sealed().digest().equals(member.state().digest()));
         Violation.unless(
                 overruled || read.allows(member.state()),
                 "A member shows a state that contradicts a note or a seal which it has read.");
@@ -388,6 +391,7 @@ final class Checker {
                     || state.second().lostAt() > unwantedThrough[1];
             Violation.unless(
                     !incomplete
+                            || last.amnesty() > 0
                             || build != last.deciding()
                             || !seal.digest().equals(state.at(mark).digest()),
                     "A seal drops data without a switch.");

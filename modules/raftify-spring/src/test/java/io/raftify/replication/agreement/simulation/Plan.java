@@ -13,12 +13,17 @@ final class Plan {
 
     private static final int[] VOTERS = {1, 2, 3, 3, 3, 3, 3, 4, 5, 5};
 
+    private static final List<Kind> STARTS = List.of(Kind.START, Kind.REDEPLOY, Kind.RESTART, Kind.RESTART_ALL);
+
     private final SplittableRandom random;
     private final Setup setup;
     private final List<Kind> mixture = new ArrayList<>();
     private final List<Call> calls = new ArrayList<>();
     private final int length;
     private final int builds;
+
+    /** The member that the previous step has started, or -1. */
+    private int started = -1;
 
     Plan(long seed) {
         random = new SplittableRandom(seed);
@@ -60,7 +65,7 @@ final class Plan {
         if (drops) {
             calls.addAll(List.of(Call.FIRST_FIELD, Call.SECOND_FIELD));
         }
-        if (oneBuild || (!orderly && !harmless && oneIn(6))) {
+        if (oneBuild || (!orderly && !harmless && oneIn(drops ? 3 : 6))) {
             mix(1 + random.nextInt(5), Kind.COMPARE);
             if (oneIn(2)) {
                 mix(1 + random.nextInt(3), Kind.TAMPER);
@@ -102,6 +107,15 @@ final class Plan {
 
     /** Draws the next step. It looks at the cluster only to aim at the leader more often than chance would. */
     Step next(Cluster cluster) {
+        // A bean that changes its state while the application starts is a common mistake.
+        Step step = started >= 0 && mixture.contains(Kind.TAMPER) && oneIn(2)
+                ? new Step(Kind.TAMPER, started, 1)
+                : draw(cluster);
+        started = STARTS.contains(step.kind()) ? step.member() : -1;
+        return step;
+    }
+
+    private Step draw(Cluster cluster) {
         Kind kind = mixture.get(random.nextInt(mixture.size()));
         Member leader = cluster.raft().leader();
         int members = setup.members();
