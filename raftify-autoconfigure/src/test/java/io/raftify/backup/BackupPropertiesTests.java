@@ -2,11 +2,14 @@ package io.raftify.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpServer;
 import io.raftify.autoconfigure.RaftifyAutoConfiguration;
 import io.raftify.member.FreePorts;
 import io.raftify.node.InvalidSettingException;
 import io.raftify.node.RaftNode;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -142,18 +145,27 @@ class BackupPropertiesTests {
     }
 
     @Test
-    void anOldSdkOnlyWarnsAsInPreview4() {
-        member().withClassLoader(
-                        new FilteredClassLoader("software.amazon.awssdk.services.s3.S3ServiceClientConfiguration"))
-                .withPropertyValues(
-                        "raftify.compatibility=preview-4",
-                        "raftify.backup.location=s3://bucket",
-                        "raftify.backup.s3.endpoint=http://127.0.0.1:" + FreePorts.one(),
-                        "raftify.backup.s3.region=us-east-1")
-                .withSystemProperties("aws.accessKeyId=test", "aws.secretAccessKey=test")
-                .run(context -> assertThat(
-                                context.getBean(RaftNode.class).warnings().get("backupLocation"))
-                        .contains("2.32"));
+    void anOldSdkOnlyWarnsAsInPreview4() throws IOException {
+        // Without a context, this server answers every request with 404.
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.start();
+        try {
+            member().withClassLoader(
+                            new FilteredClassLoader("software.amazon.awssdk.services.s3.S3ServiceClientConfiguration"))
+                    .withPropertyValues(
+                            "raftify.compatibility=preview-4",
+                            "raftify.backup.location=s3://bucket",
+                            "raftify.backup.s3.endpoint=http://127.0.0.1:"
+                                    + server.getAddress().getPort(),
+                            "raftify.backup.s3.path-style=true",
+                            "raftify.backup.s3.region=us-east-1")
+                    .withSystemProperties("aws.accessKeyId=test", "aws.secretAccessKey=test")
+                    .run(context -> assertThat(
+                                    context.getBean(RaftNode.class).warnings().get("backupLocation"))
+                            .contains("2.32"));
+        } finally {
+            server.stop(0);
+        }
     }
 
     @Test

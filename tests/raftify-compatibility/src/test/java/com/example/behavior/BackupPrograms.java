@@ -35,7 +35,7 @@ final class BackupPrograms {
                 applications,
                 Path.of("local-backups"),
                 "raftify.backup.location=local-backups",
-                "raftify.backup.s3.endpoint=http://127.0.0.1:1"));
+                "raftify.backup.s3.endpoint=http://" + applications.service(1)));
     }
 
     @Program(

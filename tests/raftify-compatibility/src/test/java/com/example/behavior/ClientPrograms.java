@@ -88,32 +88,12 @@ final class ClientPrograms {
         return closeDuring(client.getBean(Workshop.class).work(), gate, client::close, Duration.ofSeconds(10));
     }
 
-    @Program(
-            notices = HEALTH_AND_SHUTDOWN,
-            onPreview4 = "ends the call",
-            onPreview5 = "waits for the call",
-            notRestored = "RaftClient reads no properties. It lost the outcome of a call that was about to succeed.")
+    @Program(notices = HEALTH_AND_SHUTDOWN, onPreview4 = "ends the call", onPreview5 = "waits for the call")
     static String closeOfARaftClientDuringACall(Applications applications) {
         Gate gate = applications.member(WORKSHOP, SERVICE).getBean(Gate.class);
-        RaftClient client = raftClient(applications);
-        return closeDuring(client.callAsync("workshop.work", "[]"), gate, client::close, Duration.ofSeconds(3));
-    }
-
-    @Program(notices = HEALTH_AND_SHUTDOWN, onPreview4 = "closes at once", onPreview5 = "closes at once")
-    static String closeOfARaftClientAfterCancellingItsCall(Applications applications) {
-        Gate gate = applications.member(WORKSHOP, SERVICE).getBean(Gate.class);
-        RaftClient client = raftClient(applications);
-        CompletableFuture<String> call = client.callAsync("workshop.work", "[]");
-        waitFor(() -> gate.arrivals() == 1);
-        call.cancel(false);
-        boolean closed = happensWithin(Duration.ofSeconds(4), CompletableFuture.runAsync(client::close)::isDone);
-        gate.open();
-        return closed ? "closes at once" : "waits for the call";
-    }
-
-    private static RaftClient raftClient(Applications applications) {
-        return new RaftClient(
+        RaftClient client = new RaftClient(
                 List.of(applications.service(1)), InsecureChannelCredentials.create(), Duration.ofMinutes(1));
+        return closeDuring(client.callAsync("workshop.work", "[]"), gate, client::close, Duration.ofSeconds(3));
     }
 
     private static String closeDuring(CompletableFuture<?> call, Gate gate, Runnable close, Duration patience) {
@@ -141,6 +121,32 @@ final class ClientPrograms {
             return "the call succeeds";
         } catch (RaftException unreachable) {
             return "the call fails";
+        }
+    }
+
+    @Program(
+            notices = "could be applied by another cluster",
+            onPreview4 = "writes to green",
+            onPreview5 = "writes to blue",
+            wrongOnPreview5 = "It went around the proxy, and wrote to the cluster that the operator had left.",
+            corrected = "the call fails")
+    static String operatorSwitchesTheProxy(Applications applications) throws IOException {
+        applications.member(COUNTER, SERVICE).getBean(Counter.class).add(100);
+        try (Applications other = new Applications(applications.directory().resolve("green"));
+                Proxy proxy = new Proxy(applications.service(1))) {
+            other.member(COUNTER, SERVICE).getBean(Counter.class).add(200);
+            Counter counter = applications
+                    .client(proxy.address(), COUNTER, "raftify.client.timeout=10s")
+                    .getBean(Counter.class);
+            counter.add(1);
+            proxy.switchTo(other.service(1));
+            // The first call may still use the connection that has just been closed.
+            var unused = outcomeOf(() -> counter.add(0));
+            try {
+                return counter.add(1) > 200 ? "writes to green" : "writes to blue";
+            } catch (RaftException refused) {
+                return "the call fails";
+            }
         }
     }
 

@@ -109,11 +109,11 @@ final class ClusterPrograms {
     static class Tokens {
 
         @ReplicatedState
-        private String last = "";
+        private final List<UUID> issued = new ArrayList<>();
 
         @ReplicatedCommand("tokens.issue")
         public void issue() {
-            last += UUID.randomUUID();
+            issued.add(UUID.randomUUID());
         }
     }
 

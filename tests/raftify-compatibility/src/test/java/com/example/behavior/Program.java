@@ -20,6 +20,9 @@ public @interface Program {
     /** Why {@code raftify.compatibility=preview-4} does not bring back the observation of preview 4. Empty if it does. */
     String notRestored() default "";
 
-    /** Why preview 5 is wrong, so that this version behaves like preview 4 by default. Empty if it behaves like preview 5. */
+    /** Why preview 5 is wrong, so that this version behaves differently by default. Empty if it behaves like preview 5. */
     String wrongOnPreview5() default "";
+
+    /** The observation of this version where preview 5 is wrong. Empty if it is that of preview 4. */
+    String corrected() default "";
 }

@@ -10,7 +10,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /** A TCP proxy on loopback, as an operator puts between clients and members. */
 final class Proxy implements AutoCloseable {
 
-    private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"));
+    private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
     private volatile int target;
 

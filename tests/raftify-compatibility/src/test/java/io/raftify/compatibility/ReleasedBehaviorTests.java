@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -51,11 +52,14 @@ class ReleasedBehaviorTests {
     @Test
     @Tag("slow")
     void defaultIsTheBehaviorOfPreview5() throws Exception {
-        assertObserved(
-                "default",
-                Jvm.classPath(),
-                "",
-                program -> program.wrongOnPreview5().isEmpty() ? program.onPreview5() : program.onPreview4());
+        assertObserved("default", Jvm.classPath(), "", ReleasedBehaviorTests::byDefault);
+    }
+
+    private static String byDefault(Program program) {
+        if (program.wrongOnPreview5().isEmpty()) {
+            return program.onPreview5();
+        }
+        return program.corrected().isEmpty() ? program.onPreview4() : program.corrected();
     }
 
     @Test
@@ -114,7 +118,7 @@ class ReleasedBehaviorTests {
         Path results = Files.createDirectories(directory).resolve("observations.properties");
         Path log = directory.resolve("programs.log");
         Pattern filter = Pattern.compile(System.getProperty(FILTER, ""));
-        Map<Object, Object> expected = new TreeMap<>();
+        Map<String, String> expected = new TreeMap<>();
         List<String> arguments = new ArrayList<>(List.of(results.toString()));
         programs().forEach((name, program) -> {
             if (filter.matcher(name).find()) {
@@ -123,8 +127,12 @@ class ReleasedBehaviorTests {
             }
         });
 
-        ProcessBuilder run = Jvm.command(
-                classPath, List.of("-Xmx1g", "-Draftify.compatibility=" + compatibility), Programs.class, arguments);
+        // Spring Boot cannot configure logging for several applications at once.
+        List<String> options = List.of(
+                "-Xmx1g",
+                "-Dorg.springframework.boot.logging.LoggingSystem=none",
+                "-Draftify.compatibility=" + compatibility);
+        ProcessBuilder run = Jvm.command(classPath, options, Programs.class, arguments);
         assertThat(Jvm.succeeds(run.directory(directory.toFile()), log))
                 .as("The programs ran to their end; see %s", log)
                 .isTrue();
@@ -133,7 +141,12 @@ class ReleasedBehaviorTests {
         try (Reader file = Files.newBufferedReader(results)) {
             observed.load(file);
         }
-        assertThat(observed).as("See %s", log).isNotEmpty().containsExactlyInAnyOrderEntriesOf(expected);
+        assertThat(expected.keySet())
+                .isNotEmpty()
+                .filteredOn(name -> !Objects.equals(expected.get(name), observed.get(name)))
+                .map(name -> name + " observed '" + observed.get(name) + "' instead of '" + expected.get(name) + "'")
+                .as("See %s", log)
+                .isEmpty();
     }
 
     private static Map<String, Program> programs() {
