@@ -1,6 +1,5 @@
 package io.raftify.autoconfigure;
 
-import io.raftify.internal.FormatFeature;
 import io.raftify.node.InvalidSettingException;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.support.Compatibility;
@@ -10,7 +9,7 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 /**
  * The cluster's format level.
  *
- * @param maxLevel Highest format level that the cluster may start at or be upgraded to. Never lowers the level. With raftify.compatibility, the default is the level of that release.
+ * @param maxLevel Highest format level that the cluster may start at or be upgraded to. Never lowers the level. With raftify.compatibility=preview-4, the default is 3.
  */
 @ConfigurationProperties("raftify.format")
 record FormatProperties(@Nullable Integer maxLevel) {
@@ -18,8 +17,8 @@ record FormatProperties(@Nullable Integer maxLevel) {
     static final String LIMITED = "compatibilityLimited";
 
     void applyTo(RaftNode node, Compatibility compatibility) {
-        if (compatibility.isBeforePreview5()) {
-            node.addWarning(LIMITED, () -> warningAt(node.formatLevel(), compatibility));
+        if (compatibility.isPreview4()) {
+            node.addWarning(LIMITED, () -> warningAt(node.formatLevel()));
         }
         if (maxLevel == null) {
             return;
@@ -32,18 +31,15 @@ record FormatProperties(@Nullable Integer maxLevel) {
     }
 
     /** An application that allows the cluster's level has accepted its rules. */
-    private @Nullable String warningAt(int level, Compatibility compatibility) {
-        if (level <= compatibility.formatLevel() || (maxLevel != null && level <= maxLevel)) {
+    private @Nullable String warningAt(int level) {
+        if (level <= Compatibility.PREVIEW_4_LEVEL || (maxLevel != null && level <= maxLevel)) {
             return null;
         }
-        return compatibility.setting()
+        return Compatibility.AS_PREVIEW_4
                 + " cannot restore all of that release's behavior, because the cluster is already at format level "
-                + level + " instead of " + compatibility.formatLevel()
+                + level + " instead of " + Compatibility.PREVIEW_4_LEVEL
                 + ", and the level cannot be lowered. Commands follow the rules of their level: for example, "
-                + (FormatFeature.NESTED_ADVICE.isOn(level)
-                        ? "@Retryable and @Cacheable are skipped inside them"
-                        : "their size is limited")
-                + ". Adapt the application as docs/upgrading.md describes, and then set raftify.format.max-level="
+                + "@Retryable and @Cacheable are skipped inside them. Adapt the application as docs/upgrading.md describes, and then set raftify.format.max-level="
                 + level + ".";
     }
 }

@@ -31,7 +31,7 @@ final class BackupLocation {
             ApplicationContext context,
             Consumer<String> warnings) {
         // Preview 4 starts with a doubtful path or an old SDK.
-        Consumer<String> doubts = Compatibility.of(context.getEnvironment()).isBeforePreview5()
+        Consumer<String> doubts = Compatibility.of(context.getEnvironment()).isPreview4()
                 ? problem -> warnings.accept("Check raftify.backup.location. " + problem)
                 : problem -> {
                     throw invalid("location", problem);

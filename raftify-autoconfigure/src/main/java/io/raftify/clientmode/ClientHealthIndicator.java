@@ -38,7 +38,7 @@ final class ClientHealthIndicator implements HealthIndicator {
             members.put(channel.authority(), channel.getState(true));
         }
         Health.Builder health = Health.status(
-                compatibility.isBeforePreview5() ? statusOfConnections(members.values()) : statusOfMembers(state));
+                compatibility.isPreview4() ? statusOfConnections(members.values()) : statusOfMembers(state));
         if (!state.problems().isEmpty()) {
             health.withDetail("problems", state.problems());
         }

@@ -65,7 +65,7 @@ public final class RaftifyClientAutoConfiguration {
                 members,
                 credentials,
                 channel -> {
-                    if (Compatibility.of(environment).isBeforePreview5()) {
+                    if (Compatibility.of(environment).isPreview4()) {
                         // The client's own service config would override a customizer's defaultLoadBalancingPolicy.
                         channel.defaultServiceConfig(null);
                     }
@@ -78,7 +78,7 @@ public final class RaftifyClientAutoConfiguration {
     @Bean
     ClientShutdown raftClientShutdown(RemoteCluster cluster, Environment environment) {
         return new ClientShutdown(
-                cluster, Compatibility.of(environment).isBeforePreview5() ? Duration.ZERO : cluster.timeout());
+                cluster, Compatibility.of(environment).isPreview4() ? Duration.ZERO : cluster.timeout());
     }
 
     @Bean

@@ -46,8 +46,8 @@ class CompatibilityLevelTests {
     }
 
     @ParameterizedTest
-    @CsvSource({"preview-3, 2", "preview-4, 3", "preview-5, 4", "'', 4"})
-    void newClusterStartsAndStaysAtTheLevelOfTheRelease(String release, int level) {
+    @CsvSource({"preview-3, 4", "preview-4, 3", "preview-5, 4", "'', 4"})
+    void onlyPreview4LimitsTheLevelOfANewCluster(String release, int level) {
         afterACommand(
                 node -> {
                     assertThat(node.upgradeFormat(TIMEOUT).join()).isFalse();

@@ -22,17 +22,17 @@ public final class ClientOptions {
 
     /**
      * The client stays with the cluster that answers first, learns its members, and prefers the leader. If the system property
-     * {@code raftify.compatibility} is {@code preview-4} or {@code preview-3}, it instead calls only its own addresses, and follows them.
+     * {@code raftify.compatibility} is {@code preview-4}, it instead calls only its own addresses, and follows them.
      */
     public static ClientOptions defaults() {
-        boolean earlier = isBeforePreview5();
+        boolean earlier = isPreview4();
         return new ClientOptions("", !earlier, false, earlier);
     }
 
     /** This module has no Spring environment, so it reads the property from the sources that a JVM has. */
-    static boolean isBeforePreview5() {
+    static boolean isPreview4() {
         String release = System.getProperty("raftify.compatibility", System.getenv("RAFTIFY_COMPATIBILITY"));
-        return release != null && release.strip().matches("(?i)preview[-_]?[34]");
+        return release != null && release.strip().matches("(?i)preview[-_]?4");
     }
 
     /** Accepts only members with this {@code raftify.cluster.name}. */

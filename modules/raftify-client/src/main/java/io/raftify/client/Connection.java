@@ -87,7 +87,7 @@ final class Connection {
         this.members = members;
         ManagedChannelBuilder<?> builder = Grpc.newChannelBuilder(address, credentials)
                 .idleTimeout(IDLE_MINUTES, TimeUnit.MINUTES)
-                .defaultServiceConfig(ClientOptions.isBeforePreview5() ? null : ANY_ADDRESS)
+                .defaultServiceConfig(ClientOptions.isPreview4() ? null : ANY_ADDRESS)
                 .intercept(new Greetings(this, members.cluster()));
         customizer.accept(builder);
         this.channel = builder.build();

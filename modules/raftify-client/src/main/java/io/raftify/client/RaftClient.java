@@ -269,11 +269,11 @@ public final class RaftClient implements AutoCloseable {
 
     /**
      * Gives the calls in flight up to five seconds while a member can be reached, and then ends them and the connections. It ends them at
-     * once if the system property {@code raftify.compatibility} is {@code preview-4} or {@code preview-3}.
+     * once if the system property {@code raftify.compatibility} is {@code preview-4}.
      */
     @Override
     public void close() {
-        members.drain(ClientOptions.isBeforePreview5() ? Duration.ZERO : CLOSE_WAIT);
+        members.drain(ClientOptions.isPreview4() ? Duration.ZERO : CLOSE_WAIT);
         members.close();
     }
 }

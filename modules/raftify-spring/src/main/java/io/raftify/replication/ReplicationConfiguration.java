@@ -60,15 +60,15 @@ public final class ReplicationConfiguration {
     static BeanFactoryPostProcessor raftCompatibilityDefaults(ConfigurableEnvironment environment) {
         Compatibility compatibility = Compatibility.of(environment);
         return beanFactory -> {
-            if (compatibility.isBeforePreview5()) {
+            if (compatibility.isPreview4()) {
                 environment
                         .getPropertySources()
-                        .addLast(new MapPropertySource(compatibility.setting(), compatibility.defaults()));
+                        .addLast(new MapPropertySource(Compatibility.AS_PREVIEW_4, Compatibility.PREVIEW_4_DEFAULTS));
                 LoggerFactory.getLogger(ReplicationConfiguration.class)
                         .info(
-                                "With {}, some protections are off. Unless you set it, raftify.format.max-level is {}. See docs/upgrading.md.",
-                                compatibility.setting(),
-                                compatibility.formatLevel());
+                                "With {}, an edited command needs a new version, and the format level stays at {} unless you set raftify.format.max-level. See docs/upgrading.md.",
+                                Compatibility.AS_PREVIEW_4,
+                                Compatibility.PREVIEW_4_LEVEL);
             }
         };
     }
@@ -232,6 +232,12 @@ public final class ReplicationConfiguration {
             ObjectProvider<CallObserver> observers,
             ObjectProvider<CommandListener> listeners) {
         Compatibility compatibility = Compatibility.of(environment);
+        if (compatibility.isPreview3()) {
+            LoggerFactory.getLogger(ReplicationConfiguration.class)
+                    .info(
+                            "With {}, the results of queries are not copied, and some other protections are off. See docs/upgrading.md.",
+                            Compatibility.AS_PREVIEW_3);
+        }
         CborFormat format = new CborFormat();
         CommandCodec cbor = new CborCommandCodec(format);
         List<CommandCodec> all = new ArrayList<>(codecs.orderedStream().toList());

@@ -176,12 +176,7 @@ class SwitchedProxyTests {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "--raftify.client.follow-other-cluster=true",
-                "--raftify.compatibility=preview-4",
-                "--raftify.compatibility=preview-3"
-            })
+    @ValueSource(strings = {"--raftify.client.follow-other-cluster=true", "--raftify.compatibility=preview-4"})
     void beansLocksAndEventsFollowButNoRetryDoes(String option) {
         try (ConfigurableApplicationContext client = startClient(option)) {
             Ledger ledger = client.getBean(Ledger.class);

@@ -210,7 +210,7 @@ public final class Losses {
      * fields, and a correct program may not need them. An object that would arrive empty is never accepted.
      */
     public static boolean isAccepted(@Nullable String clause, Compatibility compatibility) {
-        return compatibility.isBeforePreview5() && clause != null && clause.endsWith(OR_NOT_NEEDED);
+        return compatibility.isPreview4() && clause != null && clause.endsWith(OR_NOT_NEEDED);
     }
 
     /** An identity or an order that the copy lacks, which matters only to some commands. */

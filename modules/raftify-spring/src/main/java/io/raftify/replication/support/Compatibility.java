@@ -14,20 +14,27 @@ import org.springframework.core.env.PropertyResolver;
  */
 @NullMarked
 public enum Compatibility {
-    PREVIEW_3(2),
-    PREVIEW_4(3),
-    PREVIEW_5(4);
+    PREVIEW_3,
+    PREVIEW_4,
+    PREVIEW_5;
 
     public static final String PROPERTY = "raftify.compatibility";
 
     /** The setting of {@link #PREVIEW_3}, for messages. */
     public static final String AS_PREVIEW_3 = PROPERTY + "=preview-3";
 
-    private final int formatLevel;
+    /** The setting of {@link #PREVIEW_4}, for messages. */
+    public static final String AS_PREVIEW_4 = PROPERTY + "=preview-4";
 
-    Compatibility(int formatLevel) {
-        this.formatLevel = formatLevel;
-    }
+    /** The highest format level of preview 4. A cluster at a higher level applies some commands differently. */
+    public static final int PREVIEW_4_LEVEL = 3;
+
+    /** The properties that have another default with {@link #PREVIEW_4}. A value that the application sets takes precedence. */
+    public static final Map<String, Object> PREVIEW_4_DEFAULTS = Map.of(
+            "raftify.format.max-level", PREVIEW_4_LEVEL,
+            "raftify.deployment.standby", false,
+            "raftify.client.discovery", false,
+            "raftify.client.follow-other-cluster", true);
 
     /**
      * Reads the property.
@@ -49,33 +56,12 @@ public enum Compatibility {
         };
     }
 
-    /** The highest format level of the release. A cluster at a higher level applies some commands differently. */
-    public int formatLevel() {
-        return formatLevel;
-    }
-
-    /** The properties whose default is another one for this release. A value that the application sets takes precedence. */
-    public Map<String, Object> defaults() {
-        return isBeforePreview5()
-                ? Map.of(
-                        "raftify.format.max-level", formatLevel,
-                        "raftify.deployment.standby", false,
-                        "raftify.client.discovery", false,
-                        "raftify.client.follow-other-cluster", true)
-                : Map.of();
-    }
-
-    /** The setting that selects this release, such as {@code raftify.compatibility=preview-4}. */
-    public String setting() {
-        return PROPERTY + "=" + name().toLowerCase(Locale.ROOT).replace('_', '-');
-    }
-
     public boolean isPreview3() {
         return this == PREVIEW_3;
     }
 
-    /** Whether the behavior that preview 5 changed is restored. The value {@code preview-3} includes that. */
-    public boolean isBeforePreview5() {
-        return this != PREVIEW_5;
+    /** The value {@code preview-3} does not include this one, because applications of preview 5 have set it. */
+    public boolean isPreview4() {
+        return this == PREVIEW_4;
     }
 }
