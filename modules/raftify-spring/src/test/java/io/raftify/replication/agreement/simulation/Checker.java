@@ -273,9 +273,10 @@ final class Checker {
     private void requireAllowed(Member member) {
         Logged read = cluster.raft().get(member.delivered());
         Logged foreseen = cluster.raft().get(of(member).seal);
-        boolean overruled = foreseen.index() > member.delivered()
-                && (foreseen.amnesty() > member.delivered()
-                        || foreseen.sealed().digest().equals(member.state().digest()));
+        State atMark = member.state().at(foreseen.sealedMark());
+        boolean matches = foreseen.sealed().digest().equals(atMark.digest());
+        boolean overruled =
+                foreseen.index() > member.delivered() && (foreseen.amnesty() > member.delivered() || matches);
         Violation.unless(
                 overruled || read.allows(member.state()),
                 "A member shows a state that contradicts a note or a seal which it has read.");
