@@ -115,7 +115,8 @@ final class ClusterBinding {
     /** One reassigned address must not be mistaken for a restore, even while the client's cluster is down. */
     private boolean isSuccessor(MemberInfo member, boolean isListed, List<Connection> others, int listed) {
         if (options.followOtherCluster && isListed) {
-            return others.stream().filter(Connection::isListed).noneMatch(Connection::isHealthy);
+            // A member of the client's cluster that only lacks a leader is no reason to leave.
+            return others.stream().filter(Connection::isListed).noneMatch(Connection::isReachable);
         }
         if (!candidate.equals(member.getClusterId())) {
             candidate = member.getClusterId();

@@ -221,8 +221,11 @@ final class Connection {
             heard(on, report);
         } else if (on.equals(link)) {
             lastReport = Objects.requireNonNullElse(report, MemberInfo.getDefaultInstance());
-            // A member that has not joined a cluster yet may be about to join the client's.
-            foreign = report == null || !report.getClusterId().isEmpty();
+            // A member of the same name that has not joined a cluster yet may be about to join the client's.
+            foreign = report == null
+                    || !report.getClusterId().isEmpty()
+                    || !report.getClusterName()
+                            .equals(members.cluster().expected().getClusterName());
             unreachable(on, refusal);
             replace(on);
         }
