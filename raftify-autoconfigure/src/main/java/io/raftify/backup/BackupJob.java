@@ -90,17 +90,19 @@ final class BackupJob {
         cancelled.completeExceptionally(new IOException("the application is stopping"));
     }
 
-    /** A run that a change of leader interrupts has not failed. The next leader removes its upload, and writes the backup. */
-    void run(String clusterId) throws IOException {
+    /** Returns false if a change of leader has interrupted the run. The next leader removes its upload, and writes the backup. */
+    boolean run(String clusterId) throws IOException {
         NodeStatus before = node.status();
         try {
             backUpIfDue(clusterId);
+            return true;
         } catch (IOException | RuntimeException failed) {
             if (!leaderChangedSince(before)) {
                 throw failed;
             }
             log.info("A change of leader has interrupted a backup to {}, so the next leader writes it", store);
             log.debug("The cause of the interrupted backup", failed);
+            return false;
         }
     }
 

@@ -80,7 +80,11 @@ final class BackupSchedule implements AutoCloseable {
         if (clusterId == null || !(due || System.nanoTime() - nextRun >= 0)) {
             return;
         }
-        job.run(clusterId);
+        if (!job.run(clusterId)) {
+            // The run says nothing about the store, so an earlier failure still stands.
+            nextRun = System.nanoTime() + min(interval, FIRST_BACKOFF).toNanos();
+            return;
+        }
         if (warning != null) {
             log.info("Backups to {} no longer fail on this member", location);
         }
