@@ -13,6 +13,7 @@ import io.raftify.testnode.SingleMemberNode;
 import jakarta.validation.ConstraintViolationException;
 import jakarta.validation.Validator;
 import jakarta.validation.constraints.Positive;
+import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -124,6 +125,26 @@ class AdviceOfHelpersTests {
                 NestedAdviceTests.Resilient.class,
                 Letters.class,
                 Stamps.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {WithEnum.class, WithProvider.class, WithSubclass.class})
+    void aLimitIsKeptIfTheGuardedObjectIsHidden(Class<?> limited, CapturedOutput output) {
+        with(
+                context -> assertThat(output).doesNotContain("is skipped").doesNotContain("can block all commands"),
+                NestedAdviceTests.Resilient.class,
+                Measures.class,
+                Buffer.class,
+                limited);
+    }
+
+    @Test
+    void theStartWarnsOfAKeptLimitAroundAReplicatedBean(CapturedOutput output) {
+        with(
+                context -> assertThat(output).contains("WithCallback.size()", "can block all commands"),
+                NestedAdviceTests.Resilient.class,
+                Measures.class,
+                WithCallback.class);
     }
 
     @Test
@@ -276,6 +297,69 @@ class AdviceOfHelpersTests {
         public String send(String text) {
             last = stamps.stamp(text);
             return last;
+        }
+    }
+
+    abstract static class Measure {
+        public abstract int size();
+    }
+
+    static class Measures {
+        @Autowired
+        Measure measure;
+
+        @ReplicatedCommand("measures.take")
+        public int take() {
+            return measure.size();
+        }
+    }
+
+    static class Buffer extends ByteArrayOutputStream {}
+
+    @SuppressWarnings("ImmutableEnumChecker")
+    enum Shared {
+        INSTANCE;
+
+        final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    }
+
+    @ConcurrencyLimit(1)
+    static class WithEnum extends Measure {
+        @Override
+        public int size() {
+            return Shared.INSTANCE.bytes.size();
+        }
+    }
+
+    @ConcurrencyLimit(1)
+    static class WithProvider extends Measure {
+        @Autowired
+        ObjectProvider<ByteArrayOutputStream> bytes;
+
+        @Override
+        public int size() {
+            return bytes.getObject().size();
+        }
+    }
+
+    @ConcurrencyLimit(1)
+    static class WithSubclass extends Measure {
+        private final Buffer bytes = new Buffer();
+
+        @Override
+        public int size() {
+            return bytes.size();
+        }
+    }
+
+    @ConcurrencyLimit(1)
+    static class WithCallback extends WithSubclass {
+        @Autowired
+        ObjectProvider<Measures> measures;
+
+        @Override
+        public int size() {
+            return super.size();
         }
     }
 

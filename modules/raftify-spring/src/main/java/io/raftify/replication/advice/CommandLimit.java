@@ -1,6 +1,5 @@
 package io.raftify.replication.advice;
 
-import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -13,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 /** A concurrency limit for which a command waits even with the policy {@code REJECT}, since only one member would reject it. */
 record CommandLimit(MethodInterceptor limit, BooleanSupplier inCommand) implements MethodInterceptor {
 
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final long PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
 
     /** Calls outside commands are wrapped too, because Spring gives a wrapped call other permits than one from the proxy. */
@@ -24,16 +22,21 @@ record CommandLimit(MethodInterceptor limit, BooleanSupplier inCommand) implemen
             entered.set(true);
             return call.proceed();
         });
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
         while (true) {
             try {
                 return limit.invoke(noted);
             } catch (RejectedExecutionException rejected) {
-                if (entered.get() || !inCommand.getAsBoolean() || System.nanoTime() - deadline > 0) {
+                if (entered.get() || !inCommand.getAsBoolean() || isFinal(rejected)) {
                     throw rejected;
                 }
                 LockSupport.parkNanos(PAUSE_NANOS);
             }
         }
+    }
+
+    /** As with the policy {@code BLOCK}, only a limit of zero or an interruption ends the wait. The watchdog of commands reports a long one. */
+    private static boolean isFinal(RejectedExecutionException rejected) {
+        return String.valueOf(rejected.getMessage()).contains("NO_CONCURRENCY")
+                || Thread.currentThread().isInterrupted();
     }
 }

@@ -21,6 +21,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -51,7 +52,7 @@ public final class NestedAdvice {
     private final Map<Method, Boolean> guarded = new ConcurrentHashMap<>();
 
     private final Set<String> needingRules = new ConcurrentSkipListSet<>();
-    private final Set<String> namedAsSkipped = ConcurrentHashMap.newKeySet();
+    private final Set<String> namedAtStartup = ConcurrentHashMap.newKeySet();
     private volatile IntSupplier formatLevel = () -> 1;
 
     /** Numbers the tasks of the running command. */
@@ -152,6 +153,30 @@ public final class NestedAdvice {
                 : advice.invoke(call);
     }
 
+    /** Warns of a limit for which commands wait, in a bean whose callers can hold that limit while they wait for a command. */
+    public void warnOfDeadlock(Object bean, Class<?> type, Method called, Set<Method> replicated) {
+        Method method = Declarations.own(called, type);
+        String name = type.getSimpleName() + "." + Declarations.describe(method);
+        if (needsLimit(method, replicated)
+                && advisorsOf(bean, type, method)
+                        .anyMatch(advisor -> AdviceKind.of(CommandAwareAdvisor.unwrap(advisor)) == AdviceKind.LIMIT)
+                && namedAtStartup.add(name)) {
+            log.warn(
+                    "Commands wait for the @ConcurrencyLimit of {}, and that bean uses a replicated bean. A request that calls a replicated"
+                            + " bean under the limit can block all commands. Move the guarded code and its limit to a bean of its own.",
+                    name);
+        }
+    }
+
+    /** The installed advisors that apply to a method of the bean. */
+    private static Stream<Advisor> advisorsOf(Object bean, Class<?> type, Method method) {
+        return layers(bean).stream()
+                .flatMap(proxy -> Stream.of(proxy.getAdvisors()))
+                .filter(advisor -> advisor instanceof PointcutAdvisor pointed
+                        && pointed.getPointcut().getClassFilter().matches(type)
+                        && pointed.getPointcut().getMethodMatcher().matches(method, type));
+    }
+
     /** Records a call that a command can make on a bean whose rules are installed, and returns its problems. */
     public List<String> check(NestedCall call, Object bean, Class<?> type, Set<Method> replicated) {
         Method method = Declarations.own(call.method(), type);
@@ -159,26 +184,18 @@ public final class NestedAdvice {
         external.merge(method, call.external(), Boolean::logicalOr);
         guarded.merge(method, call.external() || call.shared(), Boolean::logicalOr);
         List<String> problems = new ArrayList<>();
-        for (Advised proxy : layers(bean)) {
-            for (Advisor installed : proxy.getAdvisors()) {
-                Advisor advisor = CommandAwareAdvisor.unwrap(installed);
-                if (!(advisor instanceof PointcutAdvisor pointed)
-                        || !pointed.getPointcut().getClassFilter().matches(type)
-                        || !pointed.getPointcut().getMethodMatcher().matches(method, type)) {
-                    continue;
-                }
-                AdviceKind kind = AdviceKind.of(advisor);
-                if (advisor.getAdvice() instanceof CacheInterceptor cache) {
-                    caches.add(cache, method, type);
-                }
-                if (installed instanceof CommandAwareAdvisor
-                        && (replicated.contains(method)
-                                || (kind != AdviceKind.ASYNC && kind != AdviceKind.LEADER_ONLY))) {
-                    needingRules.add(name);
-                    nameIfSkipped(name, skippedAnnotation(kind, advisor, method, type, replicated));
-                } else if (kind != AdviceKind.HARMLESS) {
-                    problems.add("calls " + name + ", " + problemWith(kind, advisor));
-                }
+        for (Advisor installed : advisorsOf(bean, type, method).toList()) {
+            Advisor advisor = CommandAwareAdvisor.unwrap(installed);
+            AdviceKind kind = AdviceKind.of(advisor);
+            if (advisor.getAdvice() instanceof CacheInterceptor cache) {
+                caches.add(cache, method, type);
+            }
+            if (installed instanceof CommandAwareAdvisor
+                    && (replicated.contains(method) || (kind != AdviceKind.ASYNC && kind != AdviceKind.LEADER_ONLY))) {
+                needingRules.add(name);
+                nameIfSkipped(name, skippedAnnotation(kind, advisor, method, type, replicated));
+            } else if (kind != AdviceKind.HARMLESS) {
+                problems.add("calls " + name + ", " + problemWith(kind, advisor));
             }
         }
         return problems;
@@ -205,7 +222,7 @@ public final class NestedAdvice {
 
     /** Warns if the skipped advice can change what the method returns or throws. */
     private void nameIfSkipped(String method, @Nullable String annotation) {
-        if (annotation == null || !namedAsSkipped.add(annotation + method)) {
+        if (annotation == null || !namedAtStartup.add(annotation + method)) {
             return;
         }
         String message =

@@ -29,6 +29,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.BeanUtils;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
 
 /** A command may depend only on the state, its arguments and its context. */
@@ -62,7 +64,7 @@ final class InputRule {
 
     private static final Set<Cause> VARYING_VALUES = Set.of(Cause.CLOCK, Cause.RANDOM, Cause.UUID);
     private static final Pattern THREAD_SAFE = Pattern.compile(
-            "java\\.(lang\\.String$|util\\.UUID|math\\.|time\\.)|org\\.slf4j\\.|io\\.micrometer\\.|\\S+\\.(ObjectProvider|CommandContext)$");
+            "java\\.(lang\\.String$|util\\.UUID|math\\.|time\\.)|org\\.slf4j\\.|io\\.micrometer\\.|\\S+\\.CommandContext$");
     private static final Pattern READS_TIME =
             Pattern.compile("java/time/\\S+ now\\(Ljava/time/Clock;|\\S+ (instant|millis)\\(");
     private static final Pattern FORMATS = Pattern.compile("java/lang/String format");
@@ -106,15 +108,26 @@ final class InputRule {
 
     private boolean isSharedUse(Site site) {
         Field field = reach.field(site);
-        if (field == null || field.isSynthetic() || state.contains(field) || !isLongLived(field)) {
+        if (field == null || field.isSynthetic() || state.contains(field)) {
             return false;
         }
-        // The fields of the application's objects are judged one by one. The variables of a lambda are not.
-        boolean followed = code.contains(field.getType())
-                && holdsOnly(field, value -> !value.getClass().isHidden());
+        if (!isLongLived(field) && !field.getDeclaringClass().isEnum()) {
+            return false;
+        }
+        ResolvableType type = ResolvableType.forField(field);
+        boolean followed = field.getType() == ObjectProvider.class
+                ? code.contains(type.getGeneric(0).toClass())
+                : holdsOnly(field, this::hasOnlyFollowedFields);
         return site.opcode() == Opcodes.PUTFIELD
                 || site.opcode() == Opcodes.PUTSTATIC
                 || !(followed || isThreadSafe(field.getType()));
+    }
+
+    /** The fields of the application's objects are judged one by one. Those of a lambda or of a library's superclass are not. */
+    private boolean hasOnlyFollowedFields(Object value) {
+        return !value.getClass().isHidden()
+                && BeanClasses.withSupertypes(AopProxyUtils.ultimateTargetClass(value))
+                        .allMatch(type -> type.isInterface() || type == Record.class || code.contains(type));
     }
 
     /** Whether threads can share an object of the type without a lock. */

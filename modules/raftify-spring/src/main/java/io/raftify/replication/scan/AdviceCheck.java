@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
 
 /** Connects the proxies of the application's beans with the calls that commands make on them. Thread-safe. */
@@ -21,6 +22,7 @@ import org.springframework.util.ClassUtils;
 final class AdviceCheck {
 
     private final NestedAdvice advice;
+    private final List<Class<?>> beans;
     private final ApplicationCode code;
 
     /** By the class that declares the method. A lazy bean may need them after the start. */
@@ -28,9 +30,10 @@ final class AdviceCheck {
 
     AdviceCheck(NestedAdvice advice, Application application, List<NestedCall> calls) {
         this.advice = advice;
-        this.code = new ApplicationCode(application.replicatedBeans().stream()
+        this.beans = application.replicatedBeans().stream()
                 .<Class<?>>map(Application.Bean::type)
-                .toList());
+                .toList();
+        this.code = new ApplicationCode(beans);
         this.calls = calls.stream()
                 .collect(Collectors.groupingBy(call -> call.method().getDeclaringClass()));
     }
@@ -43,11 +46,26 @@ final class AdviceCheck {
         }
         Set<Method> replicated = BeanScan.marked(type);
         advice.install(bean, type, replicated);
-        return Declarations.levels(type).stream()
+        List<NestedCall> received = Declarations.levels(type).stream()
                 .flatMap(level -> calls.getOrDefault(level, List.of()).stream())
                 .filter(call -> call.receiver().isAssignableFrom(type))
+                .toList();
+        List<Finding> findings = received.stream()
                 .flatMap(call -> advice.check(call, bean, type, replicated).stream()
                         .flatMap(problem -> Stream.ofNullable(call.place()).map(place -> place.finding(problem))))
                 .toList();
+        if (!received.isEmpty() && holdsReplicatedBean(type)) {
+            received.forEach(call -> advice.warnOfDeadlock(bean, type, call.method(), replicated));
+        }
+        return findings;
+    }
+
+    private boolean holdsReplicatedBean(Class<?> type) {
+        return Declarations.levels(type).stream()
+                .flatMap(level -> Stream.of(level.getDeclaredFields()))
+                .map(ResolvableType::forField)
+                .flatMap(field -> Stream.concat(Stream.of(field), Stream.of(field.getGenerics())))
+                .map(ResolvableType::toClass)
+                .anyMatch(held -> code.contains(held) && beans.stream().anyMatch(held::isAssignableFrom));
     }
 }
