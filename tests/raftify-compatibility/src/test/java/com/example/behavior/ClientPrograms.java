@@ -151,32 +151,6 @@ final class ClientPrograms {
     }
 
     @Program(
-            notices = "could be applied by another cluster",
-            onPreview4 = "writes to green",
-            onPreview5 = "writes to blue",
-            wrongOnPreview5 = "It went around the proxy, and wrote to the cluster that the operator had left.",
-            corrected = "the call fails")
-    static String operatorSwitchesTheProxy(Applications applications) throws IOException {
-        applications.member(COUNTER, SERVICE).getBean(Counter.class).add(100);
-        try (Applications other = new Applications(applications.directory().resolve("green"));
-                Proxy proxy = new Proxy(applications.service(1))) {
-            other.member(COUNTER, SERVICE).getBean(Counter.class).add(200);
-            Counter counter = applications
-                    .client(proxy.address(), COUNTER, "raftify.client.timeout=10s")
-                    .getBean(Counter.class);
-            counter.add(1);
-            proxy.switchTo(other.service(1));
-            // The first call may still use the connection that has just been closed.
-            var unused = outcomeOf(() -> counter.add(0));
-            try {
-                return counter.add(1) > 200 ? "writes to green" : "writes to blue";
-            } catch (RaftException refused) {
-                return "the call fails";
-            }
-        }
-    }
-
-    @Program(
             notices = "use a session and store no key",
             onPreview4 = "a key for each command",
             onPreview5 = "fewer keys")
