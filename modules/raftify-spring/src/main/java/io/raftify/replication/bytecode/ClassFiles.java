@@ -130,7 +130,7 @@ public final class ClassFiles {
             }
             int release = ByteBuffer.wrap(file).getShort(MAJOR_VERSION_OFFSET) - MAJOR_VERSION_OF_JAVA_0;
             throw new IllegalArgumentException(
-                    internalName.replace('/', '.') + " is compiled for Java " + release
+                    unreadable.getMessage() + ". " + internalName.replace('/', '.') + " is compiled for Java " + release
                             + ", which is newer than this version of raftify. Upgrade raftify, or build and run with an older Java",
                     unreadable);
         }
