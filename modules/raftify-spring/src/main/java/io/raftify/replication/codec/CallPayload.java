@@ -33,7 +33,7 @@ import tools.jackson.databind.node.ObjectNode;
  * </pre>
  *
  * <p>A tree beside a graph serves upcasters, and releases that ignore the graphs. Those fail at {@link #NO_TREE}. The
- * {@code false} says that each graph beside a tree adds only an order to it, so that an upcaster may edit that tree.
+ * {@code false} says that each graph has a tree and adds only an order to it, so that an upcaster may edit that tree.
  *
  * @since 0.1.0
  */

@@ -75,7 +75,8 @@ final class ExactArguments {
                 } else if (losses.isTreeComplete()) {
                     report(method, i, losses.omitted());
                 }
-                treesMayBeEdited &= losses == null || losses.difference() != null || losses.losesOnlyOrder();
+                // Without a tree, the payload itself is compared for an idempotency key, so it must stay as released.
+                treesMayBeEdited &= losses != null && losses.losesOnlyOrder();
             } catch (UnfitValueException noGraph) {
                 String obstacle = Objects.requireNonNull(noGraph.getMessage());
                 if (losses == null) {
