@@ -21,7 +21,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Runs everything and writes the report. Started by {@code benchmarks/run}. */
+/**
+ * Runs everything and writes the report. Started by {@code benchmarks/run}.
+ *
+ * <p>It compares variants of raftify, with the callers in the leader's JVM. {@code bean-tracer} measures the cost of
+ * meters and tracing, {@code node} the member without Spring, and {@code node-lmdb} the {@code lmdb} store.
+ * {@code --forks} repeats the rounds with new processes, and {@code --quick} is only a smoke test.
+ */
 public final class Benchmarks {
 
     private Benchmarks() {}

@@ -16,7 +16,21 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** The entry point of {@code benchmarks/run-peers}. All systems stay up, and one is under load at a time. */
+/**
+ * The entry point of {@code benchmarks/run-peers}. All systems stay up, and one is under load at a time.
+ *
+ * <p>The run takes under 15 minutes, and fails unless the counters sum to the acknowledged writes.
+ *
+ * <ul>
+ *   <li>It needs {@code etcd} on the {@code PATH}, and PostgreSQL's server programs on the {@code PATH} or in Debian's
+ *       location. It skips a system that is absent.
+ *   <li>The bean has the default settings, except for an election timeout of 10 s, because PostgreSQL's 256 processes
+ *       can starve the idle members for seconds. The heartbeat interval stays at 100 ms.
+ *   <li>Aeron's threads yield while it is measured, which is its fastest idle strategy on two cores, and sleep while
+ *       other systems are measured. Its idle CPU is that of its default strategy, which backs off.
+ *   <li>If {@code BENCHMARKS_BASELINE} names a built checkout, the tables gain a column for that build.
+ * </ul>
+ */
 public final class PeerBenchmark {
 
     private static final String USAGE = """

@@ -19,7 +19,25 @@ import java.util.Locale;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
-/** The entry point of {@code benchmarks/run-stored}. */
+/**
+ * The entry point of {@code benchmarks/run-stored}.
+ *
+ * <p>{@code --rows etcd} compares stored maps with etcd. {@code operations} measures one member as follows:
+ *
+ * <ul>
+ *   <li>For the latency, commands overwrite uniformly distributed keys at a fixed rate, and a command's latency counts
+ *       from when it was due. The idle figure is the lower of those before and after the scan. A scan holds no lock,
+ *       but allocates about 800 bytes per entry.
+ *   <li>{@code get} and the index lookup read uniformly distributed entries, 5,000 in a query, so their figures exclude
+ *       the cost of a call.
+ *   <li>The bulk change and the removal cover the lowest 40% of the keys, and the removal leaves the first entry. The
+ *       compaction follows it.
+ *   <li>The index build is the time that the first index adds to a start.
+ *   <li>{@code --parts writes --warm-up 120 --seconds 30} measures the write rates with 0, 1 and 3 indexes. Shorter
+ *       runs give only noise.
+ *   <li>{@code --data DIR} keeps the loaded entries, so that a later run of single parts starts at once.
+ * </ul>
+ */
 public final class StoredBenchmark {
 
     private static final String USAGE = Settings.USAGE + "\n" + OperationSettings.USAGE;

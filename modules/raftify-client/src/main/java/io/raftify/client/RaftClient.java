@@ -32,6 +32,15 @@ import org.jspecify.annotations.Nullable;
  * RaftClient beans = new RaftClient(List.of("n1:9090", "n2:9090"), TlsChannelCredentials.create(), Duration.ofSeconds(10));
  * String left = beans.call("inventory.add", "[\"pen\", 5]");
  * }</pre>
+ *
+ * <p>Calls share a stream to the leader. The client makes a separate, slower gRPC call if it has call credentials or a
+ * customizer, if the call is made in a gRPC {@code Context} or exceeds 64 KiB, or if the member refuses the stream.
+ * While such a call is slow, the client checks that the member is alive with an empty {@code Query}, which ends with
+ * {@code ABORTED}. A load balancer that routes each request separately may send that check to another member, and the
+ * call then times out on a frozen member.
+ *
+ * <p>A client has at most 32 streams to one member, one for each set of headers. It uses a stream for new calls for one
+ * minute, or until the stream has been silent for 5 s. It then opens another, whose credentials are checked again.
  */
 public final class RaftClient implements AutoCloseable {
 

@@ -21,6 +21,17 @@ import org.springframework.beans.factory.BeanFactory;
 /**
  * A ShedLock provider. Durations are measured in cluster time, so the caller's clock does not matter. A failed release is retried in the
  * background. A failed extension is retried by its caller while the lock lasts, for at most five minutes.
+ *
+ * <p>If an acquisition has an unknown outcome, the run is skipped, and the lock is released in the background. A
+ * retried release never affects a later holder, and keeps {@code lockAtLeastFor}. A member retries at most 10,000
+ * releases at a time. Beyond that, {@code unlock} throws, and the lock stays until {@code lockAtMostFor}.
+ *
+ * <p>A shutdown has three steps. The application first waits for running jobs, for up to
+ * {@code spring.lifecycle.timeout-per-shutdown-phase}, before it destroys any bean. It then destroys the scheduler,
+ * which interrupts or awaits the remaining jobs. Finally the member waits up to 10 s for those jobs and for pending
+ * releases, and logs the locks that are still held. A job is code that takes the lock through a
+ * {@code LockingTaskExecutor}, as ShedLock's annotation does, or in a task of a Spring scheduler. The shutdown does not
+ * wait for other callers of {@code lock}.
  */
 public final class RaftLockProvider implements ExtensibleLockProvider {
 

@@ -17,6 +17,14 @@ import org.springframework.integration.support.locks.RenewableLockRegistry;
  *
  * <p>Re-entering or finally unlocking a lost lock throws {@link ConcurrentModificationException}. A lock is released when its thread
  * ends, except with {@code raftify.compatibility=preview-3}. The locks that one registry returns for equal keys are equal.
+ *
+ * <p>A thread that exceeds {@code raftify.coordination.lock-registry.max-hold-time} loses the lock. Its next attempt to
+ * lock that key throws, and the attempt after that works normally. The limit also applies to a
+ * {@code LockRegistryLeaderInitiator}, whose leader then loses its role. Each other candidate of such an initiator
+ * writes two log entries per heartbeat.
+ *
+ * <p>A member remembers 20,000 locks that their threads have not unlocked. Beyond that it forgets the lost ones, whose
+ * {@code unlock} then throws {@code IllegalMonitorStateException}.
  */
 public final class RaftLockRegistry implements RenewableLockRegistry<DistributedLock> {
 

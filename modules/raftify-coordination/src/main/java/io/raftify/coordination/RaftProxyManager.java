@@ -27,7 +27,17 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.util.ReflectionUtils;
 
-/** Cluster-wide Bucket4j buckets. Concurrent requests for a key on one member share a single compare-and-swap. */
+/**
+ * Cluster-wide Bucket4j buckets. Concurrent requests for a key on one member share a single compare-and-swap.
+ *
+ * <p>The auto-configured manager deletes unused buckets, except for two kinds. A bucket whose configuration was
+ * replaced with a different one stays until {@code removeProxy}. A bucket that {@code forceAddTokens} filled beyond its
+ * capacity stays until those tokens are used.
+ *
+ * <p>A member has at most 10,000 open requests for buckets, and retries a contended bucket for 10 s. Beyond either
+ * limit, a request throws {@code OverloadedException}. Without a request timeout, a request waits for 20 s, and then
+ * throws Bucket4j's {@code TimeoutException}.
+ */
 public final class RaftProxyManager extends AbstractCompareAndSwapBasedProxyManager<String> {
 
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(20);

@@ -13,6 +13,9 @@ import java.lang.annotation.Target;
  * <p>The leader runs it <b>at least once</b>, outside the log, and never twice at once for the same key; only a former leader that
  * cannot be reached may still be running it. It may do I/O and call commands and queries. After an exception it is retried with a backoff
  * from one second to five minutes, until it returns, is cancelled or reaches {@link #maxAttempts()}.
+ *
+ * <p>After 100 failures in a row, the receiver is probably down. The task then starts only one attempt every 50 ms,
+ * until one succeeds. The leader logs a task's failures at most once in 10 s.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
@@ -25,6 +28,9 @@ public @interface LeaderEffect {
     /**
      * An attempt that takes longer is interrupted and counts as failed. It still completes the effect if it then returns without having
      * noticed the interrupt. May contain placeholders.
+     *
+     * <p>If the method notices the interrupt and returns normally, the effect is retried, because the method may have
+     * abandoned its work. That leader then gives the task's retries ten times the timeout.
      */
     String timeout() default "30s";
 

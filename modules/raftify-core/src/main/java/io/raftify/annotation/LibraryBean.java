@@ -11,10 +11,14 @@ import java.lang.annotation.Target;
  * Marks a replicated bean that a library adds to applications. Give it a fixed bean name, and its commands a common prefix.
  *
  * <ul>
- *   <li>Its first use waits until every member has all of its commands. Afterwards, a member that is down holds none of them back.
+ *   <li>Its first use waits until a majority has all of its commands. Afterwards, a member that is down holds none of them back.
  *   <li>Commands of other beans cannot call it, and its commands can neither call other beans nor schedule tasks. So adding, upgrading or
  *       retiring it never changes what the application's commands do.
  * </ul>
+ *
+ * <p>Remote clients cannot call the bean. The application's atomic commands do not copy it, and
+ * {@code raftify.proposal.atomic} does not apply to it. If a command's behavior depends on the format level, read
+ * {@code ReplicatedStateMachine.formatLevel()}, because a replay in a test has no {@code RaftNode}.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

@@ -27,6 +27,19 @@ import java.lang.annotation.Target;
  * the class path, a {@code Mono} or another single-value type that Spring's {@code ReactiveAdapterRegistry} knows. Its
  * caller then does not wait. A reactive result submits the command once per subscription. What the method itself returns must
  * complete synchronously.
+ *
+ * <p>An argument or a result is sent as an object graph, instead of a tree, if it contains one of these:
+ *
+ * <ul>
+ *   <li>A cycle, a long chain of references, a map with records or classes as its keys, a class that no constructor can
+ *       rebuild from its fields, or a class whose {@code equals} or {@code writeObject} uses transient fields. The
+ *       graph includes transient fields, and an upcaster cannot edit it.
+ *   <li>A constant without {@code equals}, or a field that ignores the case of its keys. The graph leaves transient
+ *       fields out, and an upcaster cannot edit it.
+ *   <li>Only a comparator, or a sorted or enum collection in a {@code Map} or {@code Set} field of a class. The graph
+ *       leaves transient fields out. An upcaster can edit it, but the collection then stops sorting what is added to
+ *       it.
+ * </ul>
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)
@@ -57,6 +70,12 @@ public @interface ReplicatedCommand {
      * copied before the command, which takes time in proportion to its size, on every member. A command that is called by
      * another command is part of that one, whose declaration counts. It may be changed at any time: entries in the log keep what they
      * were proposed with. The property {@code raftify.proposal.atomic=true} makes every command atomic.
+     *
+     * <p>The member copies the command's own bean, the beans that the command uses through fields, and any bean that
+     * declares a mutable type which the command can reach. If the command uses a mutable field that is not replicated,
+     * the member also copies every {@code StreamedState}. It copies all beans if the command uses an
+     * {@code ObjectProvider}, a lazy bean, Spring events, a proxy with other advice, reflection, a global variable of a
+     * mutable type, more than 256 mutable types, or a custom codec.
      */
     boolean atomic() default false;
 }

@@ -13,6 +13,9 @@ import java.lang.annotation.Target;
  * <p>A result that can reach mutable state is copied deeply before the next command runs, so the caller may change it. A result
  * that cannot be copied, such as an iterator, is returned as it is, with a warning. Returning a {@code StoredMap} or a view of one
  * throws {@link IllegalStateException}.
+ *
+ * <p>A series of slow queries cannot starve commands. After commands have waited for a query, new queries wait as long
+ * as those commands did, and at most 50 ms. That turn ends sooner if no further command arrives.
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)

@@ -25,6 +25,16 @@ import java.lang.annotation.Target;
  * declared with {@link #formerly()}, or the removal with {@code raftify.state.discard}. A field of
  * another type reads what can be read as the new type without loss, such as an {@code int} as a {@code long}; else the
  * member stops and says so. Within a record or class a field that is not in the snapshot is null or zero.
+ *
+ * <p>A nested collection keeps its comparator if that is the natural order, {@code String.CASE_INSENSITIVE_ORDER}, or
+ * the reverse of either. It also keeps a comparator in a {@code static final} field of a class that is used in the
+ * state or in an argument. So it does for one that the no-argument constructor of such a class gives to a collection
+ * field, provided that the comparator captures no variable. Do not rename the class that declares the comparator,
+ * unless that class holds the collection or is its key type.
+ *
+ * <p>Any other comparator is unknown. An argument with one is accepted only if its order cannot matter: the command
+ * just counts the elements, or passes them to {@code addAll} or {@code putAll} of a hashed or sorted collection. A
+ * result with one keeps its order, but throws if the caller adds a key, or navigates to a key that it does not hold.
  */
 @Target(ElementType.FIELD)
 @Retention(RetentionPolicy.RUNTIME)

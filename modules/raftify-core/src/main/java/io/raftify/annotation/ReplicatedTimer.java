@@ -12,6 +12,8 @@ import java.lang.annotation.Target;
  *
  * <p>The handler is a command that the leader proposes: it runs on every member and must be deterministic. Each timer fires exactly once and
  * never early, but it can be late. An exception consumes the timer and is logged. Only other commands may call the method directly.
+ *
+ * <p>At most 256 timers are in progress at once, and the others wait.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)

@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
  * What a cluster is to become: who belongs to it, and who leads it. Whatever is not named stays as it is, and what is so already is left
  * alone, so that the same change can be asked for again.
  *
+ * <p>The cluster remembers the last request for each of 100 members, so that a later request wins over an earlier one
+ * that is still waiting.
+ *
  * @param members by node id
  * @param leader who is to lead in the end; null if that does not matter
  */

@@ -6,6 +6,15 @@ import org.jspecify.annotations.NullMarked;
 /**
  * How long a cluster retains idempotency keys, from format level 2 on.
  *
+ * <p>An expired key and its result stay on disk until a log entry removes them. Each command removes one, so that the
+ * first writes after a pause are not slowed down. The leader removes the rest with entries of its own, at up to 10,000
+ * keys a second while it is nearly idle. Under load it removes 640 a second, and only keys that expired over a minute
+ * ago. Adding or removing {@code raftify-lmdb} does not change a cluster's policy.
+ *
+ * <p>Most commands of a Java client store no key, because the client's session identifies them. A key is still stored
+ * for the first calls of each command, for calls outside a stream, and for methods with advice other than security,
+ * validation, transactions and Micrometer's.
+ *
  * @param retention the age at which a key expires, from one second to ten years
  * @param minimum a younger key is never evicted; calls with new keys are rejected instead. From zero to the retention
  * @param budgetBytes space on each member, half for keys and half for their results, from 64 KB to 512 GB

@@ -251,6 +251,14 @@ public interface RaftNode extends AutoCloseable {
      * Lets chosen commands use the disk space that {@link RaftNodeSettings#minFreeSpace()} keeps free, on all members, so that data can
      * be deleted when other commands fail with {@link DiskFullException}. Replaces an earlier call, and needs no quorum.
      *
+     * <p>While the reserve is open, the named commands may use all but an eighth of it, and snapshots all but a
+     * sixteenth.
+     *
+     * <p>Free pages of the table file count toward the reserve, for up to half of it, because the log and snapshots
+     * cannot use them. Free pages of an LMDB log count while a snapshot can still be written; with a table file, 3/8 of
+     * the reserve must also be free for the tables. If the table file is larger than a snapshot of the heap state, the
+     * member also keeps space for that snapshot, without which it could delete no row.
+     *
      * @param commands at most 32 names of commands and timers; see {@link StateMachine#mayUseDiskReserve}
      * @param duration at most a day; zero closes the reserve
      * @return completes once the connected members have answered or timed out; the others learn of it later
@@ -546,6 +554,10 @@ public interface RaftNode extends AutoCloseable {
     /**
      * Returns unused disk space on every member, learners included, and erases from their data directories whatever was removed from
      * the state before this call. Commands and queries continue. Results that are kept for {@link #resolve} are dropped.
+     *
+     * <p>The compaction fails on a member that is silent for 5 s, or has no quorum for 30 s. It also fails on a member
+     * that has waited 10 minutes for a merge, for a snapshot, or for the readers of the old table file. Each member
+     * keeps its log and its old snapshots for a lagging member for 10 s each.
      *
      * @param timeout from now, greater than zero
      * @return completes when every member has finished; or exceptionally with {@link CompactionFailedException}, which names the

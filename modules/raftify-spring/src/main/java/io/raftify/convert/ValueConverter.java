@@ -16,6 +16,20 @@ package io.raftify.convert;
  * <p>Each value is stored with a fingerprint of the converter's code, and other code does not read it. After an edit that keeps the
  * meaning of stored values, add the {@link io.raftify.annotation.Formerly} annotation that the error shows.
  *
+ * <p>raftify converts each value back, and compares the result with the original by {@code equals}, by the stored form
+ * and by the nested properties. If the class has no {@code equals}, it compares all fields. A difference in a private
+ * or transient field, in an {@code Iterable} or inside a JDK object raises the warning {@code inexactValues}. Any other
+ * difference rejects the value. These losses go unnoticed, unless {@code equals} sees them:
+ *
+ * <ul>
+ *   <li>A field that is named as a cache, or is filled on first use.
+ *   <li>A transient field of a class with {@code writeObject}.
+ *   <li>The content of a JDK object that has no {@code equals} and is not serializable.
+ *   <li>The content of an object that comes back as another class.
+ *   <li>In an {@code Iterable}: the order, any objects that it holds besides its elements, and anything beyond 10,000
+ *       elements.
+ * </ul>
+ *
  * @param <T> the library's type
  * @param <S> the stored form
  * @since 0.1.0

@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  * run between the steps, so an entry that they add is visited only if it is after the position. Pass the same map, or the same view of
  * it, to every step of a job. If the function throws, the job fails at that entry and the exception propagates.
  *
+ * <p>A step ends after 1,000 entries, or after it has read and written 4 MiB.
+ *
  * @param <K> the key type of the map
  * @since 0.1.0
  */

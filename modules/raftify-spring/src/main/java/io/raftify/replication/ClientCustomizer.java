@@ -19,6 +19,16 @@ public interface ClientCustomizer {
      */
     Map<String, String> headers();
 
-    /** Configures the channel to each member. */
+    /**
+     * Configures the channel to each member.
+     *
+     * <p>A client keeps one connection for each listed address, and picks one of a name's addresses at random. It
+     * replaces a connection whose member is silent or has no leader for a sixth of the call's timeout, and at most for
+     * 5 s.
+     *
+     * <p>To choose another load-balancing policy, call {@code defaultServiceConfig} with a map that has a
+     * {@code loadBalancingConfig}. {@code defaultLoadBalancingPolicy} has no effect, because gRPC prefers the service
+     * config that the client sets.
+     */
     default void customize(ManagedChannelBuilder<?> channel) {}
 }

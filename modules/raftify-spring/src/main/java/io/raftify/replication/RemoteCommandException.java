@@ -5,6 +5,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * A command was applied and threw an exception that cannot be rebuilt here: its class is unknown to this caller, has no
  * usable constructor, is a checked exception the method does not declare, or an error such as a stack overflow. The command counts as applied.
+ *
+ * <p>It also replaces an exception whose fields cannot be serialized, or would change in serialization. A
+ * {@code ResponseStatusException} or another {@code ErrorResponseException} is rebuilt with its status, headers and
+ * problem detail. For that, its extra properties and message arguments must be strings, booleans, {@code Integer},
+ * {@code Long}, {@code BigDecimal} or {@code UUID}.
  */
 public final class RemoteCommandException extends RuntimeException {
 

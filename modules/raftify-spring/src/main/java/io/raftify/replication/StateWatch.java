@@ -6,7 +6,12 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Waits for a condition on this member's replicated state, without polling. Available as a bean; thread-safe. */
+/**
+ * Waits for a condition on this member's replicated state, without polling. Available as a bean; thread-safe.
+ *
+ * <p>On a client, each check is a remote query on one of 16 threads, without the caller's security context. A client
+ * checks a condition at most ten times a second, and once a second while it has no stream of events.
+ */
 public interface StateWatch {
 
     /**
@@ -16,7 +21,8 @@ public interface StateWatch {
      *
      * @return completes with the first result that satisfies the condition; or exceptionally with a {@link java.util.concurrent.TimeoutException}, with the
      *     exception of the query or condition, with {@link io.raftify.node.OverloadedException} if 10,000 calls are waiting, or with
-     *     {@link io.raftify.node.NodeStoppedException} as soon as the application begins to shut down. Dependent stages may call commands
+     *     {@link io.raftify.node.NodeStoppedException} once a shutdown has used a third of
+     *     {@code spring.lifecycle.timeout-per-shutdown-phase}. Dependent stages may call commands
      * @throws IllegalStateException if called inside a command or query
      * @throws IllegalArgumentException if the timeout is negative
      */

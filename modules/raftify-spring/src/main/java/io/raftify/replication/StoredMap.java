@@ -22,6 +22,24 @@ import java.util.stream.Stream;
  * <p>Only commands may change the map, and only commands and queries may read it or its views; anything else throws {@link
  * IllegalStateException}. Iterators tolerate changes to the map. {@code size()} and {@code clear()} take constant time, except on
  * a range view. In an object that is not a replicated bean, as in a plain unit test, it is an ordinary map in the heap.
+ *
+ * <p>A command may write 32 MiB to all stored maps together, by an estimate of the heap that its writes need:
+ *
+ * <ul>
+ *   <li>Each {@code put} and each removal counts 256 bytes, plus the new value, the previous value, and twice the part
+ *       of the key beyond 128 bytes. {@code clear()} counts 256 bytes on a whole map, and removes each entry of a
+ *       range.
+ *   <li>A value that is a record counts the estimated size of the widest such record in the application's stored maps.
+ *       A record in a collection counts the size of the widest such record, and at least 72 bytes. The member on which
+ *       the command is called writes both sizes into the log entry, so that all members count alike.
+ *   <li>Any other element of a collection counts 72 bytes, and a text counts its length in UTF-8 beyond 72 bytes.
+ *   <li>The limit leaves room for one index per map. Each further index on any map adds 50% to the count of every
+ *       write, for at most 64 KiB of a value. Timers do not count.
+ * </ul>
+ *
+ * <p>Small writes have an extra allowance, which is half of what the smallest heap among the members has beyond 128
+ * MiB. It pays only for the fixed 256 bytes of each write, and for the first part of each value: the size of the widest
+ * record, plus 256 bytes.
  */
 public sealed interface StoredMap<K, V> extends NavigableMap<K, V> permits DefaultStoredMap {
 

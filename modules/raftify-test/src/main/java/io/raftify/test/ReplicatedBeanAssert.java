@@ -98,6 +98,9 @@ public final class ReplicatedBeanAssert<T> extends AbstractAssert<ReplicatedBean
      * Verifies that this version of the bean restores the stored state without loss, and that the stored commands still
      * produce what they did.
      *
+     * <p>If the stored log is complete, this also replays the commands that the snapshot covers. It therefore reports
+     * changes that a graceful restart would hide.
+     *
      * @param directory written by {@link #recordTo}, a copy of a data directory, or an unpacked backup; it is only read
      */
     public ReplicatedBeanAssert<T> replays(Path directory) {
