@@ -3,7 +3,12 @@ package io.raftify.coordination;
 import java.time.Duration;
 import org.springframework.integration.support.locks.DistributedLock;
 
-/** A Spring Integration lock with a fencing token. It is reentrant and belongs to the thread that locked it. */
+/**
+ * A Spring Integration lock with a fencing token. It is reentrant and belongs to the thread that locked it.
+ *
+ * <p>If the waiting thread is interrupted, {@code lock} keeps its place in the queue, and {@code tryLock} without a time
+ * returns false. {@code lockInterruptibly} and {@code tryLock} with a time throw {@code InterruptedException}.
+ */
 public interface FencedLock extends DistributedLock {
 
     /**

@@ -46,6 +46,9 @@ public interface CommandContext {
      * never on replay. A member that misses events publishes a {@code Resync} instead. Like a state change, the event survives an
      * exception unless the command is atomic.
      *
+     * <p>For clients, the event is serialized with the built-in codec, and a client creates only classes that one of
+     * its listeners accepts. A listener that a client adds at run time takes effect within a second.
+     *
      * @param event any object; the mutable state that it references is copied when the command ends
      */
     default void publish(Object event) {

@@ -16,6 +16,9 @@ import java.lang.annotation.Target;
  * repetitions that come from outside. Keys are kept as the {@code KeyPolicy} says, by default for a day; at format level 1
  * only the newest 100,000 of all commands together. After that, the same key is a new call. A call whose key is
  * {@code null} is always new. The key of a command that is called by a command is not looked at.
+ *
+ * <p>A retry still matches on a build in which an argument has gained a field that is null. The very first command of a
+ * new cluster is an exception: if its arguments already had a null field, such a retry is rejected.
  */
 @Target(ElementType.PARAMETER)
 @Retention(RetentionPolicy.RUNTIME)

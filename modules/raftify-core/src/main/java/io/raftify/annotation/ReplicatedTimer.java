@@ -14,6 +14,9 @@ import java.lang.annotation.Target;
  * never early, but it can be late. An exception consumes the timer and is logged. Only other commands may call the method directly.
  *
  * <p>At most 256 timers are in progress at once, and the others wait.
+ *
+ * <p>The leader computes the next time of a recurring task and writes it to the log, so members with different time
+ * zone data agree. A timer whose handler schedules a full task waits for room, unless its own task is full too.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)

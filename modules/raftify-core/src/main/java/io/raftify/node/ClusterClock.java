@@ -6,6 +6,9 @@ import java.time.InstantSource;
 /**
  * Cluster time for queries and other code outside of commands. Compare deadlines that a command computed from {@link
  * io.raftify.annotation.CommandContext#time()} with this clock, not with the system's. Available as a bean.
+ *
+ * <p>After a restart of all members, the first two may disagree about the time. Cluster time then continues from the
+ * last log entry, or from the slower clock if that is later. It jumps forward once a majority of correct clocks is up.
  */
 public interface ClusterClock extends InstantSource {
 

@@ -7,6 +7,9 @@ import org.jspecify.annotations.NullMarked;
 /**
  * A bean that adds credentials or channel options to the calls of an application in client mode. Members ignore it.
  *
+ * <p>A denied call throws Spring Security's {@code AccessDeniedException} or an {@code AuthenticationException}. A
+ * client without Spring Security gets a {@code ProposalRejectedException}.
+ *
  * @since 0.1.0
  */
 @NullMarked
