@@ -2,6 +2,7 @@ package io.raftify.docs;
 
 import io.raftify.annotation.CommandContext;
 import io.raftify.annotation.Deterministic;
+import io.raftify.annotation.Deterministic.Kind;
 import io.raftify.annotation.IdempotencyKey;
 import io.raftify.annotation.ReadConsistency;
 import io.raftify.annotation.ReplicatedCommand;
@@ -160,7 +161,7 @@ final class ProgrammingModel {
             return total();
         }
 
-        @Deterministic("a sum, the order of its terms does not matter")
+        @Deterministic(value = "a sum, the order of its terms does not matter", ignore = Kind.ORDER)
         private int total() {
             return amounts.values().stream().mapToInt(Integer::intValue).sum();
         }

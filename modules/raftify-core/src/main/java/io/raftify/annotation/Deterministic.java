@@ -11,6 +11,8 @@ import java.lang.annotation.Target;
  * that it does the same on every member. The check of the bytecode then passes over what it would have warned of in the
  * method, in its lambdas, and in what is reached through it alone.
  *
+ * <p>Name the kind that you have reviewed in {@link #ignore()}, so that a later mistake of another kind is still reported.
+ *
  * <p>It changes nothing at run time, and silences no refusal: a command that is called past its proxy stays refused.
  */
 @Target({ElementType.METHOD, ElementType.CONSTRUCTOR})
@@ -23,4 +25,52 @@ public @interface Deterministic {
      * with a blank reason counts as not marked.
      */
     String value();
+
+    /**
+     * The kinds of findings to suppress, for example {@code Kind.ORDER}. Each finding ends with its kind in brackets. The default
+     * suppresses all kinds.
+     *
+     * @since 0.1.0
+     */
+    Kind[] ignore() default {};
+
+    /**
+     * The kinds of findings. A start lists them in this order, with the most dangerous first.
+     *
+     * @since 0.1.0
+     */
+    enum Kind {
+        /** The replicated state changes outside a command, for example in a query. */
+        LOCAL_CHANGE,
+        /** A command changes something that is not replicated. */
+        UNREPLICATED,
+        /** A command uses random numbers or ids. */
+        RANDOM,
+        /** A command reads a member's own clock. */
+        CLOCK,
+        /** A command uses a file, a database or the network. */
+        IO,
+        /** A command publishes a Spring event. */
+        EVENTS,
+        /** A command starts or waits for other threads. */
+        THREADS,
+        /** A command calls a method whose Spring advice is not safe there. */
+        ADVICE,
+        /** A {@link Derived} field or a lazy property can be empty or stale. */
+        DERIVED,
+        /** Code depends on the identity of an object. */
+        IDENTITY,
+        /** A command depends on the iteration order of a collection. */
+        ORDER,
+        /** The replicated state is read outside a command or query. */
+        LOCAL_READ,
+        /** A command depends on a property, the default locale or the machine. */
+        ENVIRONMENT,
+        /** A command runs code by reflection. */
+        REFLECTION,
+        /** A command uses floating-point functions whose result depends on the processor. */
+        ARITHMETIC,
+        /** A command takes an entity that other entities refer to, and may replace it. */
+        REFERENCES
+    }
 }

@@ -65,12 +65,8 @@ class ApplicationAnalysisTests {
         application(DeterminismCheck.STRICT, FaultyCommands.class, FaultyQueries.class, Correct.class)
                 .run(context -> {
                     assertThat(context).getFailure().hasMessageContaining("'raftify.determinism.check' is 'strict'");
-                    Map<String, String> found = ((ReplicatedBeanException) context.getStartupFailure())
-                            .problem()
-                            .lines()
-                            .skip(1)
-                            .collect(Collectors.toMap(
-                                    line -> line.substring("  - ".length(), line.indexOf(',')), line -> line));
+                    Map<String, String> found =
+                            PrintedFindings.byPlace(((ReplicatedBeanException) context.getStartupFailure()).problem());
                     assertThat(found.keySet()).containsExactlyInAnyOrderElementsOf(expected.keySet());
                     expected.forEach(
                             (place, text) -> assertThat(found.get(place)).contains(text));
@@ -78,16 +74,14 @@ class ApplicationAnalysisTests {
     }
 
     @Test
-    void findingsOfSeveralBeansAreListedByLineAndNotBlamedOnOne() {
+    void findingsOfSeveralBeansAreListedByDangerAndNotBlamedOnOne() {
         application(DeterminismCheck.STRICT, FaultyCommands.class, FaultyQueries.class)
                 .run(context -> {
                     String problem = ((ReplicatedBeanException) context.getStartupFailure()).problem();
                     assertThat(problem).startsWith("Its code and that of other replicated beans could");
-                    assertThat(problem.lines()
-                                    .skip(1)
-                                    .map(line ->
-                                            Integer.valueOf(line.substring(line.indexOf(':') + 1, line.indexOf(',')))))
-                            .isSorted();
+                    assertThat(problem)
+                            .containsSubsequence("[LOCAL_CHANGE]", "[UNREPLICATED]", "[RANDOM]", "[CLOCK]", "[ORDER]");
+                    assertThat(problem).containsOnlyOnce("reads the clock");
                 });
         application(DeterminismCheck.STRICT, Popular.class)
                 .run(context -> assertThat(context).getFailure().hasMessageContaining("Its code could"));
@@ -106,7 +100,7 @@ class ApplicationAnalysisTests {
         application(level, FaultyCommands.class, FaultyQueries.class)
                 .run(context -> assertThat(
                                 context.getBean(RaftNode.class).warnings().get("determinism"))
-                        .contains("Domain.java:", "It runs in FaultyCommands.", "see the log"));
+                        .contains("Domain.java:", "It runs in FaultyQueries.", "see the log"));
     }
 
     @Test

@@ -9,7 +9,6 @@ import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.node.NodeStoppedException;
 import io.raftify.node.OverloadedException;
 import io.raftify.node.ReadUnavailableException;
-import io.raftify.replication.bytecode.Inspection;
 import io.raftify.testnode.SingleMemberNode;
 import java.time.Duration;
 import java.util.Collections;
@@ -161,9 +160,7 @@ class CommandEventsTests {
 
     @Test
     void startupWarningAboutPublishEventNamesTheReplacement() {
-        assertThat(Inspection.of(Publishing.class, StreamedState.class).findings())
-                .singleElement()
-                .asString()
+        assertThat(ReplicationTestSupport.findings(ReplicationTestSupport.context(Publishing.class)))
                 .contains("CommandContext.publish");
     }
 

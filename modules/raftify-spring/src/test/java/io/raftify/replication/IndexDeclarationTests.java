@@ -12,6 +12,8 @@ import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.node.UnsupportedEntryException;
+import io.raftify.replication.bytecode.ClassFiles;
+import io.raftify.replication.bytecode.Finding;
 import io.raftify.replication.bytecode.Inspection;
 import io.raftify.testnode.SingleMemberNode;
 import java.time.Period;
@@ -248,8 +250,12 @@ class IndexDeclarationTests {
 
     @Test
     void bytecodeCheckReportsOnlyAReadOutsideAQuery() {
-        assertThat(Inspection.of(Varied.class, StreamedState.class).findings()).isEmpty();
-        assertThat(Inspection.of(Unguarded.class, StreamedState.class).findings())
+        assertThat(Inspection.of(new ClassFiles(), Varied.class, StreamedState.class)
+                        .findings())
+                .isEmpty();
+        assertThat(Inspection.of(new ClassFiles(), Unguarded.class, StreamedState.class)
+                        .findings())
+                .map(Finding::text)
                 .singleElement()
                 .asString()
                 .contains("outside a command or query (byBuyer)");

@@ -6,8 +6,8 @@ import io.raftify.node.RaftNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -226,16 +226,13 @@ class IndirectCodeTests {
                 .run(context ->
                         assertThat(context.getBean(RaftNode.class).warnings()).containsOnlyKeys("determinism"));
 
+        Map<String, String> found = PrintedFindings.byPlace(output.getOut());
         List<String> source = DOMAIN.lines().toList();
         assertThat(IntStream.range(0, source.size())
                         .filter(line -> {
                             String[] parts = source.get(line).split(" // ", -1);
-                            Stream<String> found = output.getOut()
-                                    .lines()
-                                    .filter(each -> each.contains("Domain.java:" + (line + 1) + ","));
-                            return parts.length == 1
-                                    ? found.findAny().isPresent()
-                                    : found.noneMatch(each -> each.contains(parts[1]));
+                            String text = found.get("Domain.java:" + (line + 1));
+                            return parts.length == 1 ? text != null : text == null || !text.contains(parts[1]);
                         })
                         .mapToObj(line -> source.get(line).strip()))
                 .as("missed lines and false alarms")

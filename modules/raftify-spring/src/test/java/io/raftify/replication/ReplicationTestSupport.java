@@ -26,6 +26,30 @@ public final class ReplicationTestSupport {
                 .withUserConfiguration(beans);
     }
 
+    /** The context with that level of the startup check. */
+    static ApplicationContextRunner checking(DeterminismCheck level, ApplicationContextRunner context) {
+        return context.withBean(
+                "level",
+                ReplicationSettings.class,
+                () -> new ReplicationSettings("n1", Duration.ofMinutes(1), Duration.ofMinutes(1), level, null),
+                bean -> bean.setPrimary(true));
+    }
+
+    /** Why a strict start fails; empty if it succeeds. */
+    static String findings(ApplicationContextRunner context) {
+        return failure(checking(DeterminismCheck.STRICT, context));
+    }
+
+    /** Why the start fails; empty if it succeeds. */
+    static String failure(ApplicationContextRunner context) {
+        StringBuilder message = new StringBuilder();
+        context.run(started -> message.append(
+                started.getStartupFailure() == null
+                        ? ""
+                        : started.getStartupFailure().getMessage()));
+        return message.toString();
+    }
+
     /** Settings that allow the stored data of these fields to be dropped. */
     static Supplier<HistorySettings> discarding(String... fields) {
         return () -> new HistorySettings(null, 0, Set.of(fields), Duration.ZERO);

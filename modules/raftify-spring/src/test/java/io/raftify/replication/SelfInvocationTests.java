@@ -147,7 +147,7 @@ class SelfInvocationTests {
 
         assertThat(output.getAll())
                 .contains("forgetInside(String) changes the replicated state outside a command (names, by clear())")
-                .contains("size() reads the replicated state outside a command or query (stock)")
+                .contains("reads the replicated state outside a command or query", "size(): stock")
                 .contains("generated() hands out 'this' (to IntStream.generate(IntSupplier))")
                 .doesNotContain("add(String) ");
     }

@@ -22,6 +22,7 @@ import org.example.domain.Domain;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.stereotype.Repository;
 import org.springframework.stereotype.Service;
 
@@ -48,7 +49,7 @@ class ServicesAndRepositoriesTests {
             bank.run(restored -> {
                 restored.getBean(SingleMemberNode.class).restore(node.writeSnapshot());
                 assertThat(restored.getBean(Transfers.class).balances()).containsExactly(60L, 40L);
-                assertThat(restored.getBean(Payments.class).save(new Payment(1)).id)
+                assertThat(restored.getBean(Payments.class).save(new Payment(1, 1)).id)
                         .isEqualTo(41);
             });
             bank.run(replayed -> {
@@ -58,6 +59,29 @@ class ServicesAndRepositoriesTests {
                                 .join());
                 assertThat(replayed.getBean(Transfers.class).balances()).containsExactly(60L, 40L);
             });
+        });
+    }
+
+    @Test
+    void aStaleCopyOverwritesNeitherASaveNorATransferNorADeletion() {
+        ReplicationTestSupport.checking(DeterminismCheck.STRICT, bank).run(context -> {
+            Accounts accounts = context.getBean(Accounts.class);
+            accounts.saveAll(List.of(new Account(100), new Account(0)));
+            Account first = accounts.findById(1).orElseThrow();
+            Account second = accounts.findById(1).orElseThrow();
+
+            first.add(10);
+            Account saved = accounts.save(first);
+            assertThatThrownBy(() -> accounts.save(second)).isInstanceOf(OptimisticLockingFailureException.class);
+
+            context.getBean(Transfers.class).transfer(1, 2, 30);
+            assertThatThrownBy(() -> accounts.save(saved)).isInstanceOf(OptimisticLockingFailureException.class);
+            assertThat(context.getBean(Transfers.class).balances()).containsExactly(80L, 30L);
+            assertThat(context.getBean(Payments.class).findByAccountId(1)).hasSize(1);
+
+            Account current = accounts.findById(1).orElseThrow();
+            accounts.deleteById(1);
+            assertThatThrownBy(() -> accounts.save(current)).isInstanceOf(OptimisticLockingFailureException.class);
         });
     }
 
@@ -79,7 +103,7 @@ class ServicesAndRepositoriesTests {
         bank.run(context -> {
             assertThat(context.getBean(Accounts.class).save(new Account(7)).cents)
                     .isEqualTo(7);
-            assertThat(context.getBean(Payments.class).save(new Payment(3)).amount)
+            assertThat(context.getBean(Payments.class).save(new Payment(1, 3)).amount)
                     .isEqualTo(3);
 
             assertThat(commands(context.getBean(SingleMemberNode.class)))
@@ -115,6 +139,7 @@ class ServicesAndRepositoriesTests {
 
     abstract static class Entity {
         long id;
+        long version;
     }
 
     static class Account extends Entity {
@@ -132,11 +157,13 @@ class ServicesAndRepositoriesTests {
     }
 
     static class Payment extends Entity {
+        long accountId;
         long amount;
 
         Payment() {}
 
-        Payment(long amount) {
+        Payment(long accountId, long amount) {
+            this.accountId = accountId;
             this.amount = amount;
         }
     }
@@ -152,7 +179,10 @@ class ServicesAndRepositoriesTests {
         public <S extends T> S save(S entity) {
             if (entity.id == 0) {
                 entity.id = ++lastId;
+            } else if (!rows.containsKey(entity.id) || rows.get(entity.id).version != entity.version) {
+                throw new OptimisticLockingFailureException("Entity " + entity.id + " was changed or deleted");
             }
+            entity.version++;
             rows.put(entity.id, entity);
             return entity;
         }
@@ -162,9 +192,18 @@ class ServicesAndRepositoriesTests {
             return entities.stream().map(this::save).toList();
         }
 
+        @ReplicatedCommand("{bean}.delete")
+        public void deleteById(long id) {
+            rows.remove(id);
+        }
+
         @ReplicatedQuery
         public Optional<T> findById(long id) {
             return Optional.ofNullable(rows.get(id));
+        }
+
+        protected Stream<T> all() {
+            return rows.values().stream();
         }
     }
 
@@ -172,7 +211,12 @@ class ServicesAndRepositoriesTests {
     static class Accounts extends ReplicatedRepository<Account> {}
 
     @Repository("payments")
-    static class Payments extends ReplicatedRepository<Payment> {}
+    static class Payments extends ReplicatedRepository<Payment> {
+        @ReplicatedQuery
+        public List<Payment> findByAccountId(long accountId) {
+            return all().filter(payment -> payment.accountId == accountId).toList();
+        }
+    }
 
     @Service
     static class Transfers {
@@ -186,9 +230,13 @@ class ServicesAndRepositoriesTests {
 
         @ReplicatedCommand(value = "transfers.transfer", atomic = true)
         public void transfer(long from, long to, long cents) {
-            payments.save(new Payment(cents));
-            accounts.findById(from).orElseThrow().add(-cents);
-            accounts.findById(to).orElseThrow().add(cents);
+            payments.save(new Payment(from, cents));
+            Account source = accounts.findById(from).orElseThrow();
+            source.add(-cents);
+            accounts.save(source);
+            Account target = accounts.findById(to).orElseThrow();
+            target.add(cents);
+            accounts.save(target);
         }
 
         @ReplicatedQuery

@@ -11,7 +11,6 @@ import io.raftify.annotation.ReplicatedState;
 import io.raftify.replication.atomic.BeanFootprint;
 import io.raftify.replication.atomic.CommandReach;
 import io.raftify.replication.bytecode.ClassFiles;
-import io.raftify.replication.bytecode.Inspection;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.testnode.SingleMemberNode;
 import jakarta.shop.PlatformNamedTill;
@@ -43,10 +42,7 @@ class SkippedBeansTests {
     @Test
     void beanInASpringPackageIsChecked() {
         fails(context(Shop.SelfInvokingTill.class), "sellOne() calls", "");
-        assertThat(Inspection.of(Shop.ClockReadingTill.class, StreamedState.class)
-                        .findings())
-                .singleElement()
-                .asString()
+        assertThat(ReplicationTestSupport.findings(context(Shop.ClockReadingTill.class)))
                 .contains("Instant.now()");
     }
 

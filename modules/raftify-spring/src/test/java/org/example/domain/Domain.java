@@ -67,7 +67,7 @@ public final class Domain {
     public record Booking(@FutureOrPresent LocalDate day) {}
 
     public static void requireCurrent(long time) {
-        if (time > System.currentTimeMillis()) { // the deserialization of Stamp
+        if (time > System.currentTimeMillis()) { // requireCurrent(
             throw new IllegalArgumentException(String.format("%d is in the future", time));
         }
     }
@@ -265,7 +265,7 @@ public final class Domain {
         private int rank;
 
         public int rank() {
-            return ++rank; // in a query (Customer.rank)
+            return ++rank; // Customer.rank
         }
     }
 

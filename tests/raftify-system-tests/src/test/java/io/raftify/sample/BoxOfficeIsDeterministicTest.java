@@ -3,6 +3,7 @@ package io.raftify.sample;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.replication.StreamedState;
+import io.raftify.replication.bytecode.ClassFiles;
 import io.raftify.replication.bytecode.Inspection;
 import org.junit.jupiter.api.Test;
 
@@ -10,7 +11,7 @@ class BoxOfficeIsDeterministicTest {
 
     @Test
     void nothingIsFoundInTheBoxOfficeThatWouldMakeMembersDiffer() {
-        Inspection inspection = Inspection.of(BoxOffice.class, StreamedState.class);
+        Inspection inspection = Inspection.of(new ClassFiles(), BoxOffice.class, StreamedState.class);
 
         assertThat(inspection.unread()).isNull();
         assertThat(inspection.refusals()).isEmpty();

@@ -63,6 +63,8 @@ enum AdviceKind {
                 ? Stream.of(aspect.getAspectJAdviceMethod())
                 : Stream.of(advice.getClass().getMethods());
         return methods.flatMap(method -> Stream.ofNullable(method.getAnnotation(Deterministic.class)))
-                .anyMatch(review -> !review.value().isBlank());
+                .anyMatch(review -> !review.value().isBlank()
+                        && (review.ignore().length == 0
+                                || List.of(review.ignore()).contains(Deterministic.Kind.ADVICE)));
     }
 }

@@ -1,8 +1,10 @@
 package io.raftify.replication.advice;
 
 import io.raftify.annotation.CommandContext;
+import io.raftify.annotation.Deterministic;
 import io.raftify.internal.FormatFeature;
 import io.raftify.replication.bytecode.ApplicationAnalysis.NestedCall;
+import io.raftify.replication.bytecode.Finding.Problem;
 import io.raftify.replication.model.CommandAwareClock;
 import io.raftify.replication.model.StateGate;
 import io.raftify.replication.support.Declarations;
@@ -26,6 +28,7 @@ import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.PointcutAdvisor;
 import org.springframework.aop.framework.Advised;
@@ -40,6 +43,14 @@ import org.springframework.cache.interceptor.CacheableOperation;
 public final class NestedAdvice {
 
     private static final Logger log = LoggerFactory.getLogger(NestedAdvice.class);
+
+    private static final Map<AdviceKind, String> ANNOTATIONS = Map.of(
+            AdviceKind.ASYNC, "@Async",
+            AdviceKind.LEADER_ONLY, "@LeaderOnly",
+            AdviceKind.TRANSACTION, "@Transactional",
+            AdviceKind.LIMIT, "@ConcurrencyLimit",
+            AdviceKind.RETRY, "@Retryable",
+            AdviceKind.CACHE, "@Cacheable");
 
     private final StateGate gate;
     private final CommandCaches caches;
@@ -97,20 +108,20 @@ public final class NestedAdvice {
     /** Null if the advice runs as it does outside commands. */
     private @Nullable MethodInterceptor ruleFor(
             AdviceKind kind, MethodInterceptor advice, Class<?> type, Set<Method> replicated) {
+        Predicate<Method> skipped = method -> isSkipped(kind, method, replicated);
         return switch (kind) {
             case ASYNC -> {
                 MethodInterceptor asTask = call -> advice.invoke(starter().start(call));
-                MethodInterceptor inCommand = skipping(asTask, type, replicated::contains);
+                MethodInterceptor inCommand = skipping(asTask, type, skipped);
                 yield call -> (appliesNow() ? inCommand : asTask).invoke(call);
             }
-            case LEADER_ONLY -> replicated.isEmpty() ? null : skipping(advice, type, replicated::contains);
+            case LEADER_ONLY -> replicated.isEmpty() ? null : skipping(advice, type, skipped);
             case LIMIT -> {
                 MethodInterceptor waiting = new CommandLimit(advice, this::appliesNow);
-                MethodInterceptor inCommand = skipping(waiting, type, method -> !needsLimit(method, replicated));
+                MethodInterceptor inCommand = skipping(waiting, type, skipped);
                 yield call -> (appliesNow() ? inCommand : waiting).invoke(call);
             }
-            case TRANSACTION, RETRY ->
-                skipping(advice, type, method -> !external.getOrDefault(method, !replicated.contains(method)));
+            case TRANSACTION, RETRY -> skipping(advice, type, skipped);
             case CACHE ->
                 caches.unlessInDoubt(
                         gate.verification()::hasForeignDoubt,
@@ -120,6 +131,23 @@ public final class NestedAdvice {
             case VALIDATION -> validationFor(advice);
             case SECURITY, HARMLESS, UNKNOWN -> null;
         };
+    }
+
+    /** Whether a command calls the method past advice of this kind. */
+    private boolean isSkipped(AdviceKind kind, Method method, Set<Method> replicated) {
+        return switch (kind) {
+            case ASYNC, LEADER_ONLY -> replicated.contains(method);
+            case LIMIT -> !needsLimit(method, replicated);
+            case TRANSACTION, RETRY -> !external.getOrDefault(method, !replicated.contains(method));
+            default -> false;
+        };
+    }
+
+    /** Whether any method of the bean is behind a concurrency limit. */
+    public static boolean hasLimit(Object bean) {
+        return layers(bean).stream()
+                .flatMap(proxy -> Stream.of(proxy.getAdvisors()))
+                .anyMatch(advisor -> AdviceKind.of(CommandAwareAdvisor.unwrap(advisor)) == AdviceKind.LIMIT);
     }
 
     /** A request may hold the permit while it waits for this very command, so a command takes it only if it may guard something. */
@@ -178,81 +206,95 @@ public final class NestedAdvice {
     }
 
     /** Records a call that a command can make on a bean whose rules are installed, and returns its problems. */
-    public List<String> check(NestedCall call, Object bean, Class<?> type, Set<Method> replicated) {
+    public List<Problem> check(NestedCall call, Object bean, Class<?> type, Set<Method> replicated) {
         Method method = Declarations.own(call.method(), type);
         String name = type.getSimpleName() + "." + Declarations.describe(method);
         external.merge(method, call.external(), Boolean::logicalOr);
         guarded.merge(method, call.external() || call.shared(), Boolean::logicalOr);
-        List<String> problems = new ArrayList<>();
+        List<Problem> problems = new ArrayList<>();
         for (Advisor installed : advisorsOf(bean, type, method).toList()) {
             Advisor advisor = CommandAwareAdvisor.unwrap(installed);
             AdviceKind kind = AdviceKind.of(advisor);
+            boolean skipped = isSkipped(kind, method, replicated);
             if (advisor.getAdvice() instanceof CacheInterceptor cache) {
                 caches.add(cache, method, type);
+                skipped = CacheUpdates.operations(cache, method, type).stream()
+                        .anyMatch(CacheableOperation.class::isInstance);
             }
             if (installed instanceof CommandAwareAdvisor
                     && (replicated.contains(method) || (kind != AdviceKind.ASYNC && kind != AdviceKind.LEADER_ONLY))) {
                 needingRules.add(name);
-                nameIfSkipped(name, skippedAnnotation(kind, advisor, method, type, replicated));
+                if (skipped) {
+                    nameSkipped(name, kind);
+                }
             } else if (kind != AdviceKind.HARMLESS) {
-                problems.add("calls " + name + ", " + problemWith(kind, advisor));
+                problems.add(problemWith(kind, advisor, name));
             }
         }
         return problems;
     }
 
-    /** The annotation that has no effect on this method inside a command; null if the advice keeps its effect. */
-    private @Nullable String skippedAnnotation(
-            AdviceKind kind, Advisor advisor, Method method, Class<?> type, Set<Method> replicated) {
-        boolean usesOutside = external.getOrDefault(method, false);
-        return switch (kind) {
-            case ASYNC -> "@Async";
-            case LEADER_ONLY -> "@LeaderOnly";
-            case TRANSACTION -> usesOutside ? null : "@Transactional";
-            case LIMIT -> needsLimit(method, replicated) ? null : "@ConcurrencyLimit";
-            case RETRY -> usesOutside ? null : "@Retryable";
-            case CACHE ->
-                CacheUpdates.operations((CacheInterceptor) advisor.getAdvice(), method, type).stream()
-                                .anyMatch(CacheableOperation.class::isInstance)
-                        ? "@Cacheable"
-                        : null;
-            default -> null;
-        };
-    }
-
     /** Warns if the skipped advice can change what the method returns or throws. */
-    private void nameIfSkipped(String method, @Nullable String annotation) {
-        if (annotation == null || !namedAtStartup.add(annotation + method)) {
+    private void nameSkipped(String method, AdviceKind kind) {
+        String annotation = ANNOTATIONS.get(kind);
+        if (!namedAtStartup.add(annotation + method)) {
             return;
         }
         String message =
                 annotation + " on " + method + " is skipped when a command calls that method, from format level "
                         + FormatFeature.NESTED_ADVICE.level() + " on.";
-        switch (annotation) {
-            case "@Retryable" ->
-                log.warn("{} The first exception reaches the command. To try again, use a loop.", message);
-            case "@Cacheable" ->
+        switch (kind) {
+            case RETRY -> log.warn("{} The first exception reaches the command. To try again, use a loop.", message);
+            case CACHE ->
                 log.warn(
                         "{} The method runs each time. If it needs the cached value, pass that value to the command.",
                         message);
+            // A ported application has the annotation on every method, so only the first is named.
+            case TRANSACTION ->
+                log.atLevel(namedAtStartup.add(annotation) ? Level.INFO : Level.DEBUG)
+                        .log("{} The same holds for every method that uses no database.", message);
             default -> log.info("{}", message);
         }
     }
 
-    private static String problemWith(AdviceKind kind, Advisor advisor) {
+    private static Problem problemWith(AdviceKind kind, Advisor advisor, String method) {
         return switch (kind) {
             case ASYNC ->
-                "which is @Async: every member starts the task, again after a restart, and a command that it calls is repeated unless its arguments are the same each time. Make the method a @ReplicatedCommand, or schedule a @LeaderEffect.";
+                problem(
+                        method,
+                        "which is @Async",
+                        "every member starts the task, again after a restart, and a command that it calls is repeated unless its arguments are the same each time.",
+                        "Make the method a @ReplicatedCommand, or schedule a @LeaderEffect.");
             case LEADER_ONLY ->
-                "which is @LeaderOnly: only one member runs it, so whatever state it changes differs. Schedule a @LeaderEffect.";
+                problem(
+                        method,
+                        "which is @LeaderOnly",
+                        "only one member runs it, so whatever state it changes differs.",
+                        "Schedule a @LeaderEffect.");
             case SECURITY ->
-                "which has method security: a command has no authenticated user, so a rule that needs one denies the call. Move the rule to the outermost command, where it sees the caller.";
+                problem(
+                        method,
+                        "which has method security",
+                        "a command has no authenticated user, so a rule that needs one denies the call.",
+                        "Move the rule to the outermost command, where it sees the caller.");
             case VALIDATION ->
-                "whose validator reads this member's clock for @Future and @Past. Use Spring Boot's MethodValidationPostProcessor, or give yours a LocalValidatorFactoryBean.";
+                problem(
+                        method,
+                        "whose validator reads this member's clock for @Future and @Past",
+                        "members can disagree on whether a date is valid.",
+                        "Use Spring Boot's MethodValidationPostProcessor, or give yours a LocalValidatorFactoryBean.");
             default ->
-                "whose advice " + AdviceKind.classOf(advisor).getName()
-                        + " is unknown: it runs inside the command, on every member and again after a restart. Exclude the method from it; or, if it cannot change the outcome, mark the advice method or the caller @Deterministic(\"why\").";
+                problem(
+                        method,
+                        "whose advice " + AdviceKind.classOf(advisor).getName() + " is unknown",
+                        "it runs inside the command, on every member and again after a restart.",
+                        "Exclude the method from " + AdviceKind.classOf(advisor).getSimpleName()
+                                + ". If that advice cannot change the outcome, mark the advice method or the caller @Deterministic(\"why\").");
         };
+    }
+
+    private static Problem problem(String method, String advice, String why, String remedy) {
+        return new Problem(Deterministic.Kind.ADVICE, "calls " + method + ", " + advice, method, why, remedy);
     }
 
     /** The status warning for a cluster at that level; null if there is nothing to warn of. */

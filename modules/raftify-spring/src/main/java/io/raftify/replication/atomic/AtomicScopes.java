@@ -63,15 +63,26 @@ public final class AtomicScopes {
         this.everything = new Scope(
                 RollbackScope.getDefaultInstance(), new RollbackCopy(state, name -> true, marked::isFixed), List.of());
         if (beans.stream().filter(BeanFootprint::isReachable).count() > 1) {
+            List<String> wide = new ArrayList<>();
             for (ReplicatedBean bean : beans) {
                 bean.commands().values().stream()
                         .filter(ReplicatedMethod::atomic)
-                        .forEach(method -> analyze(bean, method, analysis));
+                        .forEach(method -> analyze(bean, method, analysis, wide));
+            }
+            if (wide.size() == 1 || log.isDebugEnabled()) {
+                wide.forEach(log::info);
+            } else if (!wide.isEmpty()) {
+                log.info(
+                        "{}. Of all atomic commands, {} copy more than one bean. To list them, set logging.level.{}=debug",
+                        wide.get(0),
+                        wide.size(),
+                        AtomicScopes.class.getPackageName());
             }
         }
     }
 
-    private void analyze(ReplicatedBean bean, ReplicatedMethod method, CommandAnalysis analysis) {
+    /** @param wide receives the reason if the command copies several beans */
+    private void analyze(ReplicatedBean bean, ReplicatedMethod method, CommandAnalysis analysis, List<String> wide) {
         try {
             CommandReach.Result reach = analysis.of(bean, method);
             RollbackScope beans =
@@ -80,18 +91,15 @@ public final class AtomicScopes {
                     method.command(),
                     new Scope(beans, copies.computeIfAbsent(beans, this::copyOf), reach.assumptions()));
             if (reach.beans().size() > 1) {
-                log.info(
-                        "Atomic command '{}' copies the heap state of {}: it uses these beans, or they can share mutable objects",
-                        method.command(),
-                        reach.beans());
+                wide.add(describe(method, reach.beans(), "it uses these beans, or they can share mutable objects"));
             }
         } catch (UnknownReachException unknown) {
-            logFallback(method, unknown.getMessage());
+            wide.add(describe(method, "all beans", unknown.getMessage()));
         }
     }
 
-    private static void logFallback(ReplicatedMethod method, @Nullable String reason) {
-        log.info("Atomic command '{}' copies the heap state of all beans: {}", method.command(), reason);
+    private static String describe(ReplicatedMethod method, Object beans, @Nullable String reason) {
+        return "Atomic command '" + method.command() + "' copies the heap state of " + beans + ": " + reason;
     }
 
     private RollbackCopy copyOf(RollbackScope scope) {
@@ -107,7 +115,7 @@ public final class AtomicScopes {
         for (CommandReach.Assumption assumption : scope.assumptions()) {
             if (!assumption.holds()) {
                 byCommand.remove(method.command());
-                logFallback(method, assumption.field() + " was reassigned after startup");
+                log.info("{}", describe(method, "all beans", assumption.field() + " was reassigned after startup"));
                 return everything;
             }
         }

@@ -24,11 +24,17 @@ public interface Application {
     /** The existing beans of a type, and the {@link Class} of each one that does not exist yet. */
     List<Object> beansOf(Class<?> type);
 
+    /** The classes of all beans, and their supertypes. */
+    Set<Class<?>> beanTypes();
+
     /** The name of the {@code @Bean} method that returned the object; null if there is none. */
     @Nullable String factoryMethodOf(Object bean);
 
     /** The {@code @Bean} methods of the context. */
     List<Method> factoryMethods();
+
+    /** Whether a bean of the type has a concurrency limit, or does not exist yet. */
+    boolean mayHaveLimit(Class<?> type);
 
     boolean isMock(Object object);
 

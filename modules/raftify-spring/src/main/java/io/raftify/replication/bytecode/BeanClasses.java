@@ -8,9 +8,6 @@ import io.raftify.asm.tree.ClassNode;
 import io.raftify.asm.tree.FieldInsnNode;
 import io.raftify.asm.tree.FieldNode;
 import java.lang.reflect.Method;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -19,14 +16,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The class files that are looked into: those of the bean's own classes, which are its class and what that inherits from, of
- * their packages, and of the values that the bean is given; as far as they are the user's.
+ * their packages, and of the classes that are given the bean; as far as they are the user's.
  */
 final class BeanClasses {
 
@@ -38,8 +34,7 @@ final class BeanClasses {
     private final @Nullable Class<?> ownForm;
     private final Map<String, Class<?>> own = new LinkedHashMap<>();
     private final Set<String> packages;
-    private final Set<String> visited = new HashSet<>();
-    private final Deque<String> unvisited;
+    private final Set<String> admitted = new HashSet<>();
     private final Map<String, Method> methods = new HashMap<>();
     private final Map<String, Mark> marks = new HashMap<>();
 
@@ -48,7 +43,7 @@ final class BeanClasses {
 
     BeanClasses(ClassFiles files, Class<?> bean, Class<?> ownForm) {
         this.bean = bean;
-        this.files = files.open();
+        this.files = files;
         this.application = new ApplicationCode(List.of(bean));
         FrameworkClasses framework = FrameworkClasses.forBean(bean);
         this.ownForm = ownForm.isAssignableFrom(bean) ? ownForm : null;
@@ -65,51 +60,18 @@ final class BeanClasses {
             }
         });
         this.packages = own.keySet().stream().map(BeanClasses::packageOf).collect(Collectors.toSet());
-        this.unvisited = namedValues();
     }
 
-    /** The classes that the bean's signatures and state name. */
-    private Deque<String> namedValues() {
-        Deque<String> pending = new ArrayDeque<>();
-        for (ClassNode level : own()) {
-            ClassFiles.namesIn(level.signature).forEach(pending::add);
-            level.methods.stream()
-                    .filter(each -> marks.containsKey(each.name + each.desc))
-                    .flatMap(each -> ClassFiles.namesIn(each.signature != null ? each.signature : each.desc))
-                    .forEach(pending::add);
-            ClassFiles.namesInFields(level, BeanClasses::isState).forEach(pending::add);
-        }
-        return pending;
+    /** Looks into a class of another package too, unless it belongs to a library. */
+    void admit(String name) {
+        withSupertypes(load(name))
+                .filter(application::contains)
+                .map(Type::getInternalName)
+                .forEach(admitted::add);
     }
 
-    /** The classes of the bean's values, at any depth. The walk ends at a class that is not new. */
-    List<ClassNode> values(Predicate<String> isNew) {
-        List<ClassNode> found = new ArrayList<>();
-        Deque<String> pending = namedValues();
-        while (!pending.isEmpty()) {
-            Stream.ofNullable(visitValue(pending, isNew)).forEach(found::add);
-        }
-        return found;
-    }
-
-    /** Walks no further than needed, since a bean mostly calls the values that it names itself. */
-    boolean isValue(String name) {
-        if (isOwn(name) || name.startsWith("java/") || application.isLibrary(name)) {
-            return false;
-        }
-        while (!visited.contains(name) && !unvisited.isEmpty()) {
-            visitValue(unvisited, visited::add);
-        }
-        return visited.contains(name);
-    }
-
-    private @Nullable ClassNode visitValue(Deque<String> pending, Predicate<String> isNew) {
-        String name = pending.remove();
-        ClassNode value = !isOwn(name) && isNew.test(name) && !application.isLibrary(name) ? read(name) : null;
-        if (value != null) {
-            pending.addAll(files.partsOf(value));
-        }
-        return value;
+    boolean isInOwnPackage(String name) {
+        return packages.contains(packageOf(name));
     }
 
     private static String packageOf(String name) {
@@ -135,7 +97,7 @@ final class BeanClasses {
 
     /** Null if the class is not one to be looked into, or has no file, as one that was made at run time. */
     @Nullable ClassNode find(@Nullable String name) {
-        return name != null && (packages.contains(packageOf(name)) || isValue(name)) ? read(name) : null;
+        return name != null && (isInOwnPackage(name) || admitted.contains(name)) ? read(name) : null;
     }
 
     private @Nullable ClassNode read(String name) {
@@ -192,6 +154,14 @@ final class BeanClasses {
         return own.containsKey(name);
     }
 
+    boolean isOwn(Code code) {
+        return isOwn(code.owner().name);
+    }
+
+    String describe(Code code) {
+        return code.describe(isOwn(code));
+    }
+
     /** Everything that a class or interface is, but {@code Object}; nothing if it cannot be had. It is not initialised. */
     Set<String> supertypes(String name) {
         return supertypes.computeIfAbsent(
@@ -209,7 +179,7 @@ final class BeanClasses {
 
     /** What a method of the bean is declared to be; null if it is neither command nor query. */
     @Nullable Mark mark(Code code) {
-        return code.isOwn() && !code.is(Opcodes.ACC_BRIDGE) ? marks.get(code.signature()) : null;
+        return isOwn(code) && !code.is(Opcodes.ACC_BRIDGE) ? marks.get(code.signature()) : null;
     }
 
     /** Whether the bean can be had as a value of that type, and commands or queries called by it. */
@@ -223,11 +193,6 @@ final class BeanClasses {
     /** The method as Java knows it; null for constructors. */
     @Nullable Method method(Code code) {
         return methods.get(code.owner().name + " " + code.signature());
-    }
-
-    /** Whether the bean writes and restores its state itself. */
-    boolean hasOwnForm() {
-        return ownForm != null;
     }
 
     /** Whether the method is one by which it does. */

@@ -203,13 +203,15 @@ public final class CallGraph {
     void holdCallbacksOf(Field field) {
         Class<?> owner = field.getDeclaringClass();
         for (MethodNode method : files.of(owner).methods) {
-            if (Stream.of(method.instructions.toArray()).noneMatch(CallGraph::mayCreateCallback)) {
-                continue;
-            }
             boolean createsConstants =
                     owner.isEnum() && !Modifier.isStatic(field.getModifiers()) && method.name.equals("<clinit>");
+            List<AbstractInsnNode> all = List.of(method.instructions.toArray());
+            if (all.stream().noneMatch(CallGraph::mayCreateCallback)
+                    || (!createsConstants && all.stream().noneMatch(each -> FieldStatements.uses(each, field)))) {
+                continue;
+            }
             for (AbstractInsnNode instruction :
-                    createsConstants ? method.instructions : FieldStatements.filling(field, method)) {
+                    createsConstants ? all : FieldStatements.filling(field, files.code(files.of(owner), method))) {
                 holdCallback(new Access(field, false), new Callback(new Body(owner, method), instruction));
             }
         }
@@ -290,11 +292,16 @@ public final class CallGraph {
 
     private boolean isDeclaredByLibrary(Class<?> type, MethodNode method) {
         for (Class<?> level : SUPERTYPES.get(type)) {
-            if (isLibrary.test(level) && INSTANCE_METHODS.get(level).contains(method.name + method.desc)) {
+            if (isLibrary.test(level) && declares(level, method.name + method.desc)) {
                 return true;
             }
         }
         return false;
+    }
+
+    /** Whether the class itself declares an instance method with that name and descriptor. */
+    static boolean declares(Class<?> type, String signature) {
+        return INSTANCE_METHODS.get(type).contains(signature);
     }
 
     /** Reads all methods that have become reachable. */

@@ -1,8 +1,7 @@
 package io.raftify.replication.bytecode;
 
-import java.util.Optional;
+import io.raftify.annotation.Deterministic.Kind;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,8 +11,10 @@ import org.jspecify.annotations.Nullable;
  */
 enum Cause {
     CLOCK(
-            "reads the clock (%s): each member applies the command at another time, and again after a restart. "
-                    + "Take the time from CommandContext.time(), or pass it as an argument.",
+            Kind.CLOCK,
+            "reads the clock",
+            "each member gets another time, and so does a replay after a restart.",
+            "Take the time from CommandContext.time() or an injected ClusterClock, or pass it as an argument.",
             "java/lang/System (currentTimeMillis|nanoTime)",
             "java/time/\\S+ now",
             "java/time/(Clock|InstantSource) (system|tick(Millis|Minutes|Seconds)|instant|millis)",
@@ -23,8 +24,10 @@ enum Cause {
             "kotlinx/datetime/ClockKt todayIn",
             "kotlin/time/\\S+ (markNow|elapsedNow|has(Not)?PassedNow)"),
     RANDOM(
-            "draws random numbers (%s): each member draws others. Draw them from CommandContext.random(), or "
-                    + "pass them as arguments.",
+            Kind.RANDOM,
+            "draws random numbers",
+            "each member gets other numbers.",
+            "Draw them from CommandContext.random(), or pass them as arguments.",
             "java/lang/(Strict)?Math random",
             "java/security/SecureRandom ",
             "java/util/Collections shuffle\\(Ljava/util/List;\\)",
@@ -32,18 +35,24 @@ enum Cause {
             "java/util/concurrent/ThreadLocalRandom current",
             "java/util/random/RandomGenerator (getDefault|of|next|ints|longs|doubles)"),
     KOTLIN_RANDOM(
-            "draws random numbers (%s): each member draws others. Use context.random().asKotlinRandom() of a "
-                    + "CommandContext as the generator, or pass the numbers as arguments.",
+            Kind.RANDOM,
+            "draws random numbers",
+            "each member gets other numbers.",
+            "Use context.random().asKotlinRandom() of a CommandContext as the generator, or pass the numbers as arguments.",
             "kotlin/\\S+ shuffle(?!\\S*/Random;)"),
     UUID(
-            "makes a random id (%s): each member makes another. Take it from CommandContext.uuid(), or pass it "
-                    + "as an argument.",
+            Kind.RANDOM,
+            "makes a random id",
+            "each member gets another id.",
+            "Take it from CommandContext.uuid(), or pass it as an argument.",
             "java/util/UUID randomUUID",
             "kotlin/uuid/Uuid\\$Companion (random|generateV)",
             "org/springframework/util/IdGenerator generateId"),
     THREADS(
-            "uses other threads (%s): what they do is no part of the command, and in no order. Do the work in "
-                    + "the command itself, or outside it, before or after the call.",
+            Kind.THREADS,
+            "uses other threads",
+            "their timing differs between members.",
+            "Do the work on the command's own thread, or before or after the call.",
             "java/lang/Object (wait|notify)",
             "java/lang/Thread(\\$\\S+)? (?!currentThread|get|interrupted|isInterrupted|threadId)",
             "java/util/(Timer |Arrays parallel(Prefix|SetAll)|Collection parallelStream|stream/BaseStream parallel)",
@@ -57,8 +66,10 @@ enum Cause {
             "org/springframework/(core/task|scheduling)/",
             "reactor/core/scheduler/"),
     IO(
-            "does I/O (%s): it is done on every member, again after a restart, and may end differently on one of "
-                    + "them. Do it before the call and pass the result as an argument, or schedule a @LeaderEffect.",
+            Kind.IO,
+            "does I/O",
+            "every member repeats it, also after a restart, and may get another result.",
+            "Do it before the call and pass the result as an argument, or schedule a @LeaderEffect.",
             "com/(amazonaws|mongodb|rabbitmq)/",
             "(feign|okhttp3|redis/clients|retrofit2|software/amazon/awssdk)/",
             "io/(grpc|lettuce|r2dbc)/",
@@ -74,107 +85,184 @@ enum Cause {
             "kotlin/io/(ConsoleKt |TextStreamsKt read\\S+Ljava/net/URL;)",
             "kotlin/io/(Files|path/Paths)Kt (append|copy|create|delete|forEach|list|read|use|visit|walk|write)",
             "org/(apache/hc|apache/http|apache/kafka|hibernate|redisson)/",
-            "org/springframework/(amqp|core/io|http/client|jdbc|jms|kafka|mail|orm|r2dbc)/",
+            "org/springframework/(amqp|http/client|jdbc|jms|kafka|mail|orm|r2dbc)/",
             "org/springframework/data/(?!domain/|util/)",
-            "org/springframework/web/(client|reactive/function/client|service)/"),
+            "org/springframework/web/(client|reactive/function/client|service)/",
+            "org/springframework/core/io/(?!\\S*Resource(Loader|PatternResolver) )"),
     EVENT(
-            "publishes a Spring event (%s): its listeners run inside the command, again on replay, and an exception in one of them makes members diverge. Use CommandContext.publish(event). To change other state, call the listener's method directly.",
-            "org/springframework/context/ApplicationEventPublisher "),
-    ENVIRONMENT(
-            "reads the surroundings of the process (%s): they may differ between members. Pass the value as an "
-                    + "argument or make it a constant, such as Locale.ROOT, ZoneOffset.UTC or "
-                    + "StandardCharsets.UTF_8.",
-            "java/lang/(Boolean getBoolean|Integer getInteger|Long getLong|ProcessHandle current|management/)",
-            "java/lang/Runtime (availableProcessors|\\w+Memory|version)",
+            Kind.EVENTS,
+            "publishes a Spring event",
+            "its listeners run inside the command on every member, and again after a restart.",
+            "Use CommandContext.publish(event). To change other state, call the listener's method directly.",
+            "org/springframework/context/ApplicationEventPublisher publish"),
+    LOCALE(
+            Kind.ENVIRONMENT,
+            "uses the JVM's default locale or charset",
+            "members may have other defaults.",
+            "Pass a constant, such as Locale.ROOT or StandardCharsets.UTF_8.",
             "java/lang/String (formatted|(getBytes|toLowerCase|toUpperCase)\\(\\)|<init>\\(\\[B\\)|format\\(Ljava/lang/String;)",
-            "java/lang/System (getenv|getPropert|lineSeparator)",
-            "java/lang/Thread (getName|getId|threadId)",
-            "java/nio/(charset/Charset defaultCharset|file/Path toAbsolutePath)",
-            "java/time/ZoneId systemDefault",
-            "java/util/(Locale|TimeZone) getDefault",
-            "kotlinx/datetime/TimeZone\\$Companion currentSystemDefault",
-            "org/springframework/core/env/PropertyResolver get"),
-    IDENTITY(
-            "uses the identity of an object (%s): it is another number in every JVM. Use what the object says of "
-                    + "itself, such as an id or an enum constant's name.",
-            "java/lang/System identityHashCode", "java/lang/(Object|Enum) hashCode"),
-    ORDER("depends on the order of a hash table (%s): members may have the same content in another order, "
-            + "after a restart or by other hash codes. Use a LinkedHashMap, TreeMap, LinkedHashSet or "
-            + "TreeSet, or sort first; if the order cannot matter, as in a sum, mark the method "
-            + "@Deterministic(\"why\")."),
-    ARITHMETIC(
-            "calculates with a method of Math whose result may depend on the processor (%s): members on other "
-                    + "hardware may get another last digit. Use the method of the same name in StrictMath.",
-            "java/lang/Math (a?(cos|sin|tan)|cbrt|exp|hypot|log|pow\\()", "kotlin/math/MathKt (a(cos|sin|tan)h|log)"),
-    UNREPLICATED_FIELD(
-            "changes a field that is not replicated (%s): it is in no snapshot, so a member that was restored "
-                    + "from one has another value. Mark the field @ReplicatedState; if no command depends on it, "
-                    + "mark the method @Deterministic(\"why\")."),
-    UNREPLICATED_OBJECT(
-            "changes an object that is not replicated (%s): it is in no snapshot, so it has another value after a restart. Keep it in a @ReplicatedState field, and change it in a @ReplicatedCommand; if no command depends on it, mark the method @Deterministic(\"why\")."),
-
-    QUERY_WRITE(
-            "changes the replicated state in a query (%s): only the member that answers changes, and the members diverge. Change a copy; or, if the field only caches a value, mark it @Derived."),
-
-    QUERY_INPUT(
-            "changes a field in a query that a command reads (%s): it depends on the queries that each member has answered. Let the command compute the value itself."),
-
-    DERIVED_EMPTY(
-            "reads a @Derived field without computing it (%s): it is empty in a restored object. Read it through a method that fills it when it is empty."),
-
-    DERIVED_STALE(
-            "changes an input of a @Derived field, on a path that does not reset it (%s): each member keeps the value of its own first use. Set the field to null or zero here."),
-
-    REFLECTION(
-            "runs code by reflection (%s): the check cannot follow it. Call that code directly; or review it, and mark the method @Deterministic(\"why\")."),
-    COPIED_SETTING(
-            "depends on a property (%s): it may differ between members, or at a replay. Pass the value as an argument, or keep it in the replicated state; if it never differs, mark the method that copies it @Deterministic(\"why\")."),
-    LOOSE_CONSTANT(
-            "uses a constant that loses its identity (%s): an argument or a restart turns it into a copy that does not equal it. Make it a static final field of its own class, or give that class an equals method."),
-    ACCESS_ORDER(
-            "uses a map in the order of access (%s): queries reorder it on one member, and a restore loses that setting. Use the order of insertion, and let a command remove a key and put it again."),
-    VALUE_IDENTITY("compares a value by identity (%s): an argument or a restart turns it into a copy. Use equals."),
+            "java/nio/charset/Charset defaultCharset",
+            "java/util/Locale getDefault"),
     DEFAULT_ZONE(
-            "uses a date format in the default time zone (%s): it may differ between members. Call setTimeZone, or use a DateTimeFormatter with a zone."),
+            Kind.ENVIRONMENT,
+            "uses the JVM's default time zone",
+            "members may have other defaults.",
+            "Use a constant, such as ZoneOffset.UTC. On a DateFormat, call setTimeZone.",
+            "java/time/ZoneId systemDefault",
+            "java/util/TimeZone getDefault",
+            "kotlinx/datetime/TimeZone\\$Companion currentSystemDefault"),
+    PROPERTY(
+            Kind.ENVIRONMENT,
+            "reads a property",
+            "its value may differ between members, or after a restart.",
+            "Pass the value as an argument, or keep it in a @ReplicatedState field.",
+            "java/lang/(Boolean getBoolean|Integer getInteger|Long getLong|System (getenv|getPropert))",
+            "org/springframework/core/env/PropertyResolver get"),
+    COPIED_SETTING(
+            Kind.ENVIRONMENT,
+            "depends on a property",
+            "its value may differ between members, or after a restart.",
+            "Pass the value as an argument, or keep it in a @ReplicatedState field. If it never differs, mark the method that copies it @Deterministic(\"why\")."),
+    MACHINE(
+            Kind.ENVIRONMENT,
+            "asks about its process or machine",
+            "each member gets another answer.",
+            "Use a constant, or pass the value as an argument.",
+            "java/lang/(ProcessHandle current|management/|System lineSeparator|Thread (getName|getId|threadId))",
+            "java/lang/Runtime (availableProcessors|\\w+Memory|version)",
+            "java/nio/file/Path toAbsolutePath"),
+    THREAD_VALUE(
+            Kind.ENVIRONMENT,
+            "reads a value of the caller's thread",
+            "a command runs on another thread, which lacks that value.",
+            "Read it before the call, and pass it as an argument."),
+    CACHE(
+            Kind.ENVIRONMENT,
+            "reads a local cache",
+            "each member has other entries.",
+            "Compute the value in the command, or pass it as an argument."),
+    IDENTITY(
+            Kind.IDENTITY,
+            "uses the identity of an object",
+            "its hash code is another number in every JVM.",
+            "Use a value of the object instead, such as its id or an enum constant's name.",
+            "java/lang/System identityHashCode",
+            "java/lang/(Object|Enum) hashCode"),
+    ORDER(
+            Kind.ORDER,
+            "depends on the order of a hash table",
+            "members can have the same elements in another order.",
+            "Use a LinkedHashMap, TreeMap, LinkedHashSet or TreeSet, or sort first."),
+    ARITHMETIC(
+            Kind.ARITHMETIC,
+            "calls a function whose result depends on the processor",
+            "members on other hardware may get another last digit.",
+            "Use the method of the same name in StrictMath.",
+            "java/lang/Math (a?(cos|sin|tan)|cbrt|exp|hypot|log|pow\\()",
+            "kotlin/math/MathKt (a(cos|sin|tan)h|log)"),
+    UNREPLICATED_FIELD(
+            Kind.UNREPLICATED,
+            "changes a field that is not replicated",
+            "a restart loses the change.",
+            "Mark the field {} @ReplicatedState."),
+    UNREPLICATED_OBJECT(
+            Kind.UNREPLICATED,
+            "changes an object that is not replicated",
+            "a restart loses the change.",
+            "Keep that data in a @ReplicatedState field, and change it in a @ReplicatedCommand of its bean."),
+    QUERY_WRITE(
+            Kind.LOCAL_CHANGE,
+            "changes the replicated state in a query",
+            "only the member that answers has the change.",
+            "Change a copy, or make the query a @ReplicatedCommand. If the field only caches a value, mark it @Derived."),
+    QUERY_INPUT(
+            Kind.LOCAL_CHANGE,
+            "changes a field in a query that a command reads",
+            "each member answers other queries, so the command reads other values.",
+            "Let the command compute the value itself."),
+    DERIVED_EMPTY(
+            Kind.DERIVED,
+            "reads a @Derived field without computing it",
+            "the field is empty after a restart.",
+            "Read it through a method that fills it when it is empty."),
+    DERIVED_STALE(
+            Kind.DERIVED,
+            "changes an input of a @Derived field, and does not reset it",
+            "a member that has computed the field keeps the old value.",
+            "Set the field to null or zero here."),
+    REFLECTION(
+            Kind.REFLECTION,
+            "runs code by reflection",
+            "the startup check cannot see what that code does.",
+            "Call the code directly."),
+    LOOSE_CONSTANT(
+            Kind.IDENTITY,
+            "uses a constant that loses its identity",
+            "an argument or a restart turns it into a copy that does not equal it.",
+            "Make it a static final field of its own class, or give that class an equals method."),
+    ACCESS_ORDER(
+            Kind.ORDER,
+            "uses a map in the order of access",
+            "a query reorders the map on one member only.",
+            "Use the order of insertion, and let a command remove a key and put it again."),
+    VALUE_IDENTITY(
+            Kind.IDENTITY,
+            "compares a value with ==",
+            "an argument or a restart turns the value into a copy.",
+            "Use equals."),
     GENERATED(
-            "calls an interface whose implementation is generated (%s): it usually does I/O, on every member and again after a restart. Call it before the command and pass the result as an argument, or in a @LeaderEffect."),
-
-    LOCAL_CHANGE("changes the replicated state outside a command (%s): this member alone changes. Change the state in "
-            + "a @ReplicatedCommand; helpers of commands may be private or protected."),
+            Kind.IO,
+            "calls an interface whose implementation is generated",
+            "such a client or repository usually does I/O, which every member would repeat.",
+            "Call it before the command and pass the result as an argument, or in a @LeaderEffect."),
+    LOCAL_CHANGE(
+            Kind.LOCAL_CHANGE,
+            "changes the replicated state outside a command",
+            "only this member has the change.",
+            "Mark the method @ReplicatedCommand. If only commands call it, make it private or protected."),
     LOCAL_READ(
-            "reads the replicated state outside a command or query (%s): it may be old, and half of a command, and a StoredMap throws. Only its result is copied: a change to any other object that it hands out makes the members diverge. "
-                    + "Mark the method @ReplicatedQuery, with ReadConsistency.LOCAL if it may be old."),
+            Kind.LOCAL_READ,
+            "reads the replicated state outside a command or query",
+            "a caller may see old data or a half-applied command, and a StoredMap throws.",
+            "Mark the method @ReplicatedQuery, or @ReplicatedCommand if it changes the state. If only the bean calls it, make it private or protected."),
     LOCAL_PROPERTY(
-            "exposes the replicated state outside a command or query (%s): a caller may see old state, or half of a "
-                    + "command. Declare the property private, or annotate it with @get:ReplicatedQuery."),
-    LAZY("caches replicated state in a lazy property (%s): each member keeps the value of its own first use. Replace "
-            + "'by lazy' with a getter."),
+            Kind.LOCAL_READ,
+            "exposes the replicated state outside a command or query",
+            "a caller may see old data or a half-applied command.",
+            "Declare the property private, or annotate it with @get:ReplicatedQuery."),
+    LAZY(
+            Kind.DERIVED,
+            "caches replicated state in a lazy property",
+            "each member keeps the value of its own first use.",
+            "Replace 'by lazy' with a getter."),
     DEFAULT_ARGUMENT(
-            "reads a private property (%s): callers evaluate a default argument on the proxy, where the property is "
-                    + "null or zero. Use null as the default, and read the property in the function."),
-    LEAK("hands out 'this' (%s): commands called on it go past the proxy and stay local. Hand out the proxy "
-            + "instead: inject ObjectProvider of the bean's type and call getObject().");
+            Kind.LOCAL_READ,
+            "reads a private property",
+            "callers evaluate a default argument on the bean's proxy, where the property is null or zero.",
+            "Use null as the default, and read the property in the function."),
+    LEAK(
+            Kind.LOCAL_CHANGE,
+            "hands out 'this'",
+            "a command that is called on it skips the bean's proxy, and changes only this member.",
+            "Hand out the proxy instead: inject an ObjectProvider of the bean's type, and call getObject().");
 
-    private final String text;
+    private final Kind kind;
+    private final String what;
+    private final String why;
+    private final String remedy;
     private final @Nullable Pattern calls;
 
-    Cause(String text, String... calls) {
-        this.text = text;
+    /** @param remedy may have {@code {}} for the field that the detail begins with, which makes each field a cause of its own */
+    Cause(Kind kind, String what, String why, String remedy, String... calls) {
+        this.kind = kind;
+        this.what = what;
+        this.why = why;
+        this.remedy = remedy;
         this.calls = calls.length == 0 ? null : Pattern.compile("(?!\\S+Exception )(" + String.join("|", calls) + ")");
     }
 
-    /**
-     * What is wrong with a call of a method that is not the user's own: by the class that the call names, and by what that is,
-     * since a class may be a thread, a repository or a client by what it extends.
-     */
-    static Optional<Cause> of(Call call, BeanClasses classes) {
-        boolean named = call.isStatic() || call.name().equals("<init>");
-        return Stream.concat(
-                        Stream.of(call.owner()), named ? Stream.empty() : classes.supertypes(call.owner()).stream())
-                .filter(owner -> !owner.startsWith("org/springframework/") || classes.find(owner) == null)
-                .map(owner -> owner + " " + call.name() + call.descriptor())
-                .flatMap(key -> Stream.of(values()).filter(each -> each.has(key)))
-                .findFirst();
+    Kind kind() {
+        return kind;
     }
 
     boolean has(String call) {
@@ -182,7 +270,12 @@ enum Cause {
     }
 
     /** @param detail the call or field, for example {@code Instant.now()} */
-    String describe(String detail) {
-        return text.formatted(detail);
+    Finding.Problem problem(String detail) {
+        return new Finding.Problem(
+                kind,
+                what + " (" + detail + ")",
+                detail,
+                why,
+                remedy.replace("{}", "'" + detail.split(",", 2)[0] + "'"));
     }
 }

@@ -1,20 +1,20 @@
 package io.raftify.replication.bytecode;
 
 import io.raftify.asm.ClassReader;
-import io.raftify.asm.Opcodes;
 import io.raftify.asm.Type;
+import io.raftify.asm.tree.AbstractInsnNode;
 import io.raftify.asm.tree.ClassNode;
-import io.raftify.asm.tree.FieldNode;
+import io.raftify.asm.tree.MethodNode;
+import io.raftify.asm.tree.analysis.SourceValue;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Predicate;
-import java.util.regex.Pattern;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -26,19 +26,21 @@ public final class ClassFiles {
     private static final int MAJOR_VERSION_OFFSET = 6;
     private static final int MAJOR_VERSION_OF_JAVA_0 = 44;
 
-    private static final Pattern CLASS_NAME = Pattern.compile("L([^;<]+)");
-
     private record Key(@Nullable ClassLoader loader, String name) {}
 
     private final Map<Key, Optional<ClassNode>> parsed = new ConcurrentHashMap<>();
-    private final Map<ClassNode, List<String>> parts = new ConcurrentHashMap<>();
+    private final Map<MethodNode, Code> codes = new ConcurrentHashMap<>();
+    private final Map<AbstractInsnNode, Site> sites = new ConcurrentHashMap<>();
+    private final Map<Class<?>, Inspection> inspections = new ConcurrentHashMap<>();
     private volatile boolean released;
 
     /** Frees the memory, at the end of the start. */
     public void release() {
         released = true;
         parsed.clear();
-        parts.clear();
+        codes.clear();
+        sites.clear();
+        inspections.clear();
     }
 
     /** The cache for one analysis: this one during the start, and a temporary one later. */
@@ -72,28 +74,18 @@ public final class ClassFiles {
         throw new UnknownReachException(type.getName() + " has no readable class file" + problem);
     }
 
-    /** The classes that a value's supertypes and serialized fields name. */
-    List<String> partsOf(ClassNode value) {
-        return parts.computeIfAbsent(
-                value,
-                unused -> Stream.concat(
-                                namesIn("L" + value.superName + ";" + value.signature),
-                                namesInFields(
-                                        value,
-                                        field -> (field.access & (Opcodes.ACC_STATIC | Opcodes.ACC_TRANSIENT)) == 0))
-                        .filter(name -> !name.startsWith("java/"))
-                        .distinct()
-                        .toList());
+    /** The method with the sources of its values. All checks share it, so each method is analyzed once. */
+    Code code(ClassNode owner, MethodNode method) {
+        return codes.computeIfAbsent(method, unused -> new Code(owner, method, sites));
     }
 
-    static Stream<String> namesInFields(ClassNode type, Predicate<FieldNode> wanted) {
-        return type.fields.stream()
-                .filter(wanted)
-                .flatMap(field -> namesIn(field.signature != null ? field.signature : field.desc));
+    /** The instructions and arguments that a value comes from in its own method. */
+    Stream<Site> sources(SourceValue value) {
+        return value.insns.stream().map(sites::get).filter(Objects::nonNull);
     }
 
-    static Stream<String> namesIn(@Nullable String signature) {
-        return CLASS_NAME.matcher(signature != null ? signature : "").results().map(name -> name.group(1));
+    Inspection inspection(Class<?> bean, Supplier<Inspection> inspect) {
+        return inspections.computeIfAbsent(bean, unused -> inspect.get());
     }
 
     /** Parses a file without caching it, for a check that matches exact sequences of instructions. */

@@ -28,20 +28,15 @@ final class Code {
 
     private final ClassNode owner;
     private final MethodNode method;
-    private final boolean own;
+
     private final boolean kotlin;
     private final List<Site> sites = new ArrayList<>();
 
-    /** @param own whether the class is the bean's own or one that it inherits from, so that 'this' is the bean */
-    Code(ClassNode owner, MethodNode method, boolean own) {
+    /** @param known receives the site of each instruction and argument */
+    Code(ClassNode owner, MethodNode method, Map<AbstractInsnNode, Site> known) {
         this.owner = owner;
         this.method = method;
-        this.own = own;
         this.kotlin = KotlinCode.isKotlin(owner);
-    }
-
-    /** Finds out where the values in the method come from: to be done before anything is asked of its instructions. */
-    void analyze(Map<AbstractInsnNode, Site> known) {
         try {
             Frame<SourceValue>[] frames = new Analyzer<>(new Sources(known)).analyze(owner.name, method);
             for (int i = 0; i < frames.length; i++) {
@@ -50,7 +45,8 @@ final class Code {
                 }
             }
         } catch (AnalyzerException malformed) {
-            throw new IllegalStateException(malformed);
+            throw new UnknownReachException(owner.name.replace('/', '.') + "." + method.name + " cannot be analyzed: "
+                    + malformed.getMessage());
         }
         sites.forEach(each -> known.put(each.instruction(), each));
     }
@@ -94,10 +90,6 @@ final class Code {
 
     ClassNode owner() {
         return owner;
-    }
-
-    boolean isOwn() {
-        return own;
     }
 
     boolean isKotlin() {
@@ -154,15 +146,41 @@ final class Code {
         return sites;
     }
 
+    /** The objects that the method returns. */
+    Stream<SourceValue> results() {
+        return sites.stream().filter(site -> site.opcode() == Opcodes.ARETURN).map(site -> site.operand(0));
+    }
+
     Stream<Call> calls() {
         return sites.stream().filter(Call.class::isInstance).map(Call.class::cast);
     }
 
-    /** Whether a person has found that the method is deterministic, and says why. */
+    /** Whether {@link Deterministic} suppresses all findings in the method. */
     boolean isReviewed() {
+        return reviews().anyMatch(List::isEmpty);
+    }
+
+    boolean isReviewed(Deterministic.Kind kind) {
+        return reviews()
+                .anyMatch(kinds ->
+                        kinds.isEmpty() || kinds.stream().anyMatch(each -> ((String[]) each)[1].equals(kind.name())));
+    }
+
+    /** The kinds that each {@link Deterministic} with a reason names. ASM gives an enum constant as its type and its name. */
+    private Stream<List<?>> reviews() {
         return annotations().stream()
-                .anyMatch(each -> each.desc.equals(DETERMINISTIC)
-                        && !each.values.get(1).toString().isBlank());
+                .filter(each -> each.desc.equals(DETERMINISTIC)
+                        && !attribute(each, "value", "").toString().isBlank())
+                .map(each -> (List<?>) attribute(each, "ignore", List.of()));
+    }
+
+    private static Object attribute(AnnotationNode annotation, String name, Object absent) {
+        for (int i = 0; i < annotation.values.size(); i += 2) {
+            if (annotation.values.get(i).equals(name)) {
+                return annotation.values.get(i + 1);
+            }
+        }
+        return absent;
     }
 
     String className() {
@@ -173,8 +191,8 @@ final class Code {
         return is(Opcodes.ACC_SYNTHETIC) && method.name.startsWith("lambda$");
     }
 
-    /** For example {@code reserve(String, int)}; with the class, if it is not the bean's. */
-    String describe() {
+    /** For example {@code reserve(String, int)}; with the class, unless it is {@code own}. */
+    String describe(boolean own) {
         if (isLambda()) {
             String creator = method.name.split("\\$")[1];
             return "a lambda in " + (creator.equals("new") ? "a constructor or initialiser" : creator);

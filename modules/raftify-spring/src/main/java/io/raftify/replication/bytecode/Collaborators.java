@@ -136,9 +136,13 @@ final class Collaborators implements HeldObjects.Guide {
                                 && !Map.class.isAssignableFrom(raw));
     }
 
-    /** A collection of any other library might load its content. */
     @Override
     public Collection<?> contentOf(Object container) {
+        return elementsOf(container);
+    }
+
+    /** A collection of any other library might load its content. */
+    static Collection<?> elementsOf(Object container) {
         if (container instanceof Object[] array) {
             return Stream.of(array).limit(MAX_ELEMENTS).toList();
         }

@@ -45,8 +45,7 @@ public final class DefensiveCopies {
     }
 
     private static boolean assignsCopies(ClassNode type, MethodNode constructor, String field) {
-        Code code = new Code(type, constructor, false);
-        code.analyze(new HashMap<>());
+        Code code = new Code(type, constructor, new HashMap<>());
         return code.sites().stream()
                 .filter(site -> site.opcode() == Opcodes.PUTFIELD
                         && site.instruction() instanceof FieldInsnNode put

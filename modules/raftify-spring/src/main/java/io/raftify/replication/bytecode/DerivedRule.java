@@ -1,16 +1,14 @@
 package io.raftify.replication.bytecode;
 
 import io.raftify.annotation.Derived;
+import io.raftify.annotation.Deterministic;
 import io.raftify.asm.Opcodes;
 import io.raftify.asm.tree.AbstractInsnNode;
 import io.raftify.asm.tree.JumpInsnNode;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -70,7 +68,7 @@ final class DerivedRule {
         if (field == null || read.opcode() != Opcodes.GETFIELD || !field.isAnnotationPresent(Derived.class)) {
             return;
         }
-        CallGraph.Signature entry = reach.entryTo(read);
+        CallGraph.Signature entry = reach.entryTo(read, Deterministic.Kind.DERIVED);
         if (entry != null && !entry.virtual() && entry.name().equals("toString")) {
             // A generated one prints every field, mostly for the log.
             return;
@@ -111,10 +109,7 @@ final class DerivedRule {
 
     private Stream<Site> throughGetter(Site source) {
         return source instanceof Call call
-                ? commands.targets(call).stream()
-                        .flatMap(getter -> getter.sites().stream())
-                        .filter(site -> site.opcode() == Opcodes.ARETURN)
-                        .flatMap(result -> commands.sources(result.operand(0)))
+                ? commands.targets(call).stream().flatMap(Code::results).flatMap(commands::sources)
                 : Stream.of(source);
     }
 
@@ -148,13 +143,10 @@ final class DerivedRule {
     }
 
     private static List<Site> sitesRunBy(Reach reach, Code method) {
-        Set<Code> found = new LinkedHashSet<>();
-        Deque<Code> pending = new ArrayDeque<>(List.of(method));
-        for (Code next = pending.poll(); next != null && found.size() < MAX_METHODS; next = pending.poll()) {
-            if (found.add(next)) {
-                next.calls().forEach(call -> pending.addAll(reach.targets(call)));
-            }
-        }
-        return found.stream().flatMap(code -> code.sites().stream()).toList();
+        return Walk.<Code>from(List.of(method), code -> code.calls().flatMap(call -> reach.targets(call).stream()))
+                .stream()
+                .limit(MAX_METHODS)
+                .flatMap(code -> code.sites().stream())
+                .toList();
     }
 }

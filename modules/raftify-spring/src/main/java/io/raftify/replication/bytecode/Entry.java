@@ -1,9 +1,11 @@
 package io.raftify.replication.bytecode;
 
+import io.raftify.annotation.Deterministic;
 import io.raftify.asm.Opcodes;
+import io.raftify.asm.Type;
+import io.raftify.asm.tree.FieldNode;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -35,37 +37,25 @@ final class Entry {
     /** Each method that runs, and the one that called it first. */
     private final Map<Code, Code> callers;
 
-    private final Set<Code> unreviewed;
+    private final Program program;
 
     private Entry(Kind kind, Code code, Program program) {
         this.kind = kind;
         this.code = code;
-        this.callers = reached(program, true);
-        this.unreviewed = reached(program, false).keySet();
+        this.program = program;
+        this.callers = Walk.withPredecessors(List.of(code), this::runBy);
     }
 
     /** What runs the caller runs the target too, except where the target is a command or query in its own right. */
-    private Map<Code, Code> reached(Program program, boolean pastReviews) {
-        Map<Code, Code> reached = new LinkedHashMap<>(Map.of(code, code));
-        Deque<Code> open = new ArrayDeque<>(List.of(code));
-        for (Code next = open.poll(); next != null; next = open.poll()) {
-            for (Code target : pastReviews || !next.isReviewed() ? program.runBy(next) : Set.<Code>of()) {
-                boolean part = kind == Kind.COMMAND || program.classes().mark(target) == null;
-                if (part && reached.putIfAbsent(target, next) == null) {
-                    open.add(target);
-                }
-            }
-        }
-        return reached;
+    private Stream<Code> runBy(Code caller) {
+        return program.runBy(caller)
+                .filter(target -> kind == Kind.COMMAND || program.classes().mark(target) == null);
     }
 
     static List<Entry> of(Program program) {
-        return Stream.concat(
-                        program.codes().stream()
-                                .filter(Code::isOwn)
-                                .flatMap(code -> Stream.ofNullable(kind(code, program))
-                                        .map(kind -> new Entry(kind, code, program))),
-                        program.readingValues().stream().map(code -> new Entry(Kind.COMMAND, code, program)))
+        return program.codes().stream()
+                .filter(program.classes()::isOwn)
+                .flatMap(code -> Stream.ofNullable(kind(code, program)).map(kind -> new Entry(kind, code, program)))
                 .toList();
     }
 
@@ -105,17 +95,29 @@ final class Entry {
         return code;
     }
 
+    /** Whether it is a helper that this bean does not call, such as one of a base class for other repositories. */
+    boolean isUnusedHelper() {
+        boolean inherited =
+                !code.owner().name.equals(Type.getInternalName(program.classes().bean()));
+        return kind == Kind.PLAIN
+                && code.annotations().isEmpty()
+                && (code.is(Opcodes.ACC_PRIVATE) || (code.is(Opcodes.ACC_PROTECTED) && inherited));
+    }
+
     Set<Code> reached() {
         return callers.keySet();
     }
 
-    boolean reaches(Code other) {
-        return callers.containsKey(other);
+    /** The fields of the bean that are used on the way. */
+    Stream<FieldNode> fields() {
+        return reached().stream().flatMap(each -> program.ownFields(each.sites()));
     }
 
     /** Whether the method runs though neither it nor one before it is marked {@link io.raftify.annotation.Deterministic}. */
-    boolean reachesUnreviewed(Code other) {
-        return unreviewed.contains(other) && !other.isReviewed();
+    boolean reachesUnreviewed(Code other, Deterministic.Kind finding) {
+        return !other.isReviewed(finding)
+                && Walk.<Code>from(List.of(code), each -> each.isReviewed(finding) ? Stream.empty() : runBy(each))
+                        .contains(other);
     }
 
     /** For example {@code , through first(int), second(int)}; nothing if it is the method itself. */
@@ -130,6 +132,9 @@ final class Entry {
         }
         return way.isEmpty()
                 ? ""
-                : way.stream().map(Code::describe).distinct().collect(Collectors.joining(", ", ", through ", ""));
+                : way.stream()
+                        .map(program.classes()::describe)
+                        .distinct()
+                        .collect(Collectors.joining(", ", ", through ", ""));
     }
 }

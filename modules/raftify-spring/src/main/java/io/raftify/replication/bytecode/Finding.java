@@ -1,22 +1,43 @@
 package io.raftify.replication.bytecode;
 
+import io.raftify.annotation.Deterministic;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Code that could make members differ.
  *
- * @param bean the class of a replicated bean that runs the code
- * @param text the place, the cause and what to write instead
- * @param basic whether the check of the bean's own packages found it. Only those fail a start with {@code check=fail}
+ * @param basic whether it is a well-known mistake in the bean's own packages or values. Only those fail a start with {@code check=fail}
  */
 @NullMarked
-public record Finding(Class<?> bean, String text, boolean basic) {
+public record Finding(Place place, Problem problem, boolean basic) {
 
-    /** A line of code, and the command or query that runs it. */
-    public record Place(Class<?> bean, String line, String entry) {
+    /**
+     * A line of code.
+     *
+     * @param bean the class of a replicated bean that runs it
+     * @param line for example {@code Order.java:42}
+     * @param entry the command or query that runs the method; null if that goes without saying
+     */
+    public record Place(
+            Class<?> bean,
+            String line,
+            String method,
+            @Nullable String entry) {}
 
-        public Finding finding(String problem) {
-            return new Finding(bean, line + " " + problem + " It runs in " + entry + ".", false);
-        }
+    /**
+     * A mistake, wherever it is made.
+     *
+     * @param what the code does, for example {@code reads the clock (Instant.now())}
+     * @param detail the call or field alone, for example {@code Instant.now()}
+     * @param why the consequence, as a sentence that continues after a colon
+     * @param remedy what to change. Problems with the same remedy have the same cause
+     */
+    public record Problem(Deterministic.Kind kind, String what, String detail, String why, String remedy) {}
+
+    /** The place, the problem and its remedy. */
+    public String text() {
+        return place.line + ", " + place.method + " " + problem.what + ": " + problem.why
+                + (place.entry != null ? " It runs in " + place.entry + ". " : " ") + problem.remedy;
     }
 }

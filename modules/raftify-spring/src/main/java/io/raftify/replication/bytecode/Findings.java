@@ -1,88 +1,61 @@
 package io.raftify.replication.bytecode;
 
+import io.raftify.annotation.Deterministic;
 import io.raftify.replication.bytecode.CallGraph.Signature;
 import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
-/** Collects the findings of an application: one of a kind on a line, however many beans run that line. */
+/** Collects the findings in the code that commands and queries run, except where {@code @Deterministic} suppresses them. */
 @NullMarked
 final class Findings {
 
-    private final Map<String, Finding> found = new LinkedHashMap<>();
-    private final Set<String> cleared = new HashSet<>();
-    private final Set<String> confirmed = new HashSet<>();
-    private final Map<Class<?>, Class<?>> users = new HashMap<>();
+    private final StateFields state;
+    private final List<Finding> found;
     private final Map<Cause, List<Site>> sites = new EnumMap<>(Cause.class);
 
-    static String keyOf(Cause cause, Site site) {
-        Cause kind = switch (cause) {
-            case UNREPLICATED_OBJECT -> Cause.UNREPLICATED_FIELD;
-            case QUERY_WRITE -> Cause.LOCAL_CHANGE;
-            default -> cause;
-        };
-        String owner = site.code().owner().name;
-        return kind + " " + owner.substring(0, owner.lastIndexOf('/') + 1) + site.place();
+    /** @param found receives the findings */
+    Findings(StateFields state, List<Finding> found) {
+        this.found = found;
+        this.state = state;
     }
 
-    void addBasic(Class<?> bean, Map<String, String> byKey) {
-        byKey.forEach((key, text) -> found.putIfAbsent(key, new Finding(bean, text, true)));
-    }
-
+    /** Adds a finding that does not fail a start with {@code check=fail}. */
     void add(Reach reach, Cause cause, Site site, String detail) {
-        Signature entry = reach.entryTo(site);
-        if (entry != null) {
+        add(reach, cause, site, detail, false);
+    }
+
+    void add(Reach reach, Cause cause, Site site, String detail, boolean basic) {
+        Finding.Place place = placeOf(reach, site, cause.kind());
+        if (place != null) {
             sites.computeIfAbsent(cause, none -> new ArrayList<>()).add(site);
-            confirmed.add(keyOf(cause, site));
-            found.putIfAbsent(keyOf(cause, site), placeOf(entry, site).finding(cause.describe(detail)));
+            found.add(new Finding(place, cause.problem(detail), basic));
         }
     }
 
-    /** Attributes the deserialization of each value class to a bean. */
-    void attribute(Map<Class<?>, Class<?>> valueUsers) {
-        users.putAll(valueUsers);
-    }
-
-    Finding.Place placeOf(Signature entry, Site site) {
+    /** Null if findings of that kind are suppressed there. */
+    Finding.@Nullable Place placeOf(Reach reach, Site site, Deterministic.Kind kind) {
+        Signature entry = reach.entryTo(site, kind);
+        if (entry == null) {
+            return null;
+        }
+        Code method = site.code();
+        boolean ofBean = state.isOfABean(method);
         String owner = entry.owner().getSimpleName();
-        return new Finding.Place(
-                entry.virtual() ? entry.owner() : Objects.requireNonNull(users.get(entry.owner())),
-                site.place() + ", " + site.code().describe(),
-                !entry.name().equals("<init>")
-                        ? owner + "." + entry.name() + Code.parameters(entry.descriptor())
-                        : "the deserialization of " + owner);
-    }
-
-    /** Withdraws a basic finding that the whole application shows to be harmless. */
-    void clear(Cause cause, Site site) {
-        cleared.add(keyOf(cause, site));
-    }
-
-    List<Finding> unreplicatedWrites() {
-        return found.entrySet().stream()
-                .filter(each -> each.getKey().startsWith(Cause.UNREPLICATED_FIELD.name()))
-                .map(Map.Entry::getValue)
-                .toList();
+        String name = entry.name().startsWith("<")
+                ? "the deserialization of " + owner
+                : owner + "." + entry.name() + Code.parameters(entry.descriptor());
+        boolean isEntry = ofBean && method.signature().equals(entry.name() + entry.descriptor());
+        return new Finding.Place(state.beanOf(entry), site.place(), method.describe(ofBean), isEntry ? null : name);
     }
 
     List<Site> sitesOf(Cause... causes) {
         return Stream.of(causes)
                 .flatMap(cause -> sites.getOrDefault(cause, List.of()).stream())
-                .toList();
-    }
-
-    List<Finding> all() {
-        return found.entrySet().stream()
-                .filter(each -> confirmed.contains(each.getKey()) || !cleared.contains(each.getKey()))
-                .map(Map.Entry::getValue)
                 .toList();
     }
 }

@@ -3,7 +3,6 @@ package io.raftify.replication.bytecode;
 import io.raftify.asm.Opcodes;
 import io.raftify.asm.Type;
 import io.raftify.asm.tree.AbstractInsnNode;
-import io.raftify.asm.tree.FieldInsnNode;
 import io.raftify.asm.tree.LdcInsnNode;
 import io.raftify.asm.tree.MethodInsnNode;
 import io.raftify.asm.tree.MethodNode;
@@ -11,7 +10,6 @@ import io.raftify.asm.tree.TypeInsnNode;
 import io.raftify.asm.tree.analysis.SourceValue;
 import io.raftify.replication.bytecode.CallGraph.Signature;
 import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
 import java.text.DateFormat;
 import java.util.ArrayList;
@@ -22,16 +20,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.BeanUtils;
-import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.core.ResolvableType;
-import org.springframework.util.ClassUtils;
+import org.springframework.beans.factory.annotation.Value;
 
 /** A command may depend only on the state, its arguments and its context. */
 @NullMarked
@@ -57,14 +54,20 @@ final class InputRule {
                     Pattern.compile(
                             "java/lang/(reflect/Method|invoke/MethodHandle) invoke|java/lang/reflect/Constructor newInstance|java/util/ServiceLoader load|kotlin/reflect/KCallable call"
                                     + "|org/springframework/(util/ReflectionUtils invokeMethod|expression/Expression getValue)"),
-                    Cause.ENVIRONMENT,
+                    Cause.THREAD_VALUE,
+                    Pattern.compile("org/springframework/\\S+ContextHolder (get|current)|org/slf4j/MDC get"),
+                    Cause.CACHE,
                     Pattern.compile(
-                            "org/springframework/\\S+ContextHolder (get|current)|org/slf4j/MDC get"
-                                    + "|(org/springframework|com/google/common|com/github/benmanes/caffeine)/cache/\\w*Cache (get|asMap)")));
+                            "(org/springframework|com/google/common|com/github/benmanes/caffeine)/cache/\\w*Cache (get|asMap)")));
 
     private static final Set<Cause> VARYING_VALUES = Set.of(Cause.CLOCK, Cause.RANDOM, Cause.UUID);
-    private static final Pattern THREAD_SAFE = Pattern.compile(
-            "java\\.(lang\\.String$|util\\.UUID|math\\.|time\\.)|org\\.slf4j\\.|io\\.micrometer\\.|\\S+\\.CommandContext$");
+    private static final String KOTLIN_RANDOM = "kotlin/random/Random";
+
+    /** Calls on a clock or generator. One that the command has created is as good as its inputs; one in a field restarts with the process. */
+    private static final Pattern OF_SOURCE =
+            Pattern.compile("java/time/(\\S+ now\\(Ljava/time/Clock;|\\S+ (instant|millis))"
+                    + "|java/(util|security)/\\S*Random\\S* (next|ints|longs|doubles)");
+
     private static final Pattern READS_TIME =
             Pattern.compile("java/time/\\S+ now\\(Ljava/time/Clock;|\\S+ (instant|millis)\\(");
     private static final Pattern FORMATS = Pattern.compile("java/lang/String format");
@@ -78,6 +81,7 @@ final class InputRule {
     private final StateFields state;
     private final Findings findings;
     private final Settings settings;
+    private final OwnCode own;
     private final Map<Signature, Optional<Cause>> causes = new HashMap<>();
     private final List<Site> external = new ArrayList<>();
 
@@ -94,47 +98,12 @@ final class InputRule {
         this.state = state;
         this.findings = findings;
         this.settings = settings;
+        this.own = new OwnCode(reach, state);
     }
 
     /** The checked calls that do I/O or run unknown code, also those in {@code @Deterministic} methods. */
     List<Site> externalCalls() {
         return external;
-    }
-
-    /** The uses of unreplicated fields of beans, and of static ones, through which a command and a request may disturb each other. */
-    List<Site> sharedUses() {
-        return reach.sites().filter(this::isSharedUse).toList();
-    }
-
-    private boolean isSharedUse(Site site) {
-        Field field = reach.field(site);
-        if (field == null || field.isSynthetic() || state.contains(field)) {
-            return false;
-        }
-        if (!isLongLived(field) && !field.getDeclaringClass().isEnum()) {
-            return false;
-        }
-        ResolvableType type = ResolvableType.forField(field);
-        boolean followed = field.getType() == ObjectProvider.class
-                ? code.contains(type.getGeneric(0).toClass())
-                : holdsOnly(field, this::hasOnlyFollowedFields);
-        return site.opcode() == Opcodes.PUTFIELD
-                || site.opcode() == Opcodes.PUTSTATIC
-                || !(followed || isThreadSafe(field.getType()));
-    }
-
-    /** The fields of the application's objects are judged one by one. Those of a lambda or of a library's superclass are not. */
-    private boolean hasOnlyFollowedFields(Object value) {
-        return !value.getClass().isHidden()
-                && BeanClasses.withSupertypes(AopProxyUtils.ultimateTargetClass(value))
-                        .allMatch(type -> type.isInterface() || type == Record.class || code.contains(type));
-    }
-
-    /** Whether threads can share an object of the type without a lock. */
-    static boolean isThreadSafe(Class<?> type) {
-        return ClassUtils.isPrimitiveOrWrapper(type)
-                || type.isEnum()
-                || THREAD_SAFE.matcher(type.getName()).lookingAt();
     }
 
     /** Whether the checked calls can lead to code that the analysis does not follow, such as the listeners of a Spring event. */
@@ -148,6 +117,7 @@ final class InputRule {
             checkCall(call);
             checkValidation(call);
             checkThreadLocal(call);
+            checkKotlinGenerator(call);
             if (call.is(USES_DATE_FORMAT) && !isOnlyAMessage(call) && hasDefaultZone(call)) {
                 findings.add(reach, Cause.DEFAULT_ZONE, call, call.describe());
             }
@@ -162,8 +132,6 @@ final class InputRule {
                 && (site.opcode() == Opcodes.GETFIELD || site.opcode() == Opcodes.GETSTATIC)) {
             checkRead(site, field);
             checkInitialMap(site, field);
-        } else if (site.instruction() instanceof FieldInsnNode shared && shared.owner.equals("kotlin/random/Random")) {
-            findings.add(reach, Cause.KOTLIN_RANDOM, site, "Random.Default");
         }
     }
 
@@ -172,16 +140,42 @@ final class InputRule {
         Cause cause = signature == null
                 ? null
                 : causes.computeIfAbsent(signature, this::causeOf).orElse(null);
-        if (cause == null) {
+        if (signature == null || cause == null || isHarmless(cause, call)) {
             return;
         }
-        if (isHarmless(cause, call)) {
-            findings.clear(cause, call);
-            return;
-        }
-        findings.add(reach, cause, call, call.describe());
+        boolean basic = keysOf(signature).anyMatch(cause::has)
+                && (!call.is(OF_SOURCE) || fieldsBehind(call.arguments().get(0)).anyMatch(state::isOfABean))
+                && own.contains(call);
+        findings.add(reach, cause, call, call.describe(), basic);
         if (cause == Cause.IO || cause == Cause.EVENT || cause == Cause.GENERATED) {
             external.add(call);
+        }
+    }
+
+    /** Reports {@code Random.Default} and a generator in a property, but not one that the command has seeded. */
+    private void checkKotlinGenerator(Call call) {
+        if (!call.key().contains(KOTLIN_RANDOM)
+                || call.owner().equals("kotlin/jvm/internal/Intrinsics")
+                || !reach.bodies(call).isEmpty()) {
+            return;
+        }
+        Type[] types = Type.getArgumentTypes(call.descriptor());
+        boolean outlivesTheCommand = Stream.concat(
+                        Stream.of(call.receiver()).filter(unused -> call.owner().startsWith(KOTLIN_RANDOM)),
+                        IntStream.range(0, types.length)
+                                .filter(i -> types[i].getInternalName().equals(KOTLIN_RANDOM))
+                                .mapToObj(call.passed()::get))
+                .flatMap(generator -> Trace.origins(
+                        reach,
+                        generator,
+                        site -> site instanceof Call lazy && lazy.owner().equals("kotlin/Lazy")
+                                ? lazy.arguments()
+                                : null)
+                        .stream())
+                .anyMatch(origin -> origin.opcode() == Opcodes.GETSTATIC
+                        || Stream.ofNullable(reach.field(origin)).anyMatch(reach::isLongLived));
+        if (outlivesTheCommand && !LoggedValues.isOnlyLogged(reach, call)) {
+            findings.add(reach, Cause.KOTLIN_RANDOM, call, call.describe(), own.contains(call));
         }
     }
 
@@ -210,7 +204,7 @@ final class InputRule {
                         .flatMap(site -> threadLocalsOf(site, "set"))
                         .noneMatch(field::equals))
                 .forEach(field ->
-                        findings.add(reach, Cause.ENVIRONMENT, call, "the thread local " + WriteRule.nameOf(field)));
+                        findings.add(reach, Cause.THREAD_VALUE, call, "the thread local " + WriteRule.nameOf(field)));
     }
 
     private Stream<Field> threadLocalsOf(Site site, String method) {
@@ -295,12 +289,8 @@ final class InputRule {
 
     private Optional<Cause> causeOf(Signature call) {
         Class<?> owner = call.owner();
-        return Stream.concat(
-                        Stream.of(owner),
-                        call.name().equals("<init>") ? Stream.empty() : BeanClasses.withSupertypes(owner))
-                .distinct()
-                .filter(type -> !code.contains(type))
-                .flatMap(type -> causesOf(Type.getInternalName(type) + " " + call.name() + call.descriptor()))
+        return keysOf(call)
+                .flatMap(InputRule::causesOf)
                 .findFirst()
                 .or(() -> Optional.of(Cause.GENERATED)
                         .filter(unused -> owner.isInterface()
@@ -310,6 +300,21 @@ final class InputRule {
                                         .anyMatch(bean -> bean instanceof Class<?> product
                                                 ? product.isInterface()
                                                 : Proxy.isProxyClass(bean.getClass()))));
+    }
+
+    /**
+     * The call as a method of each library type that says something about it. A repository does I/O because of what it extends, but
+     * {@code ApplicationContext.getBean} comes from {@code BeanFactory}, which is unrelated to the context's other supertypes.
+     */
+    private Stream<String> keysOf(Signature call) {
+        Stream<Class<?>> declaring = call.name().equals("<init>")
+                ? Stream.empty()
+                : BeanClasses.withSupertypes(call.owner())
+                        .filter(type -> CallGraph.declares(type, call.name() + call.descriptor()));
+        return Stream.concat(Stream.of(call.owner()), declaring.flatMap(BeanClasses::withSupertypes))
+                .distinct()
+                .filter(type -> !code.contains(type))
+                .map(type -> Type.getInternalName(type) + " " + call.name() + call.descriptor());
     }
 
     private static Stream<Cause> causesOf(String key) {
@@ -329,14 +334,14 @@ final class InputRule {
         if (VARYING_VALUES.contains(cause) && LoggedValues.isOnlyLogged(reach, call)) {
             return true;
         }
-        if (call.is(DeterminismRule.OF_SOURCE)) {
+        if (call.is(OF_SOURCE)) {
             return fieldsBehind(call.arguments().get(0))
-                    .allMatch(field ->
-                            !isLongLived(field) || (call.is(READS_TIME) && holdsOnly(field, this::isReplicatedClock)));
+                    .allMatch(field -> !reach.isLongLived(field)
+                            || (call.is(READS_TIME) && reach.holdsOnly(field, this::isReplicatedClock)));
         }
         if (cause == Cause.IDENTITY) {
             // A generated hashCode calls that of each field. The order of hash tables has its own rule.
-            return call.code().name().equals("hashCode") && call.owner().equals("java/lang/Object") && call.isVirtual();
+            return call.code().name().startsWith("hashCode") && call.isVirtual();
         }
         return call.is(FORMATS)
                 && (isOnlyAMessage(call)
@@ -353,7 +358,7 @@ final class InputRule {
         return !reach.bodies(call).isEmpty()
                 && fieldsBehind(call.receiver())
                         .allMatch(field ->
-                                holdsOnly(field, bean -> code.contains(AopProxyUtils.ultimateTargetClass(bean))));
+                                reach.holdsOnly(field, bean -> code.contains(AopProxyUtils.ultimateTargetClass(bean))));
     }
 
     /** The code of the application's own clock is checked like any other. */
@@ -372,15 +377,6 @@ final class InputRule {
                 .flatMap(origin -> Stream.ofNullable(reach.field(origin)));
     }
 
-    private boolean holdsOnly(Field field, Predicate<Object> accepted) {
-        List<Object> values = reach.objects().valuesOf(field);
-        return !values.isEmpty() && values.stream().allMatch(accepted);
-    }
-
-    private boolean isLongLived(Field field) {
-        return Modifier.isStatic(field.getModifiers()) || reach.objects().hasObjectsOf(field.getDeclaringClass());
-    }
-
     /** Members do not compare log lines or the messages of exceptions. */
     private static boolean isOnlyAMessage(Call text) {
         AbstractInsnNode next = text.instruction().getNext();
@@ -393,18 +389,38 @@ final class InputRule {
 
     private void checkOrder(Call call, SourceValue seen) {
         if (isOnlyAMessage(call) || isSortedNext(call)) {
-            findings.clear(Cause.ORDER, call);
+
             return;
         }
-        List<Site> origins = Trace.origins(reach, seen, HashOrder::handedOn);
-        origins.stream().flatMap(HashOrder::madeBy).findFirst().ifPresent(table -> {
+        List<Site> origins = Trace.origins(reach, seen, this::orderOf);
+        for (Site creation : origins) {
+            String table = HashOrder.madeBy(creation).findFirst().orElse(null);
+            if (table == null) {
+                continue;
+            }
             String field = origins.stream()
                     .flatMap(origin -> Stream.ofNullable(reach.field(origin)))
                     .map(each -> "'" + each.getName() + "', ")
                     .findFirst()
                     .orElse("");
-            findings.add(reach, Cause.ORDER, call, field + table + ", by " + call.describe());
-        });
+            boolean madeNearby =
+                    own.contains(creation) || state.isOfABean(creation.code()) || state.isOfAValue(creation.code());
+            findings.add(
+                    reach,
+                    Cause.ORDER,
+                    call,
+                    field + table + ", by " + call.describe(),
+                    madeNearby && own.contains(call));
+            return;
+        }
+    }
+
+    /** The values from which an instruction takes its order. A lambda's result counts, as in {@code computeIfAbsent}. */
+    private @Nullable List<SourceValue> orderOf(Site site) {
+        if (!(site instanceof Call lambda && lambda.isLater() && own.contains(lambda))) {
+            return HashOrder.handedOn(site);
+        }
+        return reach.targets(lambda).stream().flatMap(Code::results).toList();
     }
 
     /** Whether the first use of a copy sorts it in natural order. A comparator often has ties, which keep the order of the table. */
@@ -421,7 +437,7 @@ final class InputRule {
 
     /** A field of a bean, or a constant, may have got its value from this member's settings or clock. */
     private void checkRead(Site read, Field field) {
-        if (!isLongLived(field) || field.isSynthetic()) {
+        if (!reach.isLongLived(field) || field.isSynthetic()) {
             return;
         }
         // A meter may have a property in its name, and gives a command nothing.
@@ -429,13 +445,14 @@ final class InputRule {
                 .filter(unused -> !state.isStreamed(field)
                         && (code.contains(field.getType()) || field.getType().getClassLoader() == null));
         if (settings.isProperty(field)) {
-            findings.add(reach, Cause.ENVIRONMENT, read, "the property in the field '" + field.getName() + "'");
+            boolean basic = field.isAnnotationPresent(Value.class) && state.isOfABean(field) && own.contains(read);
+            findings.add(reach, Cause.PROPERTY, read, "the property in the field '" + field.getName() + "'", basic);
         } else if (copier.isPresent()) {
             findings.add(
                     reach,
                     Cause.COPIED_SETTING,
                     read,
-                    WriteRule.nameOf(field) + ", copied in " + copier.get().describe());
+                    WriteRule.nameOf(field) + ", copied in " + copier.get().describe(false));
         } else if (BeanUtils.isSimpleValueType(field.getType()) && !state.isStreamed(field)) {
             reach.assignments(field).stream()
                     .filter(reach::isOutside)
@@ -444,7 +461,7 @@ final class InputRule {
                             .stream())
                     .filter(Call.class::isInstance)
                     .map(Call.class::cast)
-                    .filter(call -> !call.is(FORMATS) && !call.is(DeterminismRule.OF_SOURCE))
+                    .filter(call -> !call.is(FORMATS) && !call.is(OF_SOURCE))
                     .forEach(call -> causesOf(call.key())
                             .forEach(cause -> findings.add(
                                     reach, cause, read, call.describe() + ", kept in " + WriteRule.nameOf(field))));

@@ -1,6 +1,8 @@
 package io.raftify.replication.bytecode;
 
 import io.raftify.asm.tree.ClassNode;
+import io.raftify.asm.tree.MethodInsnNode;
+import io.raftify.asm.tree.MethodNode;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.regex.Matcher;
@@ -32,6 +34,14 @@ final class KotlinCode {
 
     static boolean isSuspending(String descriptor) {
         return descriptor.endsWith("Lkotlin/coroutines/Continuation;)Ljava/lang/Object;");
+    }
+
+    /** Kotlin's other constructors, such as those for default arguments, delegate to it. */
+    static boolean isPrimaryConstructor(ClassNode type, MethodNode constructor) {
+        return Stream.of(constructor.instructions.toArray())
+                .noneMatch(each -> each instanceof MethodInsnNode call
+                        && call.name.equals("<init>")
+                        && call.owner.equals(type.name));
     }
 
     /** The class that only resumes a suspend function. */

@@ -1,22 +1,17 @@
 package io.raftify.replication.bytecode;
 
+import io.raftify.annotation.Deterministic;
 import io.raftify.asm.Opcodes;
-import io.raftify.asm.Type;
 import io.raftify.asm.tree.FieldInsnNode;
 import io.raftify.asm.tree.FieldNode;
-import io.raftify.asm.tree.analysis.SourceValue;
 import io.raftify.replication.bytecode.Entry.Kind;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The mistakes that only Kotlin code can make. */
 final class KotlinRule {
-
-    private static final String RANDOM = "kotlin/random/Random";
 
     /** Calls that suspend or start a coroutine. The two constructors are inlined from {@code suspendCoroutine} and its like. */
     private static final Pattern WAIT = Pattern.compile("kotlinx/coroutines/\\S+ (launch|async|future|mono|produce|"
@@ -38,16 +33,12 @@ final class KotlinRule {
             return;
         }
         if (site instanceof Call call) {
-            if (call.code().isOwn() && call.code().name().equals(call.name() + KotlinCode.DEFAULTS)) {
+            if (program.classes().isOwn(call.code()) && call.code().name().equals(call.name() + KotlinCode.DEFAULTS)) {
                 checkDefaults(call);
             } else if (call.is(WAIT)) {
                 refuseWait(call);
             } else if (call.is(LAZY)) {
                 checkLazy(call);
-            } else if (program.target(call) == null
-                    && !call.owner().equals("kotlin/jvm/internal/Intrinsics")
-                    && generators(call).anyMatch(this::outlivesTheCommand)) {
-                report.find(Set.of(Kind.COMMAND), Cause.KOTLIN_RANDOM, call, call.describe());
             }
         }
     }
@@ -56,7 +47,7 @@ final class KotlinRule {
         report.entriesTo(call)
                 .filter(entry -> entry.kind() == Kind.COMMAND
                         && isAsynchronous(entry.code())
-                        && entry.reachesUnreviewed(call.code()))
+                        && entry.reachesUnreviewed(call.code(), Deterministic.Kind.THREADS))
                 .forEach(entry -> report.refuse(
                         entry,
                         call,
@@ -71,47 +62,15 @@ final class KotlinRule {
                 || command.signature().endsWith(")Lkotlinx/coroutines/Deferred;");
     }
 
-    private static Stream<SourceValue> generators(Call call) {
-        Stream.Builder<SourceValue> generators = Stream.builder();
-        if (call.owner().equals(RANDOM) || call.owner().equals(RANDOM + "$Default")) {
-            generators.add(call.receiver());
-        }
-        Type[] types = Type.getArgumentTypes(call.descriptor());
-        for (int i = 0; i < types.length; i++) {
-            if (types[i].getInternalName().equals(RANDOM)) {
-                generators.add(call.passed().get(i));
-            }
-        }
-        return generators.build();
-    }
-
-    /** True for {@code Random.Default} and for a generator in a property, but not for one that the command has seeded. */
-    private boolean outlivesTheCommand(SourceValue generator) {
-        return program
-                .origins(
-                        generator,
-                        site -> site instanceof Call call && call.owner().equals("kotlin/Lazy")
-                                ? call.arguments()
-                                : null)
-                .stream()
-                .anyMatch(origin -> origin.opcode() == Opcodes.GETSTATIC || program.ownField(origin) != null);
-    }
-
     private void checkLazy(Call call) {
-        Deque<Code> open = new ArrayDeque<>();
-        program.sources(call.passed().get(call.passed().size() - 1))
-                .filter(source -> source instanceof Call)
-                .flatMap(source -> Stream.ofNullable(program.target((Call) source)))
-                .forEach(open::add);
-        Set<Code> visited = new HashSet<>();
-        for (Code code = open.poll(); code != null; code = open.poll()) {
-            if (visited.add(code)) {
-                program.ownFields(code.sites())
-                        .filter(BeanClasses::isState)
-                        .forEach(field -> report.find(Set.of(Kind.INITIALISER), Cause.LAZY, call, field.name));
-                open.addAll(program.runBy(code));
-            }
-        }
+        List<Code> initializers = program.sources(
+                        call.passed().get(call.passed().size() - 1))
+                .flatMap(source -> Stream.ofNullable(source instanceof Call lambda ? program.target(lambda) : null))
+                .toList();
+        Walk.<Code>from(initializers, program::runBy).stream()
+                .flatMap(code -> program.ownFields(code.sites()))
+                .filter(BeanClasses::isState)
+                .forEach(field -> report.find(Set.of(Kind.INITIALISER), Cause.LAZY, call, field.name));
     }
 
     /** A caller evaluates default arguments on the proxy, whose own fields are empty. */
@@ -120,20 +79,17 @@ final class KotlinRule {
         if (function == null || program.classes().mark(function) == null) {
             return;
         }
-        Deque<Code> open = new ArrayDeque<>(Set.of(withDefaults.code()));
-        Set<Code> visited = new HashSet<>();
-        for (Code code = open.poll(); code != null; code = open.poll()) {
-            if (visited.add(code)) {
-                code.sites().forEach(site -> checkReadOnProxy(function, site));
-                // The proxy passes all other calls on to the bean.
-                code.calls()
-                        .filter(call -> program.classes().isOwn(call.owner()))
-                        .flatMap(call -> Stream.ofNullable(program.find(call.owner(), call.name() + call.descriptor())))
-                        .filter(target -> target.isOwn()
-                                && target.is(Opcodes.ACC_PRIVATE | Opcodes.ACC_FINAL | Opcodes.ACC_STATIC))
-                        .forEach(open::add);
-            }
-        }
+        Walk.<Code>from(List.of(withDefaults.code()), this::runOnProxy)
+                .forEach(code -> code.sites().forEach(site -> checkReadOnProxy(function, site)));
+    }
+
+    /** The proxy passes all other calls on to the bean. */
+    private Stream<Code> runOnProxy(Code caller) {
+        return caller.calls()
+                .filter(call -> program.classes().isOwn(call.owner()))
+                .flatMap(call -> Stream.ofNullable(program.find(call.owner(), call.name() + call.descriptor())))
+                .filter(target -> program.classes().isOwn(target)
+                        && target.is(Opcodes.ACC_PRIVATE | Opcodes.ACC_FINAL | Opcodes.ACC_STATIC));
     }
 
     private void checkReadOnProxy(Code function, Site site) {

@@ -66,7 +66,9 @@ final class LocalRule {
                 report.entriesTo(call).forEach(entry -> pastProxy(entry, call, target, mark));
             } else if (!call.isLater()) {
                 handedOut(call, target);
-                boolean setter = call.is(SETTER) && !classes.isOwn(call.owner()) && classes.find(call.owner()) != null;
+                boolean setter = call.is(SETTER)
+                        && !classes.isOwn(call.owner())
+                        && !call.owner().startsWith("java/");
                 if (!call.isStatic() && (setter || call.is(CHANGE))) {
                     changed(call, call.receiver(), !setter, call.name() + "()");
                 } else if (call.is(KOTLIN_CHANGE) || (call.code().isKotlin() && call.is(JDK_REORDER))) {
@@ -80,10 +82,14 @@ final class LocalRule {
             assigned(site, field);
         } else if (site.opcode() >= Opcodes.IASTORE && site.opcode() <= Opcodes.SASTORE) {
             changed(site, site.operand(2), true, "an element");
-        } else if (field != null && (BeanClasses.isState(field) || field.desc.equals(INDEX))) {
+        } else if (field != null && isStateOrIndex(field)) {
             Cause cause = isAccessor(site.code(), "get", field.name) ? Cause.LOCAL_PROPERTY : Cause.LOCAL_READ;
             report.find(Set.of(Kind.PLAIN), cause, site, field.name);
         }
+    }
+
+    static boolean isStateOrIndex(FieldNode field) {
+        return BeanClasses.isState(field) || field.desc.equals(INDEX);
     }
 
     /** Whether the method is the getter or setter of a Kotlin property. An {@code internal} one has a suffix. */
@@ -98,7 +104,7 @@ final class LocalRule {
         if (entry.kind() == Kind.COMMAND || caller != null && caller.isAsFreshAs(called)) {
             return;
         }
-        String first = entry.code().describe();
+        String first = entry.code().describe(true);
         String mark = called.isCommand() ? "@ReplicatedCommand" : "@ReplicatedQuery";
         String proxy = "Call it on the proxy, from another bean or by a self reference: inject ObjectProvider<"
                 + classes.bean().getSimpleName() + "> and call getObject()." + target.name() + "(...)";
@@ -106,7 +112,7 @@ final class LocalRule {
                 entry,
                 call,
                 (caller != null ? ", a " + caller.kind() + "," : "") + " calls the " + called.kind() + " "
-                        + target.describe() + " on 'this'",
+                        + target.describe(true) + " on 'this'",
                 called.isCommand()
                         ? "past the proxy: it would not go through the log but change this member alone."
                         : "past the proxy: it would be answered from this member's state as it stands, perhaps old and"
@@ -135,35 +141,35 @@ final class LocalRule {
 
     private void assigned(Site site, @Nullable FieldNode field) {
         FieldInsnNode instruction = (FieldInsnNode) site.instruction();
-        if (site.opcode() == Opcodes.PUTSTATIC) {
-            if (!site.code().name().equals("<clinit>")) {
-                unreplicated(site, "static " + instruction.name);
-            }
-        } else if (field == null) {
+        if (!classes.isInOwnPackage(site.code().owner().name) && program.isSelf(site.operand(0))) {
+            report.find(EnumSet.allOf(Kind.class), Cause.LEAK, site, "to the field " + instruction.name);
+        } else if (site.opcode() == Opcodes.PUTFIELD && field == null) {
             changed(site, site.operand(1), false, instruction.name);
-        } else if (BeanClasses.isState(field)) {
+        } else if (site.opcode() == Opcodes.PUTFIELD && field != null && BeanClasses.isState(field)) {
             refuse(site, field, " assigns the field '" + field.name + "', which is @ReplicatedState");
-        } else {
-            unreplicated(site, field.name);
         }
     }
 
     /** @param certain whether it surely is a change of what the value itself is, and not of something inside it */
     private void changed(Site site, SourceValue value, boolean certain, String how) {
+        if (report.entriesTo(site).noneMatch(LocalRule::isOutsideCommands)) {
+            return;
+        }
         boolean held = certain && program.sources(value).allMatch(this::isOwnField);
-        program.ownFields(program.origins(value, this::wholes)).distinct().forEach(field -> {
-            String detail = field.name + ", by " + how;
-            if (!BeanClasses.isState(field)) {
-                unreplicated(site, detail);
-            } else if (held) {
-                refuse(
-                        site,
-                        field,
-                        " changes what the field '" + field.name + "' holds, which is @ReplicatedState, by " + how);
-            } else if (site.code().isOwn()) {
-                report.find(Set.of(Kind.PLAIN, Kind.QUERY), Cause.LOCAL_CHANGE, site, detail);
-            }
-        });
+        program.ownFields(program.origins(value, this::wholes))
+                .filter(BeanClasses::isState)
+                .distinct()
+                .forEach(field -> {
+                    if (held) {
+                        refuse(
+                                site,
+                                field,
+                                " changes what the field '" + field.name + "' holds, which is @ReplicatedState, by "
+                                        + how);
+                    } else if (classes.isOwn(site.code())) {
+                        report.find(Set.of(Kind.PLAIN), Cause.LOCAL_CHANGE, site, field.name + ", by " + how);
+                    }
+                });
     }
 
     /** Kotlin reads a property through its getter if that is open, and through a generated accessor from a lambda's class. */
@@ -172,10 +178,7 @@ final class LocalRule {
         if (getter == null) {
             return program.ownField(source) != null;
         }
-        return getter.sites().stream()
-                .filter(site -> site.opcode() == Opcodes.ARETURN)
-                .flatMap(site -> program.sources(site.operand(0)))
-                .allMatch(result -> program.ownField(result) != null);
+        return getter.results().flatMap(program::sources).allMatch(result -> program.ownField(result) != null);
     }
 
     /** What a value is a part of. */
@@ -193,15 +196,13 @@ final class LocalRule {
         };
     }
 
-    private void unreplicated(Site site, String detail) {
-        if (!classes.hasOwnForm()) {
-            report.find(Set.of(Kind.COMMAND), Cause.UNREPLICATED_FIELD, site, detail);
-        }
+    private static boolean isOutsideCommands(Entry entry) {
+        return entry.kind() == Kind.PLAIN || entry.kind() == Kind.QUERY;
     }
 
     private void refuse(Site site, FieldNode field, String what) {
         report.entriesTo(site)
-                .filter(entry -> entry.kind() == Kind.PLAIN || entry.kind() == Kind.QUERY)
+                .filter(LocalRule::isOutsideCommands)
                 .forEach(entry -> report.refuse(
                         entry,
                         site,

@@ -47,12 +47,13 @@ final class Ownership {
     private final Trace trace;
     private final Set<Field> roots = new LinkedHashSet<>();
     private boolean captured;
+    private boolean indirect;
 
     /** @param isRoot the fields at which to stop, besides static ones */
     Ownership(Reach reach, SourceValue object, Predicate<Field> isRoot) {
         this.reach = reach;
         this.isRoot = isRoot;
-        this.trace = new Trace(reach, object);
+        this.trace = new Trace(reach, object, site -> false);
         for (Step step = trace.next(); step != null; step = trace.next()) {
             follow(step);
         }
@@ -65,6 +66,11 @@ final class Ownership {
     /** Whether the object may be one that a lambda captured when its bean was created. */
     boolean isCaptured() {
         return captured;
+    }
+
+    /** Whether the trace passed a lambda's parameter, a stream or a new container, and not only fields and elements. */
+    boolean isIndirect() {
+        return indirect;
     }
 
     private void follow(Step step) {
@@ -96,6 +102,7 @@ final class Ownership {
 
     /** A container passes its elements to a lambda, also through a comparator. */
     private void followParameterOf(Call lambda, Step step) {
+        indirect = true;
         lambda.code()
                 .calls()
                 .filter(user -> user.passed().stream().anyMatch(value -> value.insns.contains(lambda.instruction())))
@@ -116,6 +123,10 @@ final class Ownership {
         }
         SourceValue first = call.arguments().get(0);
         List<String> path = step.path();
+        indirect |= !path.isEmpty()
+                && !call.is(SAME)
+                && !call.is(GETS_ELEMENT)
+                && reach.bodies(call).isEmpty();
         if (call.is(SAME)) {
             trace.add(first, path, step.calls());
         } else if (call.is(GETS_ELEMENT) && !call.owner().startsWith("java/util/function/")) {
@@ -150,6 +161,7 @@ final class Ownership {
         if (path.isEmpty()) {
             return;
         }
+        indirect = true;
         created.site()
                 .code()
                 .calls()

@@ -4,11 +4,9 @@ import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.asm.Opcodes;
 import io.raftify.asm.Type;
-import io.raftify.asm.tree.AbstractInsnNode;
 import io.raftify.asm.tree.ClassNode;
 import io.raftify.asm.tree.FieldInsnNode;
 import io.raftify.asm.tree.FieldNode;
-import io.raftify.asm.tree.MethodInsnNode;
 import io.raftify.asm.tree.MethodNode;
 import io.raftify.asm.tree.VarInsnNode;
 import io.raftify.asm.tree.analysis.SourceValue;
@@ -17,7 +15,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -25,7 +22,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -42,69 +38,30 @@ final class Program {
     private static final String MARKED =
             Type.getDescriptor(ReplicatedCommand.class) + "|" + Type.getDescriptor(ReplicatedQuery.class);
 
+    private final ClassFiles files;
     private final BeanClasses classes;
     private final Map<MethodNode, Code> codes = new LinkedHashMap<>();
     private final Deque<Code> waiting = new ArrayDeque<>();
-    private final Map<AbstractInsnNode, Site> sites = new HashMap<>();
+    private final Map<Code, Set<Code>> successors = new HashMap<>();
     private final Map<Site, Code> targets = new HashMap<>();
     private final Map<Code, List<Call>> callers = new HashMap<>();
     private final Map<FieldNode, List<Site>> assignments = new HashMap<>();
-    private final Set<ClassNode> initialized = new HashSet<>();
-    private final List<Code> readingValues;
-    private final int mostMethods;
 
-    Program(BeanClasses classes) {
-        this(classes, List.of());
-    }
-
-    /** @param values the classes whose deserialization counts as a command */
-    Program(BeanClasses classes, List<ClassNode> values) {
-        this.classes = classes;
-        this.mostMethods = MOST_METHODS + 4 * values.size();
+    Program(ClassFiles files, Class<?> bean, Class<?> ownForm) {
+        this.files = files;
+        this.classes = new BeanClasses(files, bean, ownForm);
         classes.own().forEach(each -> each.methods.forEach(method -> code(each, method)));
-        readingValues = values.stream().flatMap(this::reading).toList();
         for (Code next = waiting.poll(); next != null; next = waiting.poll()) {
-            next.analyze(sites);
             next.sites().forEach(this::look);
         }
     }
 
-    /** What runs when an object is read from bytes; what else a class has is for those who make objects in other ways. */
-    private Stream<Code> reading(ClassNode value) {
-        return deserializing(value).map(each -> code(value, each)).filter(Objects::nonNull);
-    }
-
-    static Stream<MethodNode> deserializing(ClassNode value) {
-        String constructor = value.recordComponents == null
-                ? "()V"
-                : value.recordComponents.stream()
-                        .map(each -> each.descriptor)
-                        .collect(Collectors.joining("", "(", ")V"));
-        Predicate<MethodNode> deserializes = KotlinCode.isKotlin(value)
-                ? each -> isPrimaryConstructor(value, each)
-                : each -> each.desc.equals(constructor);
-        return value.methods.stream()
-                .filter(each -> each.name.equals("<clinit>") || each.name.equals("<init>") && deserializes.test(each));
-    }
-
-    /** Kotlin's other constructors, such as those for default arguments, delegate to it. */
-    private static boolean isPrimaryConstructor(ClassNode value, MethodNode constructor) {
-        return Stream.of(constructor.instructions.toArray())
-                .noneMatch(each -> each instanceof MethodInsnNode call
-                        && call.name.equals("<init>")
-                        && call.owner.equals(value.name));
-    }
-
     private void look(Site site) {
-        if (site.instruction() instanceof FieldInsnNode field && classes.isValue(field.owner)) {
-            // The initializers tell what the field holds.
-            for (ClassNode value = classes.find(field.owner);
-                    value != null && initialized.add(value);
-                    value = classes.find(value.superName)) {
-                var unused = reading(value).toList();
-            }
-        }
         if (site instanceof Call call) {
+            if (Stream.of(Type.getArgumentTypes(call.descriptor()))
+                    .anyMatch(each -> classes.hasMarks(each.getInternalName()))) {
+                classes.admit(call.owner());
+            }
             Code target = resolve(call);
             if (target != null) {
                 targets.put(call, target);
@@ -129,11 +86,6 @@ final class Program {
         return codes.values();
     }
 
-    /** Constructors and static initialisers that run when values are read. */
-    List<Code> readingValues() {
-        return readingValues;
-    }
-
     // Calls.
 
     /** The method that a call runs, if its class is looked into, and if the receiver is the bean where it may be. */
@@ -145,7 +97,9 @@ final class Program {
             return run(call.name() + call.descriptor());
         }
         // A command or query of another bean has its own turn.
-        return named != null && !named.isOwn() && BeanClasses.isAnnotated(named.annotations(), MARKED) ? null : named;
+        return named != null && !classes.isOwn(named) && BeanClasses.isAnnotated(named.annotations(), MARKED)
+                ? null
+                : named;
     }
 
     /** Which method a call on the bean runs; null if it has none that is the user's. */
@@ -177,10 +131,10 @@ final class Program {
         if (known != null || method.instructions.size() == 0) {
             return known;
         }
-        if (codes.size() == mostMethods) {
-            throw new IllegalStateException("it reaches more than " + mostMethods + " methods");
+        if (codes.size() == MOST_METHODS) {
+            throw new IllegalStateException("it reaches more than " + MOST_METHODS + " methods");
         }
-        Code code = new Code(owner, method, classes.isOwn(owner.name));
+        Code code = files.code(owner, method);
         codes.put(method, code);
         waiting.add(code);
         return code;
@@ -192,7 +146,7 @@ final class Program {
      */
     @Nullable Code target(Call call) {
         Code target = targets.get(call);
-        return target == null || !target.isOwn() || target.isStatic() || isSelf(call.receiver()) ? target : null;
+        return target == null || !classes.isOwn(target) || target.isStatic() || isSelf(call.receiver()) ? target : null;
     }
 
     boolean isCalled(Code code) {
@@ -200,16 +154,21 @@ final class Program {
     }
 
     /** The methods that run because a method does: those that it calls, and those of the objects that it makes. */
-    Set<Code> runBy(Code code) {
-        Set<Code> run = new LinkedHashSet<>();
-        code.calls().forEach(call -> {
-            Stream.ofNullable(target(call)).forEach(run::add);
-            run.addAll(calledBack(call));
-        });
-        code.sites().stream()
-                .filter(site -> site.opcode() == Opcodes.GETSTATIC)
-                .forEach(site -> run.addAll(singletonMethods(site)));
-        return run;
+    Stream<Code> runBy(Code code) {
+        return successors
+                .computeIfAbsent(
+                        code,
+                        unused -> code.sites().stream()
+                                .flatMap(this::runBy)
+                                .collect(Collectors.toCollection(LinkedHashSet::new)))
+                .stream();
+    }
+
+    private Stream<Code> runBy(Site site) {
+        if (site instanceof Call call) {
+            return Stream.concat(Stream.ofNullable(target(call)), calledBack(call).stream());
+        }
+        return site.opcode() == Opcodes.GETSTATIC ? singletonMethods(site).stream() : Stream.empty();
     }
 
     /** Methods of a new object that has the bean, such as one of an inner class: others call them. */
@@ -243,29 +202,27 @@ final class Program {
 
     /** The instructions and arguments that a value comes from in its own method. */
     Stream<Site> sources(SourceValue value) {
-        return value.insns.stream().map(sites::get).filter(Objects::nonNull);
-    }
-
-    /** All that a value may come from, through arguments, results and fields. */
-    Set<Site> origins(SourceValue value) {
-        return origins(value, site -> null);
+        return files.sources(value);
     }
 
     /**
-     * The same.
+     * All that a value may come from, through arguments, results and fields.
      *
      * @param made from which operands the value of an instruction is made, where that depends on what is asked; null if there
      *     is nothing to be said
      */
     Set<Site> origins(SourceValue value, Function<Site, @Nullable List<SourceValue>> made) {
-        Set<Site> found = new LinkedHashSet<>();
-        Deque<Site> open = new ArrayDeque<>(sources(value).toList());
-        for (Site next = open.poll(); next != null; next = open.poll()) {
-            if (found.add(next) && !next.isSelf()) {
-                before(next, made).flatMap(this::sources).forEach(open::add);
-            }
-        }
-        return found;
+        return Walk.from(
+                sources(value).toList(),
+                site -> isThis(site) ? Stream.empty() : before(site, made).flatMap(this::sources));
+    }
+
+    /** Whether it is the object itself in a method of the bean. */
+    private boolean isThis(Site site) {
+        return classes.isOwn(site.code())
+                && !site.code().isStatic()
+                && site.instruction() instanceof VarInsnNode argument
+                && argument.var == 0;
     }
 
     private Stream<SourceValue> before(Site site, Function<Site, @Nullable List<SourceValue>> made) {
@@ -275,9 +232,7 @@ final class Program {
         }
         Code called = targets.get(site);
         if (called != null) {
-            return called.sites().stream()
-                    .filter(each -> each.opcode() == Opcodes.ARETURN)
-                    .map(each -> each.operand(0));
+            return called.results();
         }
         List<SourceValue> operands = made.apply(site);
         if (operands != null || !(site.instruction() instanceof FieldInsnNode field)) {
@@ -297,7 +252,7 @@ final class Program {
 
     /** Whether a value may be the bean's object itself, the one behind its proxy. */
     boolean isSelf(SourceValue value) {
-        return origins(value).stream().anyMatch(Site::isSelf);
+        return origins(value, site -> null).stream().anyMatch(this::isThis);
     }
 
     /** The field that an instruction reads or assigns, if it is one of the bean itself. */

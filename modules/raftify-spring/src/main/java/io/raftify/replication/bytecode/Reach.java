@@ -1,10 +1,11 @@
 package io.raftify.replication.bytecode;
 
+import io.raftify.annotation.Deterministic;
 import io.raftify.asm.Opcodes;
 import io.raftify.asm.Type;
 import io.raftify.asm.tree.AbstractInsnNode;
+import io.raftify.asm.tree.ClassNode;
 import io.raftify.asm.tree.FieldInsnNode;
-import io.raftify.asm.tree.MethodNode;
 import io.raftify.asm.tree.analysis.SourceValue;
 import io.raftify.replication.bytecode.CallGraph.Access;
 import io.raftify.replication.bytecode.CallGraph.Body;
@@ -13,18 +14,17 @@ import io.raftify.replication.bytecode.CallGraph.Node;
 import io.raftify.replication.bytecode.CallGraph.Signature;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
-import java.util.ArrayDeque;
+import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Deque;
+import java.util.EnumMap;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -37,15 +37,17 @@ final class Reach {
     private final HeldObjects objects;
     private final CallGraph graph;
     private final Collection<Signature> entries;
-    private final Map<MethodNode, Code> codes = new HashMap<>();
-    private final Map<AbstractInsnNode, Site> analyzed = new HashMap<>();
-    private final Map<AbstractInsnNode, Node> nodes = new LinkedHashMap<>();
+    private final List<Site> sites = new ArrayList<>();
+    private final Map<AbstractInsnNode, Node> nodes = new HashMap<>();
     private final Map<Node, List<Node>> predecessors = new HashMap<>();
     private final Map<Code, List<Call>> callers = new HashMap<>();
     private final Map<Field, List<Site>> assignments = new HashMap<>();
 
-    /** For each node, the nearest entry point that reaches it without passing a {@code @Deterministic} method. */
-    private final Map<Node, Signature> unreviewed;
+    /** The nodes that run without passing a {@code @Deterministic} method that suppresses all findings. */
+    private final Set<Node> unreviewed;
+
+    /** For each kind of finding, the nodes that run without passing a method that suppresses it, each with its caller. */
+    private final Map<Deterministic.Kind, Map<Node, Node>> reported = new EnumMap<>(Deterministic.Kind.class);
 
     /** Takes a completed graph. */
     Reach(ClassFiles files, HeldObjects objects, Collection<Signature> entries) {
@@ -53,16 +55,20 @@ final class Reach {
         this.entries = entries;
         this.objects = objects;
         this.graph = objects.graph();
-        this.unreviewed = reachedFrom(entries, node -> !isReviewed(node));
-        for (Node node : reachedFrom(entries, any -> true).keySet()) {
+        this.unreviewed = reachedWithout(Code::isReviewed).keySet();
+        for (Node node : reachedWithout(none -> false).keySet()) {
             successors(node)
                     .forEach(next -> predecessors
                             .computeIfAbsent(next, none -> new ArrayList<>())
                             .add(node));
-            sitesOf(node).forEach(site -> nodes.putIfAbsent(site.instruction(), node));
+            for (Site site : sitesOf(node)) {
+                if (nodes.putIfAbsent(site.instruction(), node) == null) {
+                    sites.add(site);
+                }
+            }
         }
-        sites().filter(site -> entryTo(site) != null).forEach(site -> {
-            if (site instanceof Call call) {
+        sites.forEach(site -> {
+            if (site instanceof Call call && unreviewed.contains(nodes.get(site.instruction()))) {
                 targets(call)
                         .forEach(target -> callers.computeIfAbsent(target, none -> new ArrayList<>())
                                 .add(call));
@@ -70,30 +76,17 @@ final class Reach {
         });
     }
 
-    private boolean isReviewed(Node node) {
-        Node method = node instanceof CallGraph.Callback callback ? callback.creator() : node;
-        return method instanceof Body body && code(body).isReviewed();
+    private Map<Node, Node> reachedWithout(Predicate<Code> skipped) {
+        return Walk.withPredecessors(
+                entries,
+                node -> successors(node).filter(next -> {
+                    Node method = next instanceof CallGraph.Callback callback ? callback.creator() : next;
+                    return !(method instanceof Body body && skipped.test(code(body)));
+                }));
     }
 
-    private Map<Node, Signature> reachedFrom(Collection<Signature> entries, Predicate<Node> passes) {
-        Map<Node, Signature> reached = new LinkedHashMap<>();
-        entries.forEach(entry -> reached.put(entry, entry));
-        Deque<Node> pending = new ArrayDeque<>(entries);
-        for (Node node = pending.poll(); node != null; node = pending.poll()) {
-            Signature entry = Objects.requireNonNull(reached.get(node));
-            for (Node next : successors(node)) {
-                if (passes.test(next) && reached.putIfAbsent(next, entry) == null) {
-                    pending.add(next);
-                }
-            }
-        }
-        return reached;
-    }
-
-    private Collection<Node> successors(Node node) {
-        return graph.successors(node).stream()
-                .filter(next -> !(next instanceof Body body && isUnlikely(node, body)))
-                .toList();
+    private Stream<Node> successors(Node node) {
+        return graph.successors(node).stream().filter(next -> !(next instanceof Body body && isUnlikely(node, body)));
     }
 
     private boolean isUnlikely(Node from, Body body) {
@@ -119,12 +112,8 @@ final class Reach {
         return node instanceof Body body ? code(body).sites() : List.of();
     }
 
-    private Code code(Body body) {
-        return codes.computeIfAbsent(body.method(), method -> {
-            Code code = new Code(files.of(body.owner()), method, false);
-            code.analyze(analyzed);
-            return code;
-        });
+    Code code(Body body) {
+        return files.code(files.of(body.owner()), body.method());
     }
 
     /** A method that need not be reachable. */
@@ -135,6 +124,17 @@ final class Reach {
                 .filter(each ->
                         each.name.equals(method.getName()) && each.desc.equals(Type.getMethodDescriptor(method)))
                 .map(each -> code(new Body(owner, each)));
+    }
+
+    /** The methods of its own class that a method calls, and the static initializer if it reads a constant. They need not be reachable. */
+    Stream<Code> helpersOf(Code method) {
+        Set<String> used = method.calls().map(Call::key).collect(Collectors.toSet());
+        boolean readsConstant = method.sites().stream().anyMatch(site -> site.opcode() == Opcodes.GETSTATIC);
+        ClassNode owner = method.owner();
+        return owner.methods.stream()
+                .filter(each -> used.contains(owner.name + " " + each.name + each.desc)
+                        || (readsConstant && each.name.equals("<clinit>")))
+                .map(each -> files.code(owner, each));
     }
 
     Collection<Signature> entries() {
@@ -154,7 +154,7 @@ final class Reach {
 
     /** All instructions that can run. */
     Stream<Site> sites() {
-        return nodes.keySet().stream().map(analyzed::get);
+        return sites.stream();
     }
 
     /** Whether the instruction ran earlier, such as in a constructor of a bean. */
@@ -162,26 +162,38 @@ final class Reach {
         return !nodes.containsKey(site.instruction());
     }
 
-    /** Null if only {@code @Deterministic} methods lead there. */
-    @Nullable Signature entryTo(Site site) {
-        return unreviewed.get(nodes.get(site.instruction()));
+    /** The nearest entry point. Null if only methods that suppress this kind of finding lead there. */
+    @Nullable Signature entryTo(Site site, Deterministic.Kind kind) {
+        Map<Node, Node> callerOf =
+                reported.computeIfAbsent(kind, unused -> reachedWithout(code -> code.isReviewed(kind)));
+        Node node = nodes.get(site.instruction());
+        while (node != null && !node.equals(callerOf.get(node))) {
+            node = callerOf.get(node);
+        }
+        return (Signature) node;
     }
 
     /** Everything that can lead to one of the sites. */
     Set<Node> leadingTo(Collection<Site> sites) {
-        Set<Node> found = new HashSet<>();
-        Deque<Node> pending = new ArrayDeque<>();
-        sites.forEach(site -> Stream.ofNullable(nodes.get(site.instruction())).forEach(pending::add));
-        for (Node node = pending.poll(); node != null; node = pending.poll()) {
-            if (found.add(node)) {
-                pending.addAll(predecessors.getOrDefault(node, List.of()));
-            }
-        }
-        return found;
+        return Walk.from(
+                sites.stream()
+                        .flatMap(site -> Stream.ofNullable(nodes.get(site.instruction())))
+                        .toList(),
+                node -> predecessors.getOrDefault(node, List.of()).stream());
     }
 
     @Nullable Signature signature(Call call) {
         return graph.meaningOf(call.instruction()) instanceof Signature signature ? signature : null;
+    }
+
+    /** Whether the field outlives a call, because it is static or belongs to an existing object such as a bean. */
+    boolean isLongLived(Field field) {
+        return Modifier.isStatic(field.getModifiers()) || objects.hasObjectsOf(field.getDeclaringClass());
+    }
+
+    boolean holdsOnly(Field field, Predicate<Object> accepted) {
+        List<Object> values = objects.valuesOf(field);
+        return !values.isEmpty() && values.stream().allMatch(accepted);
     }
 
     /** The application's field that the instruction reads or writes. */
@@ -193,15 +205,15 @@ final class Reach {
     }
 
     boolean reads(Field field) {
-        return unreviewed.containsKey(new Access(field, false));
+        return unreviewed.contains(new Access(field, false));
+    }
+
+    Stream<Body> bodies(Signature call) {
+        return graph.successors(call).stream().filter(Body.class::isInstance).map(Body.class::cast);
     }
 
     List<Body> bodies(Call call) {
-        return Stream.ofNullable(signature(call))
-                .flatMap(signature -> graph.successors(signature).stream())
-                .filter(Body.class::isInstance)
-                .map(Body.class::cast)
-                .toList();
+        return Stream.ofNullable(signature(call)).flatMap(this::bodies).toList();
     }
 
     List<Code> targets(Call call) {
@@ -220,7 +232,7 @@ final class Reach {
 
     /** The instructions and arguments that a value comes from in its own method. */
     Stream<Site> sources(SourceValue value) {
-        return value.insns.stream().map(analyzed::get).filter(Objects::nonNull);
+        return files.sources(value);
     }
 
     /** The assignments of a field in its own class, whether they are reachable or not. */

@@ -2,28 +2,25 @@ package io.raftify.replication.bytecode;
 
 import io.raftify.replication.bytecode.Entry.Kind;
 import io.raftify.replication.bytecode.Inspection.Refusal;
-import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Collects what the rules say: one finding of a kind on a line, and none in code that a person has reviewed. */
+/** Collects what the rules say of one bean, with no finding in code that a person has reviewed. */
 final class Report {
 
     private final Program program;
     private final Map<Code, List<Entry>> entries = new HashMap<>();
     private final Set<Refusal> refusals = new LinkedHashSet<>();
-    private final Map<String, String> findings = new LinkedHashMap<>();
-    private final Set<Method> doubtfulCommands = new LinkedHashSet<>();
+    private final List<Finding> findings = new ArrayList<>();
 
-    Report(Program program) {
+    Report(Program program, List<Entry> all) {
         this.program = program;
-        for (Entry entry : Entry.of(program)) {
+        for (Entry entry : all) {
             entry.reached()
                     .forEach(code -> entries.computeIfAbsent(code, none -> new ArrayList<>())
                             .add(entry));
@@ -37,43 +34,41 @@ final class Report {
 
     /** @param when what the method must be a part of for it to matter */
     void find(Set<Kind> when, Cause cause, Site site, String detail) {
-        Code code = site.code();
-        for (Entry entry : entries.getOrDefault(code, List.of())) {
-            if (when.contains(entry.kind()) && entry.reachesUnreviewed(code)) {
-                add(cause, site, detail);
-                Method method = program.classes().method(entry.code());
-                if (entry.kind() == Kind.COMMAND && method != null) {
-                    doubtfulCommands.add(method);
-                }
-            }
+        if (entriesTo(site)
+                .anyMatch(entry -> when.contains(entry.kind())
+                        && !(cause == Cause.LOCAL_READ && entry.isUnusedHelper())
+                        && entry.reachesUnreviewed(site.code(), cause.kind()))) {
+            add(cause, site, detail);
         }
     }
 
     /** Adds a finding that holds whoever calls the method. */
     void add(Cause cause, Site site, String detail) {
-        findings.putIfAbsent(
-                Findings.keyOf(cause, site),
-                site.place() + ", " + site.code().describe() + " " + cause.describe(detail));
+        BeanClasses classes = program.classes();
+        Finding.Place place = new Finding.Place(classes.bean(), site.place(), classes.describe(site.code()), null);
+        findings.add(new Finding(place, cause.problem(detail), true));
     }
 
     /** @param what the method does there, by itself or through others */
+    Refusal refusal(Entry entry, Site site, String what, String consequence, String remedy) {
+        String problem = entry.code().describe(true) + what + entry.through(site.code()) + " (" + site.place() + "), "
+                + consequence;
+        return new Refusal(program.classes().method(entry.code()), site.place(), problem, remedy);
+    }
+
     void refuse(Entry entry, Site site, String what, String consequence, String remedy) {
-        Code code = entry.code();
-        String problem =
-                code.describe() + what + entry.through(site.code()) + " (" + site.place() + "), " + consequence;
-        refuse(code, site, problem, remedy);
+        refusals.add(refusal(entry, site, what, consequence, remedy));
     }
 
     void refuse(Code code, Site site, String problem, String remedy) {
         refusals.add(new Refusal(program.classes().method(code), site.place(), problem, remedy));
     }
 
-    Inspection inspection(Map<String, String> tasks) {
-        return new Inspection(
-                List.copyOf(refusals),
-                findings,
-                Set.copyOf(doubtfulCommands),
-                tasks,
-                program.classes().unread());
+    List<Refusal> refusals() {
+        return List.copyOf(refusals);
+    }
+
+    List<Finding> findings() {
+        return List.copyOf(findings);
     }
 }

@@ -2,9 +2,6 @@ package io.raftify.replication.bytecode;
 
 import io.raftify.asm.Type;
 import java.lang.reflect.Method;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -30,32 +27,31 @@ public final class SelfInvocations {
      * @throws RuntimeException if the class files cannot be read
      */
     public static List<String> find(Class<?> beanClass, Predicate<Method> guarded) {
-        Program program = new Program(new BeanClasses(new ClassFiles(), beanClass, Void.class));
+        Program program = new Program(new ClassFiles(), beanClass, Void.class);
         SelfInvocations search = new SelfInvocations(program, guarded);
         Entry.of(program).forEach(search::follow);
         return List.copyOf(search.found);
     }
 
     private void follow(Entry entry) {
-        Set<Code> visited = new HashSet<>();
-        Deque<Code> pending = new ArrayDeque<>(List.of(entry.code()));
-        for (Code code = pending.poll(); code != null; code = pending.poll()) {
-            if (!isGuarded(code, entry) && visited.add(code)) {
-                code.calls().forEach(call -> inspect(entry, call));
-                pending.addAll(program.runBy(code));
-            }
-        }
+        Walk.<Code>from(List.of(entry.code()), code -> isGuarded(code, entry) ? Stream.empty() : program.runBy(code))
+                .stream()
+                .filter(code -> !isGuarded(code, entry))
+                .flatMap(Code::calls)
+                .forEach(call -> inspect(entry, call));
     }
 
     private void inspect(Entry entry, Call call) {
         Code target = program.target(call);
         if (target != null && isGuarded(target, entry)) {
-            found.add(entry.code().describe() + " calls " + target.describe() + " on 'this' (" + call.place() + ")");
+            found.add(entry.code().describe(true) + " calls " + target.describe(true) + " on 'this' (" + call.place()
+                    + ")");
         }
         Type[] parameters = Type.getArgumentTypes(call.descriptor());
         for (int i = 0; target == null && i < parameters.length; i++) {
             if (isGuardedCallback(parameters[i]) && program.isSelf(call.passed().get(i))) {
-                found.add(entry.code().describe() + " passes 'this' to " + call.describe() + " (" + call.place() + ")");
+                found.add(entry.code().describe(true) + " passes 'this' to " + call.describe() + " (" + call.place()
+                        + ")");
             }
         }
     }

@@ -42,11 +42,14 @@ final class SettingValues {
     private final Application application;
     private final StateFields state;
     private final Settings settings;
-    private final ValueText text;
+    private final ApplicationCode code;
     private final Set<Field> assigned = new HashSet<>();
 
     /** The fields on whose objects a command calls a method that may change them. */
     private final Set<Field> changed = new HashSet<>();
+
+    /** The fields whose content a command goes through in order. */
+    private final Set<Field> iterated = new HashSet<>();
 
     SettingValues(
             ClassFiles files,
@@ -60,7 +63,7 @@ final class SettingValues {
         this.application = application;
         this.state = state;
         this.settings = settings;
-        this.text = new ValueText(application, code);
+        this.code = code;
     }
 
     /** By the name of a field or property. */
@@ -72,6 +75,7 @@ final class SettingValues {
             if (site instanceof Call call) {
                 addLookup(call, values);
                 noteChange(call);
+                noteIteration(call);
             } else if (field != null && !field.isSynthetic() && !state.contains(field)) {
                 boolean reads = site.opcode() == Opcodes.GETFIELD || site.opcode() == Opcodes.GETSTATIC;
                 (reads ? read : assigned).add(field);
@@ -121,6 +125,19 @@ final class SettingValues {
         }
     }
 
+    private void noteIteration(Call call) {
+        HashOrder.seenBy(call, reach::sources).stream()
+                .flatMap(seen -> Trace.origins(
+                        reach,
+                        seen,
+                        site -> site instanceof Call step
+                                ? step.arguments().stream().limit(1).toList()
+                                : null)
+                        .stream())
+                .flatMap(origin -> Stream.ofNullable(reach.field(origin)))
+                .forEach(iterated::add);
+    }
+
     /** Null unless the field holds a setting. */
     private @Nullable String valueOf(Field field) {
         Class<?> owner = field.getDeclaringClass();
@@ -132,7 +149,11 @@ final class SettingValues {
                 ? Stream.ofNullable(HeldObjects.valueOf(field, owner)).toList()
                 : reach.objects().valuesOf(field);
         boolean property = settings.isProperty(field);
-        return property || settings.isCopy(field) || isStable(field, held) ? text.of(held, property) : null;
+        if (!property && !settings.isCopy(field) && !isStable(field, held)) {
+            return null;
+        }
+        boolean ordered = iterated.contains(field) && !settings.mayHaveHashOrder(field);
+        return new ValueText(application, code, ordered).of(held, property);
     }
 
     /** Whether a static field can be read without running an initializer early. */

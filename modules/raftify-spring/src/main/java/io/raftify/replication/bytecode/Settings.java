@@ -1,5 +1,6 @@
 package io.raftify.replication.bytecode;
 
+import io.raftify.annotation.Deterministic;
 import io.raftify.asm.Opcodes;
 import io.raftify.asm.Type;
 import io.raftify.asm.tree.FieldInsnNode;
@@ -8,9 +9,7 @@ import io.raftify.asm.tree.analysis.SourceValue;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -119,23 +118,31 @@ final class Settings {
                 .isPresent();
     }
 
+    /** Whether the code that sets up the field creates a hash table. A copy of {@code Map.of} has another order in every JVM. */
+    boolean mayHaveHashOrder(Field field) {
+        return Walk.<Code>from(
+                        Stream.concat(reach.assignments(field).stream().map(Site::code), suppliersOf(field, null))
+                                .toList(),
+                        reach::helpersOf)
+                .stream()
+                .flatMap(method -> method.sites().stream())
+                .anyMatch(site -> HashOrder.madeBy(site).findAny().isPresent());
+    }
+
     private Stream<SourceValue> initialValues(Field field) {
         return reach.assignments(field).stream().filter(reach::isOutside).map(assignment -> assignment.operand(0));
     }
 
     /** The method of the first wanted instruction that the values are computed from. */
     private Optional<Code> origin(Stream<SourceValue> values, boolean reviewedToo, Predicate<Site> wanted) {
-        Set<Site> seen = new HashSet<>();
-        Deque<Site> pending = new ArrayDeque<>(values.flatMap(reach::sources).toList());
-        for (Site site = pending.poll(); site != null; site = pending.poll()) {
-            if (seen.add(site) && (reviewedToo || !site.code().isReviewed())) {
-                if (wanted.test(site)) {
-                    return Optional.of(site.code());
-                }
-                inputsOf(site).flatMap(reach::sources).forEach(pending::add);
-            }
-        }
-        return Optional.empty();
+        Predicate<Site> counts = site -> reviewedToo || !site.code().isReviewed(Deterministic.Kind.ENVIRONMENT);
+        return Walk.<Site>from(
+                        values.flatMap(reach::sources).filter(counts).toList(),
+                        site -> inputsOf(site).flatMap(reach::sources).filter(counts))
+                .stream()
+                .filter(wanted)
+                .map(Site::code)
+                .findFirst();
     }
 
     private Stream<SourceValue> inputsOf(Site site) {

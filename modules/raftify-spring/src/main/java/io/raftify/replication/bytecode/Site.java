@@ -4,7 +4,6 @@ import io.raftify.asm.Opcodes;
 import io.raftify.asm.tree.AbstractInsnNode;
 import io.raftify.asm.tree.IincInsnNode;
 import io.raftify.asm.tree.LineNumberNode;
-import io.raftify.asm.tree.VarInsnNode;
 import io.raftify.asm.tree.analysis.AnalyzerException;
 import io.raftify.asm.tree.analysis.Frame;
 import io.raftify.asm.tree.analysis.SourceInterpreter;
@@ -57,14 +56,6 @@ interface Site {
         return IntStream.range(kept, before().getStackSize())
                 .mapToObj(before()::getStack)
                 .toList();
-    }
-
-    /** Whether it is the object itself in a method of the bean. */
-    default boolean isSelf() {
-        return code().isOwn()
-                && !code().isStatic()
-                && instruction() instanceof VarInsnNode argument
-                && argument.var == 0;
     }
 
     /** For example {@code Inventory.java:42}. */

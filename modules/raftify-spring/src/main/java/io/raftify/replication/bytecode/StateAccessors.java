@@ -1,80 +1,94 @@
 package io.raftify.replication.bytecode;
 
 import io.raftify.asm.Opcodes;
-import io.raftify.asm.tree.AbstractInsnNode;
 import io.raftify.asm.tree.FieldNode;
 import io.raftify.asm.tree.analysis.SourceValue;
 import io.raftify.replication.bytecode.Entry.Kind;
+import io.raftify.replication.bytecode.Inspection.Refusal;
 import java.lang.reflect.Method;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the methods that read a bean's replicated state although they are neither commands nor queries, such as getters. */
-public final class StateAccessors {
+final class StateAccessors {
 
     private static final Pattern ADD = Pattern.compile("java/util/\\S+ (add|put|offer|push)");
 
-    private StateAccessors() {}
+    private static final String ONLY_ON_MEMBERS = "Lio/raftify/\\S+/(LeaderEffect|LeaderOnly);";
 
-    /**
-     * Returns none if the class files cannot be read, which {@link Inspection} reports.
-     *
-     * @param ownForm the interface of beans that write their state themselves. The fields that its methods use are state
-     */
-    public static Set<Method> find(ClassFiles files, Class<?> beanClass, Class<?> ownForm) {
-        try {
-            return find(new Program(new BeanClasses(files, beanClass, ownForm)));
-        } catch (RuntimeException | LinkageError unreadable) {
-            return Set.of();
-        }
+    private final Program program;
+    private final List<Entry> entries;
+
+    /** The fields that a bean uses to write its state itself. */
+    private final Set<FieldNode> streamed;
+
+    /** The fields that can hold mutable state, including those that hold a view of it. */
+    private final Set<FieldNode> state;
+
+    StateAccessors(Program program, List<Entry> entries) {
+        this.program = program;
+        this.entries = entries;
+        this.streamed = fieldsUsedBy(entry -> program.classes().isOfOwnForm(entry.code()));
+        this.state = fieldsUsedBy(entry -> true);
+        state.removeIf(field -> isScalar(field) || !(streamed.contains(field) || BeanClasses.isState(field)));
+        state.addAll(program.codes().stream()
+                .flatMap(code -> code.sites().stream())
+                .filter(site -> site.opcode() == Opcodes.PUTFIELD && program.ownField(site) != null)
+                .filter(site -> fieldsBehind(site.operand(0)).anyMatch(state::contains))
+                .map(program::ownField)
+                .toList());
     }
 
-    /** The names of the fields that can hold mutable state or a view of it; none if the class files cannot be read. */
-    public static Set<String> stateFields(ClassFiles files, Class<?> beanClass, Class<?> ownForm) {
-        try {
-            Program program = new Program(new BeanClasses(files, beanClass, ownForm));
-            return stateFields(Entry.of(program), program).stream()
-                    .map(field -> field.name)
-                    .collect(Collectors.toSet());
-        } catch (RuntimeException | LinkageError unreadable) {
-            return Set.of();
-        }
+    Set<String> fieldNames() {
+        return state.stream().map(field -> field.name).collect(Collectors.toSet());
     }
 
-    private static Set<Method> find(Program program) {
-        List<Entry> entries = Entry.of(program);
-        Set<FieldNode> state = stateFields(entries, program);
+    Set<Method> methods() {
         return entries.stream()
                 .filter(entry -> entry.kind() == Kind.PLAIN)
-                .filter(entry -> fieldsUsedBy(entry, program).anyMatch(state::contains))
-                .filter(entry -> !keepsItsResult(entry.code(), program, state))
+                .filter(entry -> entry.fields().anyMatch(state::contains))
+                .filter(entry -> !keepsItsResult(entry.code()))
                 .map(entry -> program.classes().method(entry.code()))
                 .filter(Objects::nonNull)
                 .collect(Collectors.toSet());
     }
 
-    /** The fields that can hold mutable state, including those that hold a view of it. */
-    private static Set<FieldNode> stateFields(List<Entry> entries, Program program) {
-        Set<FieldNode> state = new HashSet<>();
-        for (Entry entry : entries) {
-            boolean streamed = program.classes().isOfOwnForm(entry.code());
-            fieldsUsedBy(entry, program)
-                    .filter(field -> (streamed || BeanClasses.isState(field)) && !isScalar(field))
-                    .forEach(state::add);
+    /** A field of a bean that writes its state itself counts if commands use it too. */
+    @Nullable Refusal readOnClients(Report report) {
+        Set<FieldNode> written = fieldsUsedBy(entry -> entry.kind() == Kind.COMMAND);
+        written.retainAll(streamed);
+        for (Entry entry :
+                entries.stream().filter(StateAccessors::runsOnClients).toList()) {
+            for (Site site : entry.reached().stream()
+                    .flatMap(code -> code.sites().stream())
+                    .toList()) {
+                FieldNode field = site.opcode() == Opcodes.GETFIELD ? program.ownField(site) : null;
+                if (field != null && (LocalRule.isStateOrIndex(field) || written.contains(field))) {
+                    return report.refusal(
+                            entry,
+                            site,
+                            " reads the replicated field '" + field.name + "'",
+                            "outside a query. A client has no state, so it would read the initial value.",
+                            "Make the method a @ReplicatedQuery; or private, if only commands and queries call it.");
+                }
+            }
         }
-        List<FieldNode> views = program.codes().stream()
-                .flatMap(code -> code.sites().stream())
-                .filter(site -> site.opcode() == Opcodes.PUTFIELD && program.ownField(site) != null)
-                .filter(site -> fieldsBehind(site.operand(0), program).anyMatch(state::contains))
-                .map(program::ownField)
-                .toList();
-        state.addAll(views);
-        return state;
+        return null;
+    }
+
+    /** The methods of {@code Object} are left alone, because they are usually generated and decide nothing. */
+    private static boolean runsOnClients(Entry entry) {
+        return entry.kind() == Kind.PLAIN
+                && !entry.isUnusedHelper()
+                && !entry.code().name().matches("toString|equals|hashCode")
+                && !BeanClasses.isAnnotated(entry.code().annotations(), ONLY_ON_MEMBERS);
     }
 
     private static boolean isScalar(FieldNode field) {
@@ -82,25 +96,22 @@ public final class StateAccessors {
     }
 
     /** Whether it returns a new object that it also puts into an unreplicated collection, as a method that registers a subscriber does. */
-    private static boolean keepsItsResult(Code code, Program program, Set<FieldNode> state) {
-        List<AbstractInsnNode> results = code.sites().stream()
-                .filter(site -> site.opcode() == Opcodes.ARETURN)
-                .flatMap(site -> site.operand(0).insns.stream())
-                .toList();
-        return results.stream()
+    private boolean keepsItsResult(Code code) {
+        return code.results()
+                .flatMap(value -> value.insns.stream())
                 .allMatch(result -> result.getOpcode() == Opcodes.NEW
                         && code.calls()
                                 .filter(call -> call.is(ADD)
                                         && call.passed().stream().anyMatch(passed -> passed.insns.contains(result)))
-                                .anyMatch(call -> fieldsBehind(call.receiver(), program)
-                                        .anyMatch(field -> !state.contains(field))));
+                                .anyMatch(call ->
+                                        fieldsBehind(call.receiver()).anyMatch(field -> !state.contains(field))));
     }
 
-    private static Stream<FieldNode> fieldsBehind(SourceValue value, Program program) {
+    private Stream<FieldNode> fieldsBehind(SourceValue value) {
         return program.ownFields(program.origins(value, site -> site instanceof Call call ? call.arguments() : null));
     }
 
-    private static Stream<FieldNode> fieldsUsedBy(Entry entry, Program program) {
-        return entry.reached().stream().flatMap(code -> program.ownFields(code.sites()));
+    private Set<FieldNode> fieldsUsedBy(Predicate<Entry> filter) {
+        return entries.stream().filter(filter).flatMap(Entry::fields).collect(Collectors.toCollection(HashSet::new));
     }
 }

@@ -1,6 +1,9 @@
 package io.raftify.replication.bytecode;
 
 import io.raftify.annotation.Derived;
+import io.raftify.annotation.ReplicatedState;
+import io.raftify.asm.Type;
+import io.raftify.replication.bytecode.CallGraph.Signature;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -28,19 +31,21 @@ final class StateFields {
     private final ApplicationCode code;
     private final Map<Class<?>, Class<?>> users = new HashMap<>();
     private final Set<Field> fields = new HashSet<>();
-    private final Set<Class<?>> beanClasses = new HashSet<>();
+    private final Map<Class<?>, Class<?>> resultUsers = new HashMap<>();
+    private final Set<String> beanClasses = new HashSet<>();
     private final Set<Class<?>> streamedClasses = new HashSet<>();
     private final Set<Object> objects = Collections.newSetFromMap(new IdentityHashMap<>());
     private final Set<Class<?>> inState = new LinkedHashSet<>();
     private final Set<Class<?>> inCommands = new LinkedHashSet<>();
     private final Set<Class<?>> inRows = new HashSet<>();
     private final Set<Class<?>> inQueries = new LinkedHashSet<>();
+    private final Set<Class<?>> inResults = new LinkedHashSet<>();
 
     /** @param ownForm the interface of beans that serialize themselves */
     StateFields(List<Application.Bean> beans, ApplicationCode code, Class<?> ownForm) {
         this.code = code;
         for (Application.Bean bean : beans) {
-            BeanClasses.withSupertypes(bean.type()).forEach(beanClasses::add);
+            BeanClasses.withSupertypes(bean.type()).map(Type::getInternalName).forEach(beanClasses::add);
             if (ownForm.isInstance(bean.target())) {
                 BeanClasses.withSupertypes(bean.type()).forEach(streamedClasses::add);
             }
@@ -49,13 +54,19 @@ final class StateFields {
                 Stream.ofNullable(HeldObjects.valueOf(field, bean.target()))
                         .filter(StateFields::hasIdentity)
                         .forEach(objects::add);
-                addClasses(ResolvableType.forField(field, bean.type()), bean.type(), inState);
+                addClasses(ResolvableType.forField(field, bean.type()), bean.type(), inState, users);
                 if (field.getType().getName().equals("io.raftify.replication.StoredMap")) {
-                    addClasses(ResolvableType.forField(field, bean.type()), bean.type(), inRows);
+                    addClasses(ResolvableType.forField(field, bean.type()), bean.type(), inRows, users);
                 }
             }
             bean.commands().forEach(method -> addParameters(method, bean.type(), inCommands));
             bean.queries().forEach(method -> addParameters(method, bean.type(), inQueries));
+            bean.commands()
+                    .forEach(method -> addClasses(
+                            ResolvableType.forMethodReturnType(method, bean.type()),
+                            bean.type(),
+                            inResults,
+                            resultUsers));
         }
     }
 
@@ -66,11 +77,11 @@ final class StateFields {
 
     private void addParameters(Method method, Class<?> bean, Set<Class<?>> found) {
         for (int i = 0; i < method.getParameterCount(); i++) {
-            addClasses(ResolvableType.forMethodParameter(method, i, bean), bean, found);
+            addClasses(ResolvableType.forMethodParameter(method, i, bean), bean, found, users);
         }
     }
 
-    private void addClasses(ResolvableType root, Class<?> bean, Set<Class<?>> found) {
+    private void addClasses(ResolvableType root, Class<?> bean, Set<Class<?>> found, Map<Class<?>, Class<?>> beans) {
         Set<java.lang.reflect.Type> expanded = new HashSet<>();
         Deque<ResolvableType> pending = new ArrayDeque<>(List.of(root));
         for (ResolvableType type = pending.poll(); type != null; type = pending.poll()) {
@@ -79,7 +90,7 @@ final class StateFields {
                 pending.addAll(type.isArray() ? List.of(type.getComponentType()) : List.of(type.getGenerics()));
             }
             if (code.contains(raw) && found.add(raw)) {
-                users.putIfAbsent(raw, bean);
+                beans.putIfAbsent(raw, bean);
                 pending.add(type.getSuperType());
                 Stream.of(raw.getDeclaredFields())
                         .filter(field ->
@@ -99,8 +110,21 @@ final class StateFields {
         return users;
     }
 
+    /** Whether the state, an argument or the result of a command has objects of the class. */
+    boolean isValue(Class<?> type) {
+        return users.containsKey(type) || resultUsers.containsKey(type);
+    }
+
+    /** The bean of a command or query, or the first bean that has the value whose method it is. */
+    Class<?> beanOf(Signature entry) {
+        return entry.virtual()
+                ? entry.owner()
+                : users.getOrDefault(entry.owner(), resultUsers.getOrDefault(entry.owner(), entry.owner()));
+    }
+
+    /** The annotation counts also in a bean that was refused, so that its mistake is reported once. */
     boolean contains(Field field) {
-        return fields.contains(field);
+        return fields.contains(field) || field.isAnnotationPresent(ReplicatedState.class);
     }
 
     /** Whether a replicated field holds this very object. */
@@ -109,7 +133,15 @@ final class StateFields {
     }
 
     boolean isOfABean(Field field) {
-        return beanClasses.contains(field.getDeclaringClass());
+        return beanClasses.contains(Type.getInternalName(field.getDeclaringClass()));
+    }
+
+    boolean isOfAValue(Code method) {
+        return users.keySet().stream().map(Type::getInternalName).anyMatch(method.owner().name::equals);
+    }
+
+    boolean isOfABean(Code method) {
+        return beanClasses.contains(method.owner().name);
     }
 
     /** Whether the field's bean serializes itself, and so may include it. */
@@ -144,7 +176,12 @@ final class StateFields {
         return Stream.concat(inState.stream(), inCommands.stream());
     }
 
-    /** Those whose constructors deserialization runs. */
+    /** The classes that a member loads when it reads its state, a command or a result. */
+    Stream<Class<?>> loadedClasses() {
+        return Stream.concat(valueClasses(), inResults.stream()).distinct();
+    }
+
+    /** The value classes whose constructors deserialization runs. */
     Stream<Class<?>> constructedClasses() {
         return valueClasses()
                 .filter(type -> !type.isEnum() && (type.isRecord() || inCommands.contains(type)))

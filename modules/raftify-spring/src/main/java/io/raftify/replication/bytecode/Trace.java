@@ -1,6 +1,5 @@
 package io.raftify.replication.bytecode;
 
-import io.raftify.asm.Opcodes;
 import io.raftify.asm.tree.VarInsnNode;
 import io.raftify.asm.tree.analysis.SourceValue;
 import java.lang.reflect.Field;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -37,11 +37,14 @@ final class Trace {
     record Step(Site site, List<String> path, List<Call> calls) {}
 
     private final Reach reach;
+    private final Predicate<Site> ends;
     private final Set<Step> seen = new HashSet<>();
     private final Deque<Step> pending = new ArrayDeque<>();
 
-    Trace(Reach reach, SourceValue value) {
+    /** @param ends the arguments that are not followed to the callers */
+    Trace(Reach reach, SourceValue value, Predicate<Site> ends) {
         this.reach = reach;
+        this.ends = ends;
         add(value, List.of(), List.of());
     }
 
@@ -51,8 +54,16 @@ final class Trace {
      * @param operands the values that a call of a library passes on
      */
     static List<Site> origins(Reach reach, SourceValue value, Function<Site, @Nullable List<SourceValue>> operands) {
+        return origins(reach, value, operands, site -> false);
+    }
+
+    static List<Site> origins(
+            Reach reach,
+            SourceValue value,
+            Function<Site, @Nullable List<SourceValue>> operands,
+            Predicate<Site> ends) {
         List<Site> found = new ArrayList<>();
-        Trace trace = new Trace(reach, value);
+        Trace trace = new Trace(reach, value, ends);
         for (Step step = trace.next(); step != null; step = trace.next()) {
             found.add(step.site());
             Field field = reach.field(step.site());
@@ -82,7 +93,7 @@ final class Trace {
         if (step == null) {
             return null;
         }
-        if (step.site().instruction() instanceof VarInsnNode argument) {
+        if (step.site().instruction() instanceof VarInsnNode argument && !ends.test(step.site())) {
             callsOf(step).forEach(call -> add(call.arguments().get(argument.var), step.path(), rest(step.calls())));
         } else if (step.site() instanceof Call call && !call.isLater()) {
             addResults(call, step.path(), step.calls());
@@ -91,10 +102,7 @@ final class Trace {
     }
 
     void addResults(Call call, List<String> path, List<Call> calls) {
-        reach.targets(call).stream()
-                .flatMap(target -> target.sites().stream())
-                .filter(site -> site.opcode() == Opcodes.ARETURN)
-                .forEach(result -> add(result.operand(0), path, prepend(call, calls)));
+        reach.targets(call).stream().flatMap(Code::results).forEach(result -> add(result, path, prepend(call, calls)));
     }
 
     /** The calls that may have passed the argument at this step. */

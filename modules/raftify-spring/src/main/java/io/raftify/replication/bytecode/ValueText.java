@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.Spliterator;
 import java.util.StringJoiner;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
@@ -20,9 +21,13 @@ import org.springframework.beans.BeanUtils;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
-/** Describes the value of a setting by a text that is the same in every process. Objects without a value, such as services, are left out. */
+/**
+ * Describes the value of a setting by a text that is the same in every process. Objects without a value, such as services, are left out.
+ *
+ * @param ordered whether the order of insertion in a map or set counts
+ */
 @NullMarked
-record ValueText(Application application, ApplicationCode code) {
+record ValueText(Application application, ApplicationCode code, boolean ordered) {
 
     /** Ends a cycle. */
     private static final int MAX_DEPTH = 8;
@@ -74,13 +79,25 @@ record ValueText(Application application, ApplicationCode code) {
             return isPlain(type) ? text(map.entrySet(), bound, depth) : NO_VALUE;
         } else if (value instanceof Collection<?> elements) {
             return isPlain(type)
-                    ? join(elements.stream(), elements.size(), elements instanceof Set, bound, depth)
+                    ? join(
+                            elements.stream(),
+                            elements.size(),
+                            elements instanceof Set && !(ordered && keepsInsertionOrder(elements)),
+                            bound,
+                            depth)
                     : NO_VALUE;
         } else if (BeanUtils.isSimpleValueType(type) || hasEquals(type)) {
             String scalar = value.toString();
             return scalar.length() + ":" + scalar;
         }
         return NO_VALUE;
+    }
+
+    /** The order of a sorted set follows from its elements. Kotlin's builders do not declare theirs. */
+    private static boolean keepsInsertionOrder(Collection<?> set) {
+        int traits = set.spliterator().characteristics();
+        return (traits & (Spliterator.ORDERED | Spliterator.SORTED)) == Spliterator.ORDERED
+                || set.getClass().getName().startsWith("kotlin.collections.builders.");
     }
 
     /** A collection of any other library might load its content. */

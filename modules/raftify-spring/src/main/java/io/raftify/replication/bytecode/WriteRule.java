@@ -4,7 +4,6 @@ import io.raftify.annotation.Derived;
 import io.raftify.asm.Opcodes;
 import io.raftify.asm.tree.analysis.SourceValue;
 import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -35,8 +34,10 @@ final class WriteRule {
     private final Reach reach;
     private final StateFields state;
     private final Findings findings;
+    private final OwnCode own;
 
     WriteRule(Reach reach, StateFields state, Findings findings) {
+        this.own = new OwnCode(reach, state);
         this.reach = reach;
         this.state = state;
         this.findings = findings;
@@ -50,7 +51,16 @@ final class WriteRule {
         write.roots().stream()
                 .filter(root -> !isState(root) && !state.isStreamed(root))
                 .findFirst()
-                .ifPresent(root -> findings.add(reach, Cause.UNREPLICATED_OBJECT, site, write.describe(root)));
+                .ifPresent(root -> {
+                    boolean basic = write.direct()
+                            && (site.opcode() == Opcodes.PUTSTATIC || state.isOfABean(root))
+                            && own.contains(site);
+                    if (state.isOfABean(root) && state.isOfABean(site.code())) {
+                        findings.add(reach, Cause.UNREPLICATED_FIELD, site, write.describe(root.getName()), basic);
+                    } else {
+                        findings.add(reach, Cause.UNREPLICATED_OBJECT, site, write.describe(nameOf(root)), basic);
+                    }
+                });
         if (write.captured()) {
             findings.add(reach, Cause.UNREPLICATED_OBJECT, site, "a variable of a lambda, " + write.how());
         }
@@ -64,9 +74,14 @@ final class WriteRule {
         Field assigned = reach.field(site);
         for (Field root : write.roots()) {
             if (isState(root)) {
-                findings.add(reach, Cause.QUERY_WRITE, site, write.describe(root));
+                findings.add(
+                        reach,
+                        Cause.QUERY_WRITE,
+                        site,
+                        write.describe(nameOf(root)),
+                        write.direct() && isMadeByABean(site));
             } else if (root.equals(assigned) && commands.reads(root)) {
-                findings.add(reach, Cause.QUERY_INPUT, site, write.describe(root));
+                findings.add(reach, Cause.QUERY_INPUT, site, write.describe(nameOf(root)));
             }
         }
         // Where the trace is lost, as in a callback: an entity that no query creates or receives must be from the
@@ -82,32 +97,38 @@ final class WriteRule {
         }
     }
 
-    private record Write(Set<Field> roots, boolean captured, String how) {
+    /** Whether a bean's own method has the instruction, or calls the setter that has it. */
+    private boolean isMadeByABean(Site write) {
+        Code method = write.code();
+        return state.isOfABean(method)
+                || (method.name().startsWith("set")
+                        && reach.callers(method).stream().anyMatch(call -> state.isOfABean(call.code())));
+    }
 
-        String describe(Field root) {
-            return nameOf(root) + (how.isEmpty() ? "" : ", " + how);
+    /** @param direct whether an assignment or a collection's own method changes a part of the root. Only that fails a start with {@code check=fail} */
+    private record Write(Set<Field> roots, boolean captured, boolean direct, String how) {
+
+        String describe(String root) {
+            return root + (how.isEmpty() ? "" : ", " + how);
         }
     }
 
     private @Nullable Write writeAt(Site site) {
         Field field = reach.field(site);
         if (field != null && (site.opcode() == Opcodes.PUTFIELD || site.opcode() == Opcodes.PUTSTATIC)) {
-            if (field.isAnnotationPresent(Derived.class)) {
-                findings.clear(Cause.LOCAL_CHANGE, site);
-                return null;
-            }
-            if (field.isSynthetic()
+            if (field.isAnnotationPresent(Derived.class)
+                    || field.isSynthetic()
                     || (site.opcode() == Opcodes.PUTFIELD
                             && site.code().name().equals("<init>")
                             && site.code().isThis(site.operand(1)))) {
                 return null;
             }
-            return site.opcode() == Opcodes.PUTSTATIC || state.isOfABean(field)
-                    ? new Write(Set.of(field), false, "")
-                    : into(site.operand(1), "by assigning " + nameOf(field));
+            return site.opcode() == Opcodes.PUTSTATIC || state.isOfABean(field) || state.contains(field)
+                    ? new Write(Set.of(field), false, true, "")
+                    : into(site.operand(1), "by assigning " + nameOf(field), true);
         }
         if (site.opcode() >= Opcodes.IASTORE && site.opcode() <= Opcodes.SASTORE) {
-            return into(site.operand(2), "by assigning an element");
+            return into(site.operand(2), "by assigning an element", true);
         }
         if (site instanceof Call call && call.is(ADVANCES)) {
             // Only an iterator that is kept in a field outlives the call.
@@ -120,26 +141,27 @@ final class WriteRule {
                                             : null)
                             .stream()
                             .flatMap(read -> Stream.ofNullable(reach.field(read)))
-                            .filter(kept -> Modifier.isStatic(kept.getModifiers())
-                                    || reach.objects().hasObjectsOf(kept.getDeclaringClass()))
+                            .filter(reach::isLongLived)
                             .collect(Collectors.toSet()),
+                    false,
                     false,
                     "by " + call.name() + "()");
         }
-        return site instanceof Call call
-                        && ((!call.isStatic() && (call.is(LocalRule.CHANGE) || call.is(CHANGES_LIBRARY_OBJECT)))
-                                || call.is(LocalRule.KOTLIN_CHANGE)
-                                || call.is(CHANGES_ARGUMENT))
-                ? into(call.arguments().get(0), "by " + call.name() + "()")
+        if (!(site instanceof Call call)) {
+            return null;
+        }
+        boolean ofCollection = (!call.isStatic() && call.is(LocalRule.CHANGE)) || call.is(LocalRule.KOTLIN_CHANGE);
+        return ofCollection || (!call.isStatic() && call.is(CHANGES_LIBRARY_OBJECT)) || call.is(CHANGES_ARGUMENT)
+                ? into(call.arguments().get(0), "by " + call.name() + "()", ofCollection && !call.isLater())
                 : null;
     }
 
-    private Write into(SourceValue object, String how) {
+    private Write into(SourceValue object, String how, boolean direct) {
         Ownership ownership = new Ownership(reach, object, field -> state.isOfABean(field) || isState(field));
         Set<Field> roots = new LinkedHashSet<>(ownership.roots());
         // Coverage tools keep their probes in such a field.
         roots.removeIf(Field::isSynthetic);
-        return new Write(roots, ownership.isCaptured(), how);
+        return new Write(roots, ownership.isCaptured(), direct && !ownership.isIndirect(), how);
     }
 
     private boolean isState(Field field) {

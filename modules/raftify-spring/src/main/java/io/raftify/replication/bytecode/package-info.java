@@ -1,7 +1,7 @@
 /**
  * What the class files of a replicated bean say: calls that would go past its proxy, changes of state outside commands,
  * and what would make a command do different things on different members. {@link
- * io.raftify.replication.bytecode.Inspection} is the door; nothing here knows of the log, the cluster or Spring's beans.
+ * io.raftify.replication.bytecode.ApplicationAnalysis} runs the checks; nothing here knows of the log or the cluster.
  */
 @NullMarked
 package io.raftify.replication.bytecode;

@@ -52,7 +52,8 @@ final class AdviceCheck {
                 .toList();
         List<Finding> findings = received.stream()
                 .flatMap(call -> advice.check(call, bean, type, replicated).stream()
-                        .flatMap(problem -> Stream.ofNullable(call.place()).map(place -> place.finding(problem))))
+                        .flatMap(problem ->
+                                Stream.ofNullable(call.place()).map(place -> new Finding(place, problem, false))))
                 .toList();
         if (!received.isEmpty() && holdsReplicatedBean(type)) {
             received.forEach(call -> advice.warnOfDeadlock(bean, type, call.method(), replicated));

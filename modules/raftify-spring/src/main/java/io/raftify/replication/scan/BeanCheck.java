@@ -81,7 +81,7 @@ final class BeanCheck {
                     "The field '" + scan.state().get(0).getName()
                             + "' is marked @ReplicatedState, but the bean has no @ReplicatedCommand that could change"
                             + " it.",
-                    "Mark the methods that change it @ReplicatedCommand, or remove @ReplicatedState.");
+                    "Mark the methods that change it @ReplicatedCommand, even if only the commands of other beans call them.");
         }
         boolean streamed = StreamedState.class.isAssignableFrom(bean.type());
         if (!scan.commands().isEmpty() && scan.state().isEmpty() && !streamed && !canDelegate()) {

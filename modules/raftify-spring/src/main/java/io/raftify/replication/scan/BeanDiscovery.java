@@ -105,6 +105,8 @@ public final class BeanDiscovery {
         checkFinalFields();
         beginState(byName);
         ModelCheck.inspect(state, found.commands(), codecs, beanFactory);
+        String jpa = JpaCheck.advise(found.beans());
+        beanFactory.getBeanProvider(RaftNode.class).ifAvailable(node -> node.addNotice("jpa", () -> jpa));
         return found;
     }
 

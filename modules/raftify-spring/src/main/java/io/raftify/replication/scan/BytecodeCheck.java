@@ -1,5 +1,6 @@
 package io.raftify.replication.scan;
 
+import io.raftify.annotation.Deterministic;
 import io.raftify.replication.ReplicatedBeanException;
 import io.raftify.replication.bytecode.Application;
 import io.raftify.replication.bytecode.ApplicationAnalysis;
@@ -10,9 +11,7 @@ import io.raftify.replication.model.CheckedBean;
 import io.raftify.replication.model.ReplicatedBean;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -31,7 +30,6 @@ final class BytecodeCheck {
     private static final int MOST_LINES = 100;
 
     private final Consumer<String> skipped;
-    private final Map<String, String> usedTasks = new TreeMap<>();
 
     private final ApplicationAnalysis analysis;
 
@@ -57,7 +55,6 @@ final class BytecodeCheck {
         if (!inspection.refusals().isEmpty()) {
             throw refused(bean, inspection.refusals());
         }
-        usedTasks.putAll(inspection.tasks());
     }
 
     /** Follows the code of all beans together, also of those that were refused by themselves. */
@@ -68,6 +65,19 @@ final class BytecodeCheck {
         }
         analysis.follow(application);
         for (CheckedBean bean : all) {
+            Set<String> places = analysis.proxyFields().get(bean.type());
+            if (places != null) {
+                refusals.add(
+                        bean.refused(
+                                null,
+                                places.stream()
+                                        .limit(MOST_LINES)
+                                        .collect(Collectors.joining(
+                                                "\n  - ",
+                                                "Code uses a field of an injected bean. Spring injects a proxy, whose own fields are always null or zero:\n  - ",
+                                                "\n")),
+                                "Make the field private, and call a method of its bean that is neither private nor final, such as a @ReplicatedQuery that returns the field."));
+            }
             List<String> unfit = analysis.unfitDerivedFields(bean.type());
             if (!unfit.isEmpty()) {
                 refusals.add(bean.refused(
@@ -76,9 +86,10 @@ final class BytecodeCheck {
                         "Mark a field of an entity that starts as null or zero, and compute it on first use."));
             }
         }
-        for (Finding write : analysis.unreplicatedWrites()) {
+        for (Finding write : analysis.findings()) {
             for (ReplicatedBean bean : beans) {
-                if (bean.type() == write.bean()
+                if (write.problem().kind() == Deterministic.Kind.UNREPLICATED
+                        && bean.type() == write.place().bean()
                         && !bean.commands().isEmpty()
                         && bean.state().schemas().isEmpty()
                         && bean.state().streamed() == null) {
@@ -99,7 +110,7 @@ final class BytecodeCheck {
 
     /** Only warns, because a test slice may leave a handler out. */
     void checkTasks(Set<String> handled) {
-        usedTasks.forEach((task, place) -> {
+        analysis.tasks().forEach((task, place) -> {
             if (!handled.contains(task)) {
                 log.warn(
                         "The task '{}' ({}) has no @ReplicatedTimer or @LeaderEffect, so scheduling or cancelling it will throw. Correct the name, or add the handler's bean. Known tasks: {}",

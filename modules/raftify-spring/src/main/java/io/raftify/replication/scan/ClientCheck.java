@@ -5,7 +5,7 @@ import io.raftify.replication.ReplicatedBeanException;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.StreamedState;
 import io.raftify.replication.bytecode.ClassFiles;
-import io.raftify.replication.bytecode.LocalReads;
+import io.raftify.replication.bytecode.Inspection;
 import io.raftify.replication.codec.Codecs;
 import io.raftify.replication.model.CheckedBean;
 import io.raftify.replication.model.Freshness;
@@ -48,9 +48,11 @@ public final class ClientCheck {
     public Calls ofBean(ReplicatedBean bean) {
         CheckedBean checked = new CheckedBean(bean.name(), bean.type());
         if (!ReplicatedBean.isLibrary(bean.type()) && bean.type() != TimerTable.class) {
-            LocalReads.first(files, bean.type(), StreamedState.class).ifPresent(read -> {
+            Inspection.Refusal read =
+                    Inspection.of(files, bean.type(), StreamedState.class).readOnClients();
+            if (read != null) {
                 throw checked.refused(read.method(), read.problem(), read.remedy());
-            });
+            }
             checkQueries(checked, bean.queries().keySet());
         }
         return new Calls(bean.name(), bean.type(), bean.commands(), bean.queries());

@@ -3,9 +3,10 @@ package io.raftify.replication.scan;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.node.ClusterClock;
 import io.raftify.replication.StreamedState;
+import io.raftify.replication.advice.NestedAdvice;
 import io.raftify.replication.bytecode.Application;
 import io.raftify.replication.bytecode.ClassFiles;
-import io.raftify.replication.bytecode.StateAccessors;
+import io.raftify.replication.bytecode.Inspection;
 import io.raftify.replication.model.CommandAwareClock;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.support.Declarations;
@@ -15,8 +16,8 @@ import java.lang.reflect.Method;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +32,6 @@ import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.context.annotation.Bean;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
-import org.springframework.util.function.SingletonSupplier;
 
 /** Shows the beans of a context to the analysis, without creating any. */
 @NullMarked
@@ -39,7 +39,7 @@ final class ContextObjects implements Application {
 
     private final ConfigurableListableBeanFactory beanFactory;
     private final List<Bean> replicated;
-    private final Map<Class<?>, List<Object>> byType = new HashMap<>();
+    private final Map<Class<?>, List<Object>> byType = new LinkedHashMap<>();
     private final IdentityHashMap<Object, String> names = new IdentityHashMap<>();
 
     ContextObjects(ConfigurableListableBeanFactory beanFactory, List<Bean> beans) {
@@ -82,8 +82,7 @@ final class ContextObjects implements Application {
 
     /** Includes views of the state, but not the other beans that a streamed state uses. */
     private static Set<Field> stateOf(Class<?> bean, ClassFiles files) {
-        SingletonSupplier<Set<String>> mutable =
-                SingletonSupplier.of(() -> StateAccessors.stateFields(files, bean, StreamedState.class));
+        Set<String> mutable = Inspection.of(files, bean, StreamedState.class).stateFields();
         Set<Field> state = new LinkedHashSet<>();
         ReflectionUtils.doWithFields(
                 bean,
@@ -91,7 +90,7 @@ final class ContextObjects implements Application {
                 field -> field.isAnnotationPresent(ReplicatedState.class)
                         || ((Collection.class.isAssignableFrom(field.getType())
                                         || Map.class.isAssignableFrom(field.getType()))
-                                && mutable.obtain().contains(field.getName())));
+                                && mutable.contains(field.getName())));
         return state;
     }
 
@@ -103,6 +102,11 @@ final class ContextObjects implements Application {
     @Override
     public List<Object> beansOf(Class<?> type) {
         return byType.getOrDefault(type, List.of());
+    }
+
+    @Override
+    public Set<Class<?>> beanTypes() {
+        return byType.keySet();
     }
 
     @Override
@@ -120,6 +124,11 @@ final class ContextObjects implements Application {
                 .flatMap(definition -> Stream.ofNullable(
                         definition instanceof RootBeanDefinition root ? root.getResolvedFactoryMethod() : null))
                 .toList();
+    }
+
+    @Override
+    public boolean mayHaveLimit(Class<?> type) {
+        return beansOf(type).stream().anyMatch(bean -> bean instanceof Class<?> || NestedAdvice.hasLimit(bean));
     }
 
     @Override

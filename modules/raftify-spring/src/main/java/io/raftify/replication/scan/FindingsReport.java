@@ -1,35 +1,56 @@
 package io.raftify.replication.scan;
 
+import io.raftify.annotation.Deterministic;
 import io.raftify.replication.DeterminismCheck;
 import io.raftify.replication.bytecode.Finding;
 import io.raftify.replication.model.CheckedBean;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs the findings of the determinism check, shows them in the status or fails the start, as the setting says. Thread-safe. */
+/**
+ * Logs the findings of the determinism check, shows them in the status or fails the start, as the setting says. Each cause is explained
+ * once, with its further places below it, and the dangerous causes come first. Thread-safe.
+ */
 @NullMarked
 final class FindingsReport {
 
     private static final Logger log = LoggerFactory.getLogger(BytecodeCheck.class);
-    private static final int MAX_LINES = 200;
-    private static final Pattern LINE = Pattern.compile("(?<=:)\\d{1,5}(?=,)");
+
+    private static final int MAX_CAUSES = 50;
+    private static final int MAX_PLACES = 100;
+    private static final String INDENT = System.lineSeparator() + "      ";
+    private static final String SUPPRESSION =
+            "If a place is harmless, mark its method @Deterministic(\"why\"), and add the kind in brackets to keep the other checks, as in"
+                    + " @Deterministic(value = \"only a sum\", ignore = Kind.ORDER).";
+
+    /** By kind, file and line. A shorter number is smaller, so that line 91 comes before line 101. */
+    private static final Comparator<Finding> ORDER = Comparator.<Finding, Deterministic.Kind>comparing(
+                    finding -> finding.problem().kind())
+            .thenComparing(finding -> finding.place().line().replaceFirst(":\\d+$", ""))
+            .thenComparing(finding -> finding.place().line().length())
+            .thenComparing(finding -> finding.place().line());
 
     private final DeterminismCheck level;
     private final Map<Class<?>, CheckedBean> beans = new LinkedHashMap<>();
-    private final Set<Finding> reported = new LinkedHashSet<>();
+
+    /** A line is reported once for each cause, however many beans run it. */
+    private final Set<List<String>> seen = new HashSet<>();
+
+    private final List<Finding> warned = new ArrayList<>();
 
     FindingsReport(DeterminismCheck level, Collection<CheckedBean> found) {
         this.level = level;
@@ -37,32 +58,24 @@ final class FindingsReport {
     }
 
     /** Throws a {@link ReplicatedBeanException} that lists all fatal findings, if there are any. */
-    void atStartup(List<Finding> findings) {
-        List<Finding> fatal = findings.stream().filter(this::isFatal).distinct().toList();
-        warn(findings.stream().filter(finding -> !isFatal(finding)).toList());
+    synchronized void atStartup(List<Finding> findings) {
+        List<Finding> fatal = unseen(findings.stream().filter(this::isFatal));
+        warn(findings);
         if (!fatal.isEmpty()) {
             String separator = System.lineSeparator() + "  - ";
-            boolean several = fatal.stream().map(Finding::bean).distinct().count() > 1;
+            boolean several = fatal.stream().map(this::beanOf).distinct().count() > 1;
             throw beanOf(fatal.get(0))
                     .refused(
                             null,
                             (several ? "Its code and that of other replicated beans" : "Its code")
                                     + " could make members differ, and 'raftify.determinism.check' is '"
-                                    + level.name().toLowerCase(Locale.ROOT) + "':" + separator
-                                    + fatal.stream()
-                                            .map(Finding::text)
-                                            .sorted(Comparator.comparing(FindingsReport::sortKey))
-                                            .limit(MAX_LINES)
-                                            .collect(Collectors.joining(separator))
-                                    + (fatal.size() > MAX_LINES ? separator + "and more of the kind" : ""),
-                            "Change what is named, or mark a method that a person has found to be the same on every member @Deterministic(\"why\").");
+                                    + level.name().toLowerCase(Locale.ROOT) + "':"
+                                    + causesOf(fatal)
+                                            .map(cause -> separator + describe(cause))
+                                            .collect(Collectors.joining())
+                                    + System.lineSeparator(),
+                            "Make these changes. " + SUPPRESSION);
         }
-    }
-
-    /** Pads the line number, so that line 91 comes before line 101. */
-    private static String sortKey(String text) {
-        return LINE.matcher(text)
-                .replaceFirst(line -> "0".repeat(5 - line.group().length()) + line.group());
     }
 
     private boolean isFatal(Finding finding) {
@@ -70,26 +83,63 @@ final class FindingsReport {
     }
 
     synchronized void warn(List<Finding> findings) {
-        for (Finding finding : findings) {
-            if (level != DeterminismCheck.OFF && reported.add(finding) && reported.size() <= MAX_LINES) {
-                log.warn("Replicated bean '{}': {}", beanOf(finding).name(), finding.text());
-            }
+        List<Finding> added = unseen(findings.stream());
+        if (level != DeterminismCheck.OFF && !added.isEmpty()) {
+            warned.addAll(added);
+            causesOf(added)
+                    .forEach(cause -> log.warn(
+                            "Replicated bean '{}': {}", beanOf(cause.get(0)).name(), describe(cause)));
+            log.info(SUPPRESSION);
         }
+    }
+
+    private List<Finding> unseen(Stream<Finding> findings) {
+        return findings.sorted(ORDER.thenComparing(finding -> !finding.basic()))
+                .filter(finding -> seen.add(List.of(
+                        finding.place().line(),
+                        finding.place().method(),
+                        finding.problem().remedy())))
+                .toList();
+    }
+
+    private static Stream<List<Finding>> causesOf(List<Finding> findings) {
+        return findings.stream()
+                .collect(Collectors.groupingBy(
+                        finding -> finding.problem().remedy(), LinkedHashMap::new, Collectors.toList()))
+                .values()
+                .stream()
+                .limit(MAX_CAUSES);
+    }
+
+    private static String describe(List<Finding> cause) {
+        StringBuilder text = new StringBuilder(
+                cause.get(0).text() + " [" + cause.get(0).problem().kind() + "]");
+        cause.stream().limit(MAX_PLACES).skip(1).forEach(other -> text.append(INDENT + "also " + briefly(other)));
+        if (cause.size() > MAX_PLACES) {
+            text.append(INDENT + "and " + (cause.size() - MAX_PLACES) + " more");
+        }
+        return text.toString();
+    }
+
+    /** For example {@code Order.java:42, pay(): Instant.now()}. */
+    private static String briefly(Finding finding) {
+        return finding.place().line() + ", " + finding.place().method().replaceFirst("\\(.*", "()") + ": "
+                + finding.problem().detail();
     }
 
     /** Null if there is nothing that only the strict level would reject. */
     synchronized @Nullable String warning() {
-        return reported.stream()
+        return warned.stream()
                 .filter(finding -> !finding.basic())
                 .findFirst()
                 .map(first -> first.text()
-                        + (reported.size() > 1
-                                ? " The startup check has " + reported.size() + " findings; see the log."
+                        + (warned.size() > 1
+                                ? " The startup check names " + warned.size() + " places; see the log."
                                 : ""))
                 .orElse(null);
     }
 
     private CheckedBean beanOf(Finding finding) {
-        return Objects.requireNonNull(beans.get(finding.bean()));
+        return Objects.requireNonNull(beans.get(finding.place().bean()));
     }
 }

@@ -1,5 +1,6 @@
 package io.raftify.replication.scan;
 
+import io.raftify.annotation.Deterministic;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.replication.ReplicatedBeanException;
 import io.raftify.replication.StreamedState;
@@ -7,7 +8,7 @@ import io.raftify.replication.bytecode.ApplicationCode;
 import io.raftify.replication.bytecode.ClassFiles;
 import io.raftify.replication.bytecode.Finding;
 import io.raftify.replication.bytecode.HeldObjects;
-import io.raftify.replication.bytecode.StateAccessors;
+import io.raftify.replication.bytecode.Inspection;
 import io.raftify.replication.bytecode.UnknownReachException;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.state.StreamedPart;
@@ -108,9 +109,17 @@ public final class HeapReads implements HeldObjects.Guide {
             if (fields.isEmpty()) {
                 by(method, application::contains)
                         .forEach(field -> findings.add(new Finding(
-                                bean.type(),
-                                "The snapshot query " + Declarations.describe(method) + " can read " + field
-                                        + ", which commands change while it runs. Keep that state in a StoredMap.",
+                                new Finding.Place(
+                                        bean.type(),
+                                        bean.type().getSimpleName(),
+                                        "the snapshot query " + Declarations.describe(method),
+                                        null),
+                                new Finding.Problem(
+                                        Deterministic.Kind.LOCAL_READ,
+                                        "can read " + field,
+                                        field,
+                                        "commands change that field while the query runs.",
+                                        "Keep that state in a StoredMap."),
                                 false)));
             }
         } catch (UnknownReachException | LinkageError unknown) {
@@ -137,7 +146,8 @@ public final class HeapReads implements HeldObjects.Guide {
     }
 
     private void addStateOf(ReplicatedBean bean) {
-        Set<String> mutable = StateAccessors.stateFields(files, bean.type(), StreamedState.class);
+        Set<String> mutable =
+                Inspection.of(files, bean.type(), StreamedState.class).stateFields();
         boolean streamed = bean.state().streamed() != null;
         ReflectionUtils.doWithFields(bean.type(), field -> {
             boolean isState = field.isAnnotationPresent(ReplicatedState.class)

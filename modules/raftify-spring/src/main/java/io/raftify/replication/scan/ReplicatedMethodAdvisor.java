@@ -2,7 +2,7 @@ package io.raftify.replication.scan;
 
 import io.raftify.replication.StreamedState;
 import io.raftify.replication.bytecode.ClassFiles;
-import io.raftify.replication.bytecode.StateAccessors;
+import io.raftify.replication.bytecode.Inspection;
 import io.raftify.replication.support.Declarations;
 import io.raftify.replication.types.ValueType;
 import java.lang.reflect.Method;
@@ -76,7 +76,7 @@ public final class ReplicatedMethodAdvisor extends AbstractPointcutAdvisor {
         private Set<Method> intercepted(Class<?> type) {
             Set<Method> methods = new HashSet<>(BeanScan.marked(type));
             if (!methods.isEmpty()) {
-                StateAccessors.find(files, type, StreamedState.class).stream()
+                Inspection.of(files, type, StreamedState.class).accessors().stream()
                         .filter(method -> !ValueType.of(ResolvableType.forMethodReturnType(method, type))
                                 .isImmutable())
                         .forEach(methods::add);

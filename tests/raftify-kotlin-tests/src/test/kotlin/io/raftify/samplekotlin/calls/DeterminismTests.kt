@@ -45,7 +45,7 @@ private object Ids {
 
 class DeterminismTests {
 
-    class Seat(var taken: Boolean)
+    class Seat(var taken: Boolean) // found: It runs in Careless.extend()
 
     class Ticket(val validUntil: Long) {
         init {
@@ -148,14 +148,14 @@ class DeterminismTests {
         fun withDefault(amount: Int = cache.size) = amount // found: default
 
         @ReplicatedQuery
-        fun extend() = seats.forEach { it.taken = true } // found: outside a command
+        fun extend() = seats.forEach { it.taken = true }
 
         companion object {
             private var calls = 0
         }
     }
 
-    data class Item(val name: String, val count: Int)
+    data class Item(val name: String, val count: Int, val size: Size = Size.SMALL)
 
     enum class Size { SMALL, LARGE }
 
@@ -173,7 +173,7 @@ class DeterminismTests {
         private val pattern by lazy { Regex("[a-z]+") }
 
         @ReplicatedCommand("random")
-        fun random(context: CommandContext? = null): List<Any> {
+        fun random(context: CommandContext? = null): Int {
             val random = context!!.random().asKotlinRandom()
             return listOf(
                 Random(seed++).nextInt(),
@@ -185,11 +185,11 @@ class DeterminismTests {
                 sqrt(2.0),
                 File("a.txt").extension,
                 sum(),
-            )
+            ).size
         }
 
         @ReplicatedCommand("collections")
-        fun collections(name: String, size: Size = Size.SMALL): Any {
+        fun collections(name: String, size: Size = Size.SMALL): Int {
             require(pattern.matches(name)) { "bad name: ${name.uppercase()}" }
             table[name] = table.getValue(name) + if (table.values.any { it > LIMIT }) 1 else table.values.sum()
             table[name] = table.values.sumOf { it * 2 } + table.count { it.value > 1 } + table.values.max()
@@ -199,8 +199,8 @@ class DeterminismTests {
             items.getOrPut(name) { Item(name, 0) }
             for ((key, item) in items) items[key] = item.copy(count = item.count + 1)
             return when (size) {
-                Size.SMALL -> items.values.sortedBy { it.count }.groupBy { it.name }.mapValues { it.value.size }
-                Size.LARGE -> buildList { addAll(table.toSortedMap().keys) }
+                Size.SMALL -> items.values.sortedBy { it.count }.groupBy { it.name }.mapValues { it.value.size }.size
+                Size.LARGE -> buildList { addAll(table.toSortedMap().keys) }.size
             }
         }
 
@@ -214,19 +214,18 @@ class DeterminismTests {
 
     @Test
     fun `finds the standard library's clocks, randomness, threads, files and hash order`() {
-        val inspection = inspect(Careless::class)
-        val (indirect, direct) = inspection.findings().partition { "static calls" in it || "observed" in it }
+        val member = memberWith(Careless::class)
+            .withBean(Clock::class.java, { Clock.System })
+            .withBean(TimeSource::class.java, { TimeSource.Monotonic })
+        val (indirect, direct) = findings(member).partition { "(calls)" in it || "observed" in it }
 
         assertMarkedLines("DeterminismTests.kt", "found", direct)
         assertThat(indirect).hasSize(2).allMatch { "not replicated" in it }
-        assertThat(inspection.refusals()).isEmpty()
+        assertThat(inspect(Careless::class).refusals()).isEmpty()
     }
 
     @Test
     fun `finds nothing in deterministic code`() {
-        val inspection = inspect(Careful::class)
-
-        assertThat(inspection.findings()).isEmpty()
-        assertThat(inspection.refusals()).isEmpty()
+        assertThat(findings(memberWith(Careful::class))).isEmpty()
     }
 }

@@ -1,14 +1,34 @@
 package io.raftify.samplekotlin.calls
 
+import io.raftify.replication.DeterminismCheck
+import io.raftify.replication.ReplicatedBeanException
+import io.raftify.replication.ReplicationSettings
 import io.raftify.replication.StreamedState
+import io.raftify.replication.bytecode.ClassFiles
 import io.raftify.replication.bytecode.Inspection
 import java.nio.file.Path
+import java.time.Duration
 import kotlin.io.path.readLines
 import kotlin.reflect.KClass
 import org.assertj.core.api.Assertions.assertThat
+import org.springframework.boot.test.context.runner.ApplicationContextRunner
 
 fun inspect(bean: KClass<*>): Inspection =
-    Inspection.of(bean.java, StreamedState::class.java).also { assertThat(it.unread()).isNull() }
+    Inspection.of(ClassFiles(), bean.java, StreamedState::class.java).also { assertThat(it.unread()).isNull() }
+
+/** For each place that a strict start names, the place and the description of its cause. */
+fun findings(runner: ApplicationContextRunner): List<String> {
+    val strict = ReplicationSettings("n1", Duration.ofSeconds(30), Duration.ofSeconds(30), DeterminismCheck.STRICT, null)
+    val found = mutableListOf<String>()
+    runner.withBean("strict", ReplicationSettings::class.java, { strict }, { it.isPrimary = true }).run { context ->
+        var cause = ""
+        for (line in context.startupFailure?.let { (it as ReplicatedBeanException).problem() }.orEmpty().lines()) {
+            if (line.startsWith("  - ")) cause = line.substringAfter(", ")
+            if (line.isNotBlank()) found += "$line $cause"
+        }
+    }
+    return found.filterNot { "raftify.determinism.check" in it }
+}
 
 /** Asserts that the messages are about exactly the lines of the file that end with `// <label>: <part of the message>`. */
 fun assertMarkedLines(file: String, label: String, messages: List<String>) {

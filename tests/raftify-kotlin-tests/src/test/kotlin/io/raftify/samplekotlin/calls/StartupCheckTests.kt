@@ -364,7 +364,7 @@ class StartupCheckTests {
 
     @Test
     fun `ordinary constructs work and raise no finding`() {
-        assertThat(inspect(Ordinary::class).findings()).isEmpty()
+        assertThat(findings(memberWith(Ordinary::class, Counter::class))).isEmpty()
         memberWith(Ordinary::class, Counter::class).run { context ->
             val bean = context.getBean<Ordinary>()
             assertThat(bean.lastName()).isNull()
@@ -378,7 +378,7 @@ class StartupCheckTests {
     @ParameterizedTest
     @ValueSource(booleans = [true, false])
     fun `inherited suspend functions work through both kinds of proxy`(classProxy: Boolean) {
-        assertThat(inspect(Names::class).findings() + inspect(Blocking::class).findings()).isEmpty()
+        assertThat(findings(memberWith(Names::class, Blocking::class))).isEmpty()
         memberWith(Names::class, Blocking::class).withPropertyValues("spring.aop.proxy-target-class=$classProxy").run {
             val names = it.getBean<Store<String>>()
             runBlocking {

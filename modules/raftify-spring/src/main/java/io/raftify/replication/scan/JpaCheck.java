@@ -1,0 +1,242 @@
+package io.raftify.replication.scan;
+
+import io.raftify.annotation.Deterministic;
+import io.raftify.annotation.ReplicatedState;
+import io.raftify.replication.model.ReplicatedBean;
+import io.raftify.replication.support.Declarations;
+import io.raftify.replication.types.ValueType;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.core.ResolvableType;
+import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Advises on a model that still relies on JPA: on annotations whose behavior is gone, and on references between the entities of
+ * repositories. Such code may well be right, so this check never fails a start.
+ */
+@NullMarked
+final class JpaCheck {
+
+    private static final Logger log = LoggerFactory.getLogger(JpaCheck.class);
+
+    private static final int MAX_NAMES = 50;
+    private static final Pattern MAPPING = Pattern.compile(
+            "(jakarta|javax)\\.persistence|org\\.(hibernate\\.annotations|springframework\\.data\\.annotation)");
+
+    /** In the order of danger. The pattern matches an annotation's simple name, followed by the attributes that differ from their defaults. */
+    private enum Loss {
+        INVERSE_SIDE(
+                ".* mappedBy.*",
+                "is the inverse side of a relation (mappedBy): nothing fills it, so it stays empty. Remove the field, and ask the other repository for the entities with this id."),
+        REFERENCE(
+                "",
+                "refers to an entity of a repository: it keeps the old object when a save replaces that entity, and a save of its own entity stores a copy. Keep the id instead, and look the entity up."),
+        VERSION(
+                "Version",
+                "has @Version, which is ignored, so a stale copy can overwrite a newer one. Compare and increment the version in save, and remove the annotation."),
+        GENERATED(
+                "GeneratedValue.*|UuidGenerator.*|MapsId.*",
+                "has a generated value, but nothing generates it. Assign it in a command, from a replicated counter or CommandContext.uuid(), and remove the annotation."),
+        UNIQUE(
+                "NaturalId.*|.* unique.*",
+                "has a unique constraint, which is not enforced. Check it in the command that saves the entity, and remove the constraint."),
+        CALLBACK(
+                "(Pre|Post)(Persist|Update|Remove|Load)|EntityListeners.*|(Creation|Update)Timestamp.*|(Created|LastModified)(Date|By)",
+                "has a lifecycle callback, which never runs. Call that code in the repository's commands, and remove the annotation."),
+        CASCADE(
+                "Cascade.*|OnDelete.*|.* (cascade|orphanRemoval).*",
+                "has a cascade, which is ignored. If the other entity has a repository, save or delete it in the same command. Remove the attribute."),
+        SQL(
+                "(OrderBy|Formula|Where|SQL\\w+|SoftDelete|Filter)( .*)?",
+                "is sorted, filtered or computed by SQL, which never runs. Do that in Java, and remove the annotation."),
+        TRANSIENT(
+                "Transient",
+                "has @Transient, but is stored like any other field. If it caches a value, mark it @Derived. Remove @Transient."),
+        NOT_NULL(
+                ".* (nullable|optional).*",
+                "has a not-null constraint, which is not enforced. Check it in the command that saves the entity, and remove the attribute.");
+
+        private final Pattern annotation;
+        private final String text;
+
+        Loss(String annotation, String text) {
+            this.annotation = Pattern.compile(annotation);
+            this.text = text;
+        }
+    }
+
+    /** For each loss, the members that have it, each with the name of a bean that stores it. */
+    private final Map<Loss, Map<String, String>> found = new EnumMap<>(Loss.class);
+
+    /** The classes with an id that beans keep in a map or collection, each with the name of its bean. */
+    private final Map<ValueType, String> entities = new LinkedHashMap<>();
+
+    /** Those of them that a save may replace. */
+    private final Set<Class<?>> replaced = new HashSet<>();
+
+    private JpaCheck() {}
+
+    /** Logs the advice, and returns its summary; null if there is none. */
+    static @Nullable String advise(Collection<ReplicatedBean> beans) {
+        JpaCheck check = new JpaCheck();
+        Set<Class<?>> seen = new HashSet<>();
+        Set<ValueType> walked = new HashSet<>();
+        for (ReplicatedBean bean : beans) {
+            List<ValueType> roots = new ArrayList<>();
+            ReflectionUtils.doWithFields(
+                    bean.type(),
+                    field -> roots.add(ValueType.of(ResolvableType.forField(field, bean.type()))),
+                    field -> field.isAnnotationPresent(ReplicatedState.class));
+            roots.forEach(root -> check.addEntities(bean, root));
+            ValueType.reach(roots, type -> walked.add(type) ? type.partTypes() : List.of())
+                    .filter(JpaCheck::hasFields)
+                    .flatMap(type -> Declarations.levels(type.raw()).stream())
+                    .filter(seen::add)
+                    .forEach(type -> check.checkAnnotations(type, bean.name()));
+        }
+        check.entities.forEach(check::checkReferences);
+        return check.report();
+    }
+
+    private void addEntities(ReplicatedBean bean, ValueType field) {
+        if (field.kind() != ValueType.Kind.MAP && field.kind() != ValueType.Kind.COLLECTION) {
+            return;
+        }
+        classesIn(field.content()).forEach(type -> {
+            List<Method> saves = bean.commands().keySet().stream()
+                    .filter(command -> takes(command, bean.type(), type.raw()))
+                    .toList();
+            boolean mapped = annotationsOf(type.raw()).anyMatch(name -> name.startsWith("Entity"));
+            if (mapped
+                    || (type.kind() == ValueType.Kind.CLASS && ReflectionUtils.findField(type.raw(), "id") != null)) {
+                entities.putIfAbsent(type, bean.name());
+                if (saves.isEmpty() ? mapped : !saves.stream().allMatch(JpaCheck::isReviewed)) {
+                    replaced.add(type.raw());
+                }
+            }
+        });
+    }
+
+    private static boolean takes(Method command, Class<?> bean, Class<?> entity) {
+        return IntStream.range(0, command.getParameterCount())
+                .mapToObj(i -> ValueType.of(ResolvableType.forMethodParameter(command, i, bean)))
+                .flatMap(JpaCheck::classesIn)
+                .anyMatch(type -> type.raw() == entity);
+    }
+
+    private static boolean isReviewed(Method command) {
+        Deterministic review = command.getAnnotation(Deterministic.class);
+        return review != null && List.of(review.ignore()).contains(Deterministic.Kind.REFERENCES);
+    }
+
+    /** A part of an aggregate may refer back to its own root, because a save replaces both. */
+    private void checkReferences(ValueType root, String bean) {
+        ValueType.reach(
+                        List.of(root),
+                        type -> type.equals(root) || !entities.containsKey(type) ? type.partTypes() : List.of())
+                .filter(type -> hasFields(type) && (type.equals(root) || !entities.containsKey(type)))
+                .forEach(holder -> holder.parts().forEach(part -> {
+                    Field field = part.field();
+                    if (field != null
+                            && classesIn(part.type())
+                                    .anyMatch(target -> replaced.contains(target.raw())
+                                            && (holder.equals(root) || !target.equals(root)))) {
+                        String name = field.getDeclaringClass().getSimpleName() + "." + field.getName();
+                        if (!found.getOrDefault(Loss.INVERSE_SIDE, Map.of()).containsKey(name)) {
+                            add(Loss.REFERENCE, name, bean);
+                        }
+                    }
+                }));
+    }
+
+    /** The type itself, or the classes within a container or sealed type. */
+    private static Stream<ValueType> classesIn(ValueType type) {
+        return ValueType.reach(List.of(type), each -> hasFields(each) ? List.of() : each.partTypes())
+                .filter(JpaCheck::hasFields);
+    }
+
+    private static boolean hasFields(ValueType type) {
+        return type.kind() == ValueType.Kind.CLASS || type.kind() == ValueType.Kind.RECORD;
+    }
+
+    private void checkAnnotations(Class<?> type, String bean) {
+        String name = type.getSimpleName();
+        check(type, name, bean);
+        Stream.of(Declarations.fields(type)).forEach(field -> check(field, name + "." + field.getName(), bean));
+        // On a getter, @Transient only tells JPA that there is no column.
+        Declarations.methods(type).stream()
+                .filter(method -> !annotationsOf(method).toList().equals(List.of("Transient")))
+                .forEach(method -> check(method, name + "." + method.getName() + "()", bean));
+    }
+
+    private void check(AnnotatedElement member, String name, String bean) {
+        annotationsOf(member)
+                .forEach(annotation -> Stream.of(Loss.values())
+                        .filter(loss -> loss.annotation.matcher(annotation).matches())
+                        .forEach(loss -> add(loss, name, bean)));
+    }
+
+    /** For example {@code OneToMany cascade mappedBy}. They are known by name, because JPA is no dependency. */
+    private static Stream<String> annotationsOf(AnnotatedElement member) {
+        return Stream.of(member.getDeclaredAnnotations())
+                .filter(annotation -> MAPPING.matcher(
+                                annotation.annotationType().getPackageName())
+                        .matches())
+                .map(annotation -> annotation.annotationType().getSimpleName() + attributesOf(annotation));
+    }
+
+    private static String attributesOf(Annotation annotation) {
+        StringBuilder names = new StringBuilder();
+        AnnotationUtils.getAnnotationAttributes(annotation).forEach((name, value) -> {
+            if (!Objects.deepEquals(value, AnnotationUtils.getDefaultValue(annotation, name))) {
+                names.append(' ').append(name);
+                if (value instanceof Annotation[] nested) {
+                    Stream.of(nested).map(JpaCheck::attributesOf).forEach(names::append);
+                }
+            }
+        });
+        return names.toString();
+    }
+
+    private void add(Loss loss, String member, String bean) {
+        found.computeIfAbsent(loss, none -> new TreeMap<>()).putIfAbsent(member, bean);
+    }
+
+    private @Nullable String report() {
+        List<String> texts = new ArrayList<>();
+        found.forEach((loss, members) -> {
+            String first = members.keySet().iterator().next();
+            String others = members.keySet().stream().limit(MAX_NAMES).skip(1).collect(Collectors.joining(", "))
+                    + (members.size() > MAX_NAMES ? ", and " + (members.size() - MAX_NAMES) + " more" : "");
+            texts.add(first + " " + loss.text);
+            log.warn(
+                    "Replicated bean '{}': {} {}{}",
+                    members.get(first),
+                    first,
+                    loss.text,
+                    others.isEmpty() ? "" : System.lineSeparator() + "      also " + others);
+        });
+        return texts.isEmpty() ? null : texts.get(0) + " The log of the start names all such members.";
+    }
+}

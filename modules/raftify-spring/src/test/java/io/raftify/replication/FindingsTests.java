@@ -1,0 +1,158 @@
+package io.raftify.replication;
+
+import static io.raftify.replication.ReplicationTestSupport.checking;
+import static io.raftify.replication.ReplicationTestSupport.failure;
+import static io.raftify.replication.ReplicationTestSupport.findings;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+
+/** How the startup check groups, suppresses and grades its findings. */
+@NullMarked
+@Tag("extended")
+class FindingsTests {
+
+    @TempDir
+    @SuppressWarnings("NullAway.Init")
+    Path directory;
+
+    private static final String SHOP = """
+            interface Source { long next(); }
+            public static class Timed implements Source { public long next() { return System.nanoTime(); } }
+            public static class Shop {
+                @ReplicatedState long total;
+                @ReplicatedState final Map<String, Long> table = new HashMap<>();
+                final List<long[]> counters = new ArrayList<>();
+                @org.springframework.beans.factory.annotation.Autowired org.springframework.context.ApplicationContext context;
+                @org.springframework.beans.factory.annotation.Autowired Source source;
+                /* mark */ @ReplicatedCommand("buy") public void buy() {
+                    /* code */
+                }
+                private long sum() { long sum = 0; for (long each : table.values()) sum += each; return sum; }
+            }
+            """;
+
+    private ApplicationContextRunner shop(String mark, String code) throws IOException {
+        return new CompiledApp(directory, SHOP.replace("/* mark */", mark).replace("/* code */", code))
+                .context("Timed", "Shop");
+    }
+
+    @Test
+    void oneCauseIsExplainedOnceWithItsPlacesAndTheDangerousComeFirst() throws IOException {
+        String findings =
+                findings(shop("", "total = sum();\ntotal += System.nanoTime();\ntotal += System.currentTimeMillis();"));
+
+        assertThat(findings)
+                .containsOnlyOnce("reads the clock")
+                .containsSubsequence(
+                        "App.java:11, buy() reads the clock",
+                        "[CLOCK]",
+                        "also App.java:12, buy(): System.currentTimeMillis()",
+                        "[ORDER]");
+    }
+
+    @Test
+    void aSuppressionThatNamesItsKindHidesNoOther() throws IOException {
+        String code = "total = sum() + System.nanoTime();";
+
+        assertThat(findings(shop("@Deterministic(value = \"a sum\", ignore = Deterministic.Kind.ORDER)", code)))
+                .contains("[CLOCK]")
+                .doesNotContain("[ORDER]");
+        assertThat(findings(shop(
+                        "@Deterministic(ignore = {Deterministic.Kind.CLOCK, Deterministic.Kind.ORDER}, value = \"reviewed\")",
+                        code)))
+                .isEmpty();
+        assertThat(findings(shop("@Deterministic(\"reviewed\")", code))).isEmpty();
+    }
+
+    @Test
+    void lookingUpABeanIsNoFindingButItsCodeIsChecked() throws IOException {
+        assertThat(findings(shop("", "total = context.getId().length();"))).doesNotContain("[IO]", "[EVENTS]");
+        assertThat(findings(shop("", "total = context.getBean(Timed.class).next();")))
+                .contains("[CLOCK]")
+                .doesNotContain("[IO]", "[EVENTS]");
+        assertThat(findings(shop("", "context.publishEvent(total);"))).contains("[EVENTS]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "total = source.next();",
+                "counters.forEach(each -> each[0]++);",
+                "Collections.reverse(counters);"
+            })
+    void whatPreview4DidNotFindFailsOnlyAStrictStart(String code) throws IOException {
+        ApplicationContextRunner shop = shop("", code);
+
+        assertThat(failure(checking(DeterminismCheck.FAIL, shop))).isEmpty();
+        assertThat(findings(shop)).contains("could make members differ");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"total = new Timed().next();", "counters.get(0)[0]++;", "counters.clear();", "total = sum();"})
+    void aMistakeInTheBeansOwnPackageFailsWithFail(String code) throws IOException {
+        assertThat(failure(checking(DeterminismCheck.FAIL, shop("", code)))).contains("is 'fail'");
+    }
+
+    @Test
+    void aBeanWithoutACommandIsNamedOnceAndItsFieldsCountAsReplicated() throws IOException {
+        CompiledApp app = new CompiledApp(directory, """
+                public static class Rows {
+                    @ReplicatedState long last;
+                    @ReplicatedState final List<Long> all = new ArrayList<>();
+                    void add() { all.add(++last); }
+                }
+                public static class Service {
+                    @org.springframework.beans.factory.annotation.Autowired Rows rows;
+                    @ReplicatedCommand("add") public void add() { rows.add(); }
+                }
+                """);
+
+        assertThat(findings(app.context("Rows", "Service")))
+                .contains("has no @ReplicatedCommand")
+                .doesNotContain("not replicated", "Also correct");
+    }
+
+    @Test
+    void aConstructorOfAnArgumentRunsInItsDeserialization() throws IOException {
+        CompiledApp app = new CompiledApp(directory, """
+                record Stamp(long time) { Stamp { time = Math.max(time, System.nanoTime()); } }
+                public static class Log { @ReplicatedState long last; @ReplicatedCommand("add") public void add(Stamp stamp) { last = stamp.time(); } }
+                """);
+
+        assertThat(failure(checking(DeterminismCheck.FAIL, app.context("Log"))))
+                .contains("It runs in the deserialization of Stamp.");
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void manyAtomicCommandsTakeOneLine(CapturedOutput output) throws IOException {
+        CompiledApp app = new CompiledApp(directory, """
+                public static class Rows { @ReplicatedState long last; @ReplicatedCommand("next") public void next() { last++; } }
+                public static class Service {
+                    @ReplicatedState long calls;
+                    @org.springframework.beans.factory.annotation.Autowired Rows rows;
+                    @ReplicatedCommand(value = "a", atomic = true) public void a() { calls++; rows.next(); }
+                    @ReplicatedCommand(value = "b", atomic = true) public void b() { calls++; rows.next(); }
+                }
+                """);
+
+        assertThat(findings(app.context("Rows", "Service"))).isEmpty();
+        assertThat(output.getAll())
+                .containsOnlyOnce("copies the heap state")
+                .contains("2 copy more than one bean")
+                .doesNotContain("WARN");
+    }
+}
