@@ -73,8 +73,8 @@ public final class CommandReader {
                     + ApplicationBuild.name(envelope.getCommand(), envelope.getVersion(), envelope.getCodec());
         }
         ReplicatedMethod method = target.method();
-        boolean otherTypes =
-                envelope.getVersion() == method.version() && envelope.getArgumentsForm() != upcasters.form(method);
+        boolean otherTypes = envelope.getVersion() == method.version()
+                && envelope.getArgumentsForm() != upcasters.form(method, codec.id());
         if (otherTypes && !codec.id().equals(CborCommandCodec.ID) && envelope.getArgumentsForm() != 0) {
             return "its " + method + " takes other types, which the codec '" + codec.id() + "' might misread";
         }

@@ -191,7 +191,7 @@ public final class Footprint {
             return new Step(
                     kind,
                     SealedTypes.typesOf(type).map(ValueType::of).toList(),
-                    SealedTypes.subtypesOf(type).stream().anyMatch(SealedTypes.Subtype::isOpen),
+                    SealedTypes.permittedBy(type).stream().anyMatch(SealedTypes.Subtype::isOpen),
                     false);
         } else if (kind != null && (raw == Object.class || Modifier.isAbstract(raw.getModifiers()))) {
             return new Step(kind, List.of(), true, false);

@@ -71,6 +71,11 @@ public final class BuildCode {
             return true;
         }
 
+        /** The classes that the bean's state and arguments can hold although no declaration names them. */
+        default Stream<Class<?>> subtypesIn(Class<?> bean) {
+            return Stream.empty();
+        }
+
         default Stream<?> eventListeners(ApplicationCode application) {
             return Stream.empty();
         }
@@ -110,6 +115,7 @@ public final class BuildCode {
         types.forEach(type -> beanRoots.add(rootOf(type, type.getName().replace('.', '/'))));
         Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
         Deque<Object> pending = new ArrayDeque<>(beans);
+        types.stream().flatMap(context::subtypesIn).forEach(pending::add);
         while (!pending.isEmpty() && seen.size() < MAX_OBJECTS) {
             Object next = unwrap.apply(pending.remove());
             try {

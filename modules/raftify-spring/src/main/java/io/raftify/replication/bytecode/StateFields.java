@@ -83,14 +83,26 @@ final class StateFields {
 
     private void addClasses(ResolvableType root, Class<?> bean, Set<Class<?>> found, Map<Class<?>, Class<?>> beans) {
         Set<java.lang.reflect.Type> expanded = new HashSet<>();
+        Set<ResolvableType> inherited = Collections.newSetFromMap(new IdentityHashMap<>());
         Deque<ResolvableType> pending = new ArrayDeque<>(List.of(root));
         for (ResolvableType type = pending.poll(); type != null; type = pending.poll()) {
             Class<?> raw = type.toClass();
             if (expanded.add(type.getType())) {
                 pending.addAll(type.isArray() ? List.of(type.getComponentType()) : List.of(type.getGenerics()));
             }
+            // Only a declaration stands for the subclasses of an abstract type. A superclass does not.
+            if (found != inQueries
+                    && Modifier.isAbstract(raw.getModifiers())
+                    && !raw.isSealed()
+                    && !inherited.contains(type)) {
+                Subclasses.below(raw)
+                        .filter(each -> code.contains(each) && !found.contains(each))
+                        .map(ResolvableType::forClass)
+                        .forEach(pending::add);
+            }
             if (code.contains(raw) && found.add(raw)) {
                 beans.putIfAbsent(raw, bean);
+                inherited.add(type.getSuperType());
                 pending.add(type.getSuperType());
                 Stream.of(raw.getDeclaredFields())
                         .filter(field ->

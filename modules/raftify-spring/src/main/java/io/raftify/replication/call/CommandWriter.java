@@ -134,7 +134,7 @@ public final class CommandWriter {
         command.setExactValues(admission.allMembersCheckValues(node));
         admission.rejectedEntries().describe(method, command);
         CallerTrace.attach(command);
-        command.setArgumentsForm(build.upcasters().form(method));
+        command.setArgumentsForm(build.upcasters().form(method, command.getCodec()));
         if (command.getCodec().equals(CborCommandCodec.ID)) {
             command.setKotlinSchema(build.upcasters().kotlinSchema(method).text());
         }

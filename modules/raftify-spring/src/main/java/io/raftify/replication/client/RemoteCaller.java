@@ -150,7 +150,7 @@ final class RemoteCaller {
             return TypedArguments.newBuilder()
                     .setCodec(codec)
                     .setVersion(signature.version())
-                    .setForm(forms.form(signature))
+                    .setForm(forms.form(signature, codec))
                     .setKotlinSchema(
                             codec.equals(CborCommandCodec.ID)
                                     ? forms.kotlinSchema(signature).text()

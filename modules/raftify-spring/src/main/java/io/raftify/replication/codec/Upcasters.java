@@ -44,6 +44,7 @@ public final class Upcasters {
     private final CborFormat format;
     private final Conversions conversions;
     private final Map<List<Type>, Long> forms = new ConcurrentHashMap<>();
+    private final Map<List<Type>, Long> formsOfOtherCodecs = new ConcurrentHashMap<>();
     private final Map<String, KotlinSchema> kotlinSchemas = new ConcurrentHashMap<>();
     private final Map<Type, Conversions.Target> targets = new ConcurrentHashMap<>();
 
@@ -210,8 +211,13 @@ public final class Upcasters {
 
     /** Stands for the types of a command's arguments in its entries. */
     public long form(ReplicatedMethod method) {
-        return forms.computeIfAbsent(
-                method.argumentTypes(), types -> WrittenForms.hash(WrittenForms.ofArguments(types)));
+        return form(method, CborCommandCodec.ID);
+    }
+
+    /** As {@link #form(ReplicatedMethod)}, in the entries of any codec. */
+    public long form(ReplicatedMethod method, String codec) {
+        return (codec.equals(CborCommandCodec.ID) ? forms : formsOfOtherCodecs)
+                .computeIfAbsent(method.argumentTypes(), types -> WrittenForms.ofEntry(types, codec));
     }
 
     /** Rejects arguments that were serialized as other types, and that the method's types would change. */

@@ -136,27 +136,31 @@ final class EncodableTypes {
     }
 
     private static @Nullable String gapProblem(ValueType type) {
+        // A converter needs only the arguments that its stored form uses, which is checked as a part.
+        boolean unnamed = type.hasUnnamedArguments() && type.kind() != Kind.CONVERTED;
         return switch (type.gap()) {
             case WILDCARD -> name(type) + " is a wildcard and does not say what is in it; name the type";
             case VARIABLE ->
                 type.resolvable().resolve() == null
-                        ? name(type) + " is a type variable that nothing resolves; name the type"
+                        ? name(type) + " is a type variable that nothing resolves; declare a concrete type in its place"
                         : null;
-            case RAW -> name(type) + " is used without type parameters and does not say what is in it; name them";
+            case RAW ->
+                unnamed
+                        ? name(type)
+                                + " is used without type parameters and does not say what is in it; add them, as in List<String>"
+                        : null;
             case TOO_DEEP ->
                 "its type arguments are nested too deeply, or grow with each level; use a record for the inner levels";
             case MISSING_CLASS -> "the class of one of its fields is missing; add the dependency that has it";
             case NONE ->
-                type.arguments().stream().anyMatch(each -> each.gap() == ValueType.Gap.WILDCARD)
-                        ? name(type) + " has a wildcard and does not say what is in it; name the type"
-                        : null;
+                unnamed ? name(type) + " has a wildcard and does not say what is in it; replace the ? by a type" : null;
         };
     }
 
     private @Nullable String containerProblem(ValueType type, Class<?> raw) {
         if (ContainerKind.isLeftToChance(raw)) {
             return name(type)
-                    + " loses its elements, or tells them apart, by what differs between members; use HashMap";
+                    + " loses its elements to the garbage collector, or compares them by identity, so members would differ; use HashMap";
         }
         if (raw.getName().equals("io.raftify.replication.StoredMap")) {
             return "a StoredMap can only be a replicated field itself; pass and return a copy of its entries, and replace"
@@ -192,12 +196,12 @@ final class EncodableTypes {
 
     private static @Nullable String classProblem(ValueType type, Class<?> raw) {
         if (raw == Object.class) {
-            return "Object does not say what is in it; name the type";
+            return "Object does not say what is in it; declare the actual type, or an interface that its values implement";
         }
         if (raw.isInterface() || Modifier.isAbstract(raw.getModifiers())) {
             return name(type) + " is " + (raw.isInterface() ? "an interface" : "abstract")
                     + " and does not say which class to create; use a concrete class or a "
-                    + (KotlinTypes.isKotlin(raw) ? "data class" : "record") + ", or seal it";
+                    + (KotlinTypes.isKotlin(raw) ? "data class" : "record");
         }
         if (raw.isAnonymousClass()
                 || (raw.isLocalClass() && !raw.isRecord())
@@ -205,15 +209,16 @@ final class EncodableTypes {
             return name(type) + " is an inner class, which needs its enclosing object; make it static";
         }
         if (Throwable.class.isAssignableFrom(raw)) {
-            return name(type) + " is an exception; throw it, or use a value that says the same";
+            return name(type)
+                    + " is an exception, which is not stored as a value; throw it, or keep its message in a String";
         }
         if (raw.getName().startsWith("java.")
                 || raw.getName().startsWith("javax.")
                 || raw.getName().startsWith("jdk.")
                 || raw.getName().startsWith("sun.")) {
             boolean time = Date.class.isAssignableFrom(raw) || Calendar.class.isAssignableFrom(raw);
-            return name(type) + " has no form in which it could be sent; use "
-                    + (time ? "Instant or LocalDate" : "a value that says the same");
+            return name(type) + " has no form that raftify can serialize; use "
+                    + (time ? "Instant or LocalDate" : "a string, a number or a record with its data");
         }
         return null;
     }
@@ -225,8 +230,8 @@ final class EncodableTypes {
             mapper._serializationContext().findRootValueSerializer(javaType);
             ValueDeserializer<Object> reader = mapper._deserializationContext().findRootValueDeserializer(javaType);
             if (!(reader instanceof ValueInstantiator.Gettable gettable) || gettable.getValueInstantiator() == null) {
-                return name(type) + " is not read by its fields, but by "
-                        + reader.getClass().getName();
+                return name(type) + " is not read by its fields, but by Jackson's "
+                        + reader.getClass().getSimpleName() + "; use a record with its data";
             }
             ValueInstantiator instantiator = gettable.getValueInstantiator();
             if (KotlinTypes.isObject(raw) || KotlinTypes.isPlainData(raw)) {
@@ -248,7 +253,7 @@ final class EncodableTypes {
             }
             return null;
         } catch (JacksonException refused) {
-            return name(type) + " cannot be written and read back: " + refused.getOriginalMessage();
+            return name(type) + " cannot be serialized (" + refused.getOriginalMessage() + "); make it a record";
         }
     }
 

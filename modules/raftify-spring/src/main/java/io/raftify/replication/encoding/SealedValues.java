@@ -54,7 +54,7 @@ final class SealedValues {
                 JavaType type,
                 BeanDescription.Supplier description,
                 JsonFormat.Value format) {
-            return SealedTypes.isSealed(type.getRawClass()) ? new Writer(type) : null;
+            return SealedTypes.hasSubtypes(type.getRawClass()) ? new Writer(type) : null;
         }
     }
 
@@ -63,12 +63,12 @@ final class SealedValues {
         @Override
         public @Nullable ValueDeserializer<?> findBeanDeserializer(
                 JavaType type, DeserializationConfig config, BeanDescription.Supplier description) {
-            return SealedTypes.isSealed(type.getRawClass()) ? new Reader(type) : null;
+            return SealedTypes.hasSubtypes(type.getRawClass()) ? new Reader(type) : null;
         }
 
         @Override
         public boolean hasDeserializerFor(DeserializationConfig config, Class<?> type) {
-            return SealedTypes.isSealed(type);
+            return SealedTypes.hasSubtypes(type);
         }
     }
 

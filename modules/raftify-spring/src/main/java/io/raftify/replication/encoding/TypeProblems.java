@@ -1,6 +1,7 @@
 package io.raftify.replication.encoding;
 
 import io.raftify.replication.bytecode.ClassCode;
+import io.raftify.replication.bytecode.Subclasses;
 import io.raftify.replication.types.ClassModel;
 import io.raftify.replication.types.Converter;
 import io.raftify.replication.types.ValueType;
@@ -9,7 +10,6 @@ import io.raftify.replication.types.ValueType.Part;
 import io.raftify.replication.types.kotlin.KotlinRefusals;
 import java.lang.reflect.Field;
 import java.lang.reflect.Type;
-import java.security.CodeSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -61,9 +61,7 @@ final class TypeProblems {
                 String cause = search(type, false).get(0);
                 // The application cannot follow advice about a library's class.
                 problems.add(path
-                        + (ClassModel.isJdk(type.raw())
-                                ? cause.replace(", or seal it", "") + ", or "
-                                : cause.replaceFirst("; .*", "") + "; ")
+                        + (ClassModel.isJdk(type.raw()) ? cause + ", or " : cause.replaceFirst("; .*", "") + "; ")
                         + converterFor(type.raw()));
                 for (ValueType argument : type.arguments()) {
                     if (argument.isObject() && !rules.supports(argument)) {
@@ -110,10 +108,10 @@ final class TypeProblems {
     }
 
     private boolean isOfLibrary(Class<?> type) {
-        CodeSource source = type.getProtectionDomain().getCodeSource();
-        boolean inJar = source != null && String.valueOf(source.getLocation()).matches(".*\\.jar(!/)?");
+
         return ClassModel.isJdk(type)
-                || (inJar && (bean == null || !ClassCode.haveSameVendor(type.getName(), bean.getName())));
+                || (Subclasses.isInJar(type)
+                        && (bean == null || !ClassCode.haveSameVendor(type.getName(), bean.getName())));
     }
 
     /** The converter to write, as a clause. */

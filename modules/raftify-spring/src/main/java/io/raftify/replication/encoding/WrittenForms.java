@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -32,10 +34,15 @@ public final class WrittenForms {
     /** Precedes the hash of the whole text in a shortened one. No other text has it. */
     private static final String SHORTENED = "... //";
 
-    private static final Dialect WITH_SUBTYPES = new Dialect(true);
+    private static final Dialect WITH_SUBTYPES = new Dialect(ValueType::parts, type -> true);
 
     /** Another codec has its own form of a sealed type, which stays as preview 3 compares it. */
-    private static final Dialect WITHOUT_SUBTYPES = new Dialect(false);
+    private static final Dialect WITHOUT_SUBTYPES =
+            new Dialect(type -> type.isObject() ? type.parts() : type.declaredFields(), type -> false);
+
+    /** The entries of another codec name the subtypes of a sealed type, but not those of an open one. */
+    private static final Dialect WITH_PERMITTED_SUBTYPES =
+            new Dialect(ValueType::declaredParts, type -> type.raw().isSealed());
 
     private final Map<Type, Long> byType = new ConcurrentHashMap<>();
     private final Map<Type, Long> ofOtherCodecs = new ConcurrentHashMap<>();
@@ -61,10 +68,17 @@ public final class WrittenForms {
     }
 
     public static String ofArguments(List<Type> arguments, String codec) {
-        String words = arguments.stream()
-                .map(ValueType::of)
-                .map(dialectOf(codec)::words)
-                .collect(Collectors.joining(", ", "(", ")"));
+        return ofArguments(arguments, dialectOf(codec));
+    }
+
+    /** The hash of the arguments' form, as an entry of this codec holds it. */
+    public static long ofEntry(List<Type> arguments, String codec) {
+        return hash(ofArguments(arguments, codec.equals(CBOR) ? WITH_SUBTYPES : WITH_PERMITTED_SUBTYPES));
+    }
+
+    private static String ofArguments(List<Type> arguments, Dialect dialect) {
+        String words =
+                arguments.stream().map(ValueType::of).map(dialect::words).collect(Collectors.joining(", ", "(", ")"));
         return words.length() <= MAX_SHOWN_LENGTH
                 ? words
                 : words.substring(0, MAX_SHOWN_LENGTH) + SHORTENED + hash(words);
@@ -85,7 +99,8 @@ public final class WrittenForms {
 
     private static final class Dialect {
 
-        private final boolean subtypes;
+        private final Function<ValueType, List<Part>> namedParts;
+        private final Predicate<ValueType> hasSubtypes;
         private final TypeFold<List<Part>> parts = TypeFold.cached(this::findParts);
         private final TypeFold<String> labels = TypeFold.cached(this::findLabel);
         private final TypeFold<Long> hashes = TypeFold.cached(type -> hash(words(type)));
@@ -93,8 +108,9 @@ public final class WrittenForms {
                 TypeFold.cached(type -> remaining(type, new ArrayList<>(), MAX_REPETITIONS) < 0);
         private final TypeDigest digest = new TypeDigest(labels::apply, parts::apply);
 
-        Dialect(boolean subtypes) {
-            this.subtypes = subtypes;
+        Dialect(Function<ValueType, List<Part>> namedParts, Predicate<ValueType> hasSubtypes) {
+            this.namedParts = namedParts;
+            this.hasSubtypes = hasSubtypes;
         }
 
         String words(ValueType type) {
@@ -117,10 +133,9 @@ public final class WrittenForms {
                         .toList();
             }
             Map<String, Part> byName = new TreeMap<>();
-            (type.isObject() || subtypes ? type.parts() : type.declaredFields())
-                    .stream()
-                            .filter(part -> !part.isTransient())
-                            .forEach(part -> byName.putIfAbsent(part.name(), part));
+            namedParts.apply(type).stream()
+                    .filter(part -> !part.isTransient())
+                    .forEach(part -> byName.putIfAbsent(part.name(), part));
             return List.copyOf(byName.values());
         }
 
@@ -128,7 +143,7 @@ public final class WrittenForms {
             return switch (type.kind()) {
                 case ARRAY -> "[]";
                 case ENUM -> "one of " + type.constants().stream().sorted().toList();
-                case SEALED -> subtypes ? "one of " : "";
+                case SEALED -> hasSubtypes.test(type) ? "one of " : "";
                 case RECORD, CLASS, CONVERTED -> "";
                 case SCALAR, OPTIONAL, HOLDER, COLLECTION, MAP, OPAQUE ->
                     type.raw().getName();

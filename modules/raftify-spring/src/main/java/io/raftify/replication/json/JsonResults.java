@@ -80,7 +80,7 @@ public final class JsonResults {
     private ObjectWriter writer(ResolvableType result) {
         Map<Class<?>, String> names = new HashMap<>();
         for (ValueType sealed : SealedTypes.within(ValueType.of(result), true)) {
-            Map<String, Subtype> subtypes = subtypesOf(sealed.resolvable());
+            Map<String, Subtype> subtypes = byName(SealedTypes.permittedBy(sealed.resolvable()));
             List<String> constants = subtypes.values().stream()
                     .map(subtype -> subtype.type().toClass())
                     .filter(Class::isEnum)
@@ -104,8 +104,7 @@ public final class JsonResults {
     }
 
     /** By stored name. The types of a query are not checked at startup, so two may share it; those get their full names. */
-    static Map<String, Subtype> subtypesOf(ResolvableType sealed) {
-        List<Subtype> all = SealedTypes.subtypesOf(sealed);
+    static Map<String, Subtype> byName(List<Subtype> all) {
         Map<String, Subtype> byName = new TreeMap<>();
         for (Subtype subtype : all) {
             long namesakes = all.stream()

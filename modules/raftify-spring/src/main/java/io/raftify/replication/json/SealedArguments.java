@@ -33,7 +33,7 @@ final class SealedArguments extends ValueDeserializerModifier {
     public ValueDeserializer<?> modifyDeserializer(
             DeserializationConfig config, BeanDescription.Supplier description, ValueDeserializer<?> deserializer) {
         return deserializer instanceof AbstractDeserializer
-                        && SealedTypes.isSealed(description.getBeanClass())
+                        && SealedTypes.hasSubtypes(description.getBeanClass())
                         && config.getAnnotationIntrospector()
                                         .findPolymorphicTypeInfo(config, description.getClassInfo())
                                 == null
@@ -48,7 +48,7 @@ final class SealedArguments extends ValueDeserializerModifier {
 
         Reader(JavaType sealed) {
             this.sealed = sealed;
-            this.subtypes = JsonResults.subtypesOf(JacksonTypes.resolvable(sealed));
+            this.subtypes = JsonResults.byName(SealedTypes.subtypesOf(JacksonTypes.resolvable(sealed)));
         }
 
         /** For a property with its own {@code @JsonTypeInfo}. */

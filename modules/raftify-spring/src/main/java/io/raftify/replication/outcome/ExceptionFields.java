@@ -14,6 +14,7 @@ import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.types.ClassModel;
 import io.raftify.replication.types.Converter;
 import io.raftify.replication.types.SealedTypes;
+import io.raftify.replication.types.TypeFold;
 import io.raftify.replication.types.ValueType;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
@@ -44,6 +45,11 @@ public final class ExceptionFields {
     private static final CborFormat FORMAT = new CborFormat();
     private static final CborFormat WITHOUT_FINAL_FIELDS = FORMAT.withoutFinalFields();
     private static final Conversions CONVERSIONS = new Conversions(FORMAT);
+
+    /** All members must keep the same outcome, and no format level tells whether each of them serializes these types. */
+    private static final TypeFold<Boolean> UNKNOWN_TO_PREVIEW_5 = TypeFold.any(
+            type -> SealedTypes.hasOpenLevel(type.raw()) ? List.of() : type.treeTypes(),
+            type -> SealedTypes.hasOpenLevel(type.raw()) || type.hasUnnamedArguments());
 
     /** Asking what can be written costs more than writing it. */
     private static final ClassValue<Own> OF = new ClassValue<>() {
@@ -98,6 +104,7 @@ public final class ExceptionFields {
                 boolean usable = !field.isSynthetic() && field.trySetAccessible();
                 if (!Modifier.isTransient(field.getModifiers())) {
                     complete &= usable
+                            && !UNKNOWN_TO_PREVIEW_5.apply(ValueType.of(declared))
                             && FORMAT.supports(ValueType.of(declared))
                             && fields.put(field.getName(), field) == null;
                 }

@@ -96,7 +96,7 @@ public final class TypedValues {
                     ? String.valueOf(cause.getMessage())
                     : "its arguments cannot be converted from version " + version;
             boolean sameTypes = version == signature.version()
-                    && typed.getForm() == upcasters.form(signature)
+                    && typed.getForm() == upcasters.form(signature, typed.getCodec())
                     && typed.getKotlinSchema().isEmpty();
             throw sameTypes ? RemoteMethods.rejected(why) : mismatch(method, typed, why);
         }

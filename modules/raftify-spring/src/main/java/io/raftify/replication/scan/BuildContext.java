@@ -1,13 +1,20 @@
 package io.raftify.replication.scan;
 
+import io.raftify.annotation.ReplicatedCommand;
+import io.raftify.annotation.ReplicatedState;
 import io.raftify.replication.bytecode.ApplicationCode;
 import io.raftify.replication.bytecode.BuildCode;
 import io.raftify.replication.support.Proxies;
+import io.raftify.replication.types.SealedTypes;
+import io.raftify.replication.types.ValueType;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.util.ArrayList;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +22,7 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.event.EventListener;
+import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
@@ -63,6 +71,23 @@ public final class BuildContext implements BuildCode.Context {
     @Override
     public boolean follows(Field field) {
         return fieldsOfOtherCode == null || !fieldsOfOtherCode.contains(field);
+    }
+
+    @Override
+    public Stream<Class<?>> subtypesIn(Class<?> bean) {
+        List<ValueType> roots = new ArrayList<>();
+        ReflectionUtils.doWithFields(
+                bean,
+                field -> roots.add(ValueType.of(ResolvableType.forField(field, bean))),
+                field -> field.isAnnotationPresent(ReplicatedState.class));
+        ReflectionUtils.doWithMethods(
+                bean,
+                method -> IntStream.range(0, method.getParameterCount())
+                        .forEach(i -> roots.add(ValueType.of(ResolvableType.forMethodParameter(method, i, bean)))),
+                method -> AnnotatedElementUtils.hasAnnotation(method, ReplicatedCommand.class));
+        return ValueType.reach(roots, ValueType::partTypes)
+                .filter(type -> SealedTypes.hasOpenLevel(type.raw()))
+                .flatMap(type -> type.partTypes().stream().map(ValueType::raw));
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.raftify.replication.scan;
 import io.raftify.convert.ValueConverter;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.ReplicatedMethod;
+import io.raftify.replication.bytecode.Subclasses;
 import io.raftify.replication.codec.CborCommandCodec;
 import io.raftify.replication.codec.Codecs;
 import io.raftify.replication.encoding.ConvertedValues;
@@ -12,11 +13,14 @@ import io.raftify.replication.state.ApplicationState;
 import io.raftify.replication.types.ClassModel;
 import io.raftify.replication.types.Constants;
 import io.raftify.replication.types.Converter;
+import io.raftify.replication.types.SealedTypes;
 import io.raftify.replication.types.ValueType;
+import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,6 +33,7 @@ final class ModelCheck {
 
     private static final Logger log = LoggerFactory.getLogger(ModelCheck.class);
     private static final int MAX_SHOWN = 5;
+    private static final int MAX_SUBCLASSES = 50;
 
     private ModelCheck() {}
 
@@ -63,6 +68,7 @@ final class ModelCheck {
         classes.stream()
                 .flatMap(type -> Stream.ofNullable(warningFor(type, state)))
                 .forEach(inexact::add);
+        warnOfSubclasses(roots);
         List<String> aggregates = classes.stream()
                 .filter(type -> ClassModel.of(type).instanceFields().stream().anyMatch(ClassModel::holdsDomainEvents))
                 .map(Class::getSimpleName)
@@ -89,6 +95,30 @@ final class ModelCheck {
                     .forEach(losses -> node.addNotice("inexactValues", losses::warning));
             node.addNotice("largeInitialValues", state::beginningWarning);
         });
+    }
+
+    /** A concrete class stands only for itself, unless it is reached as a subtype of an open type. */
+    private static void warnOfSubclasses(List<ValueType> roots) {
+        Stream<ValueType> parts = ValueType.reach(roots, ValueType::treeTypes)
+                .filter(type -> type.kind() != ValueType.Kind.SEALED || !SealedTypes.hasOpenLevel(type.raw()))
+                .flatMap(type -> type.kind() == ValueType.Kind.SEALED
+                        ? type.partTypes().stream()
+                                .filter(subtype -> !subtype.raw().isSealed())
+                        : type.treeTypes().stream());
+        String found = Stream.concat(roots.stream(), parts)
+                .filter(type -> type.kind() == ValueType.Kind.CLASS
+                        && !Modifier.isFinal(type.raw().getModifiers()))
+                .map(ValueType::raw)
+                .distinct()
+                .flatMap(type -> Subclasses.of(type).stream()
+                        .map(subclass -> "\n- " + subclass.getName() + " extends " + type.getSimpleName()))
+                .limit(MAX_SUBCLASSES)
+                .collect(Collectors.joining());
+        if (!found.isEmpty()) {
+            log.warn(
+                    "These classes extend a concrete class that replicated beans declare in their state, arguments or results:{}\nAn object of such a subclass cannot stand in for the declared class: the call or the snapshot fails. If the application does that, declare an interface or an abstract class that both extend.",
+                    found);
+        }
     }
 
     private static @Nullable String warningFor(Class<?> type, ApplicationState state) {

@@ -1,20 +1,23 @@
 package io.raftify.replication.scan;
 
 import io.raftify.replication.ReplicatedBeanException;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
+import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Collects the problems of several checks, so that one start names all of them. */
 final class Refusals {
 
     private static final int MAX_LISTED = 100;
-    private static final String CONVERTER = "; write a converter for ";
+    private static final Pattern CONVERTER =
+            Pattern.compile("(write a converter for \\S+): class .*?ValueConverter(?=[.;]( |$))");
     private static final String FIELD = "its field ";
 
-    /** Many commands and fields may lead to one faulty field or missing converter, which is named once. */
+    /** Many commands and fields may lead to one faulty field, which is named once. */
     private final Map<String, ReplicatedBeanException> found = new LinkedHashMap<>();
 
     void attempt(Runnable check) {
@@ -37,8 +40,13 @@ final class Refusals {
 
     private static String keyOf(ReplicatedBeanException refusal) {
         String problem = refusal.problem();
-        int start = problem.contains(CONVERTER) ? problem.indexOf(CONVERTER) : problem.lastIndexOf(FIELD);
+        int start = problem.lastIndexOf(FIELD);
         return start < 0 || problem.contains("\n") ? String.valueOf(refusal.getMessage()) : problem.substring(start);
+    }
+
+    /** Only the first field that needs a converter shows its outline. */
+    private static String withoutRepeatedOutline(String message, Set<String> outlined) {
+        return CONVERTER.matcher(message).replaceAll(advice -> outlined.add(advice.group(1)) ? "$0" : "$1, as above");
     }
 
     /** Throws the first problem. If there are more, its remedy lists them, and it suppresses one exception for each. */
@@ -52,8 +60,11 @@ final class Refusals {
         if (all.size() == 1) {
             throw first;
         }
-        String others =
-                all.stream().skip(1).map(each -> "\n- " + each.getMessage()).collect(Collectors.joining());
+        Set<String> outlined = new HashSet<>();
+        List<String> lines = all.stream()
+                .map(each -> "\n- " + withoutRepeatedOutline(String.valueOf(each.getMessage()), outlined))
+                .toList();
+        String others = String.join("", lines.subList(1, lines.size()));
         ReplicatedBeanException together = new ReplicatedBeanException(
                 first.beanName(),
                 first.beanClass(),

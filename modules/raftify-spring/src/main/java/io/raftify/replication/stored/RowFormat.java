@@ -106,10 +106,9 @@ final class RowFormat {
     }
 
     private static void requireSerializable(ResolvableType type, CborFormat cbor, String role, String fix) {
-        List<String> problems = cbor.problemsWith(type, null);
-        if (!problems.isEmpty()) {
-            throw new UnfitMapException("its " + role + " cannot be serialized: " + String.join(";\n", problems), fix);
-        }
+        UnfitMapException.checkEach(cbor.problemsWith(type, null), problem -> {
+            throw new UnfitMapException("its " + role + " cannot be serialized: " + problem, fix);
+        });
     }
 
     private static String describe(ResolvableType type) {

@@ -1,6 +1,7 @@
 package io.raftify.replication.types;
 
 import io.raftify.annotation.Formerly;
+import io.raftify.replication.bytecode.Subclasses;
 import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
@@ -19,7 +20,8 @@ import org.springframework.core.ResolvableType;
 import org.springframework.util.StringUtils;
 
 /**
- * The closed set of classes that a sealed interface or an abstract sealed class stands for.
+ * The classes that an interface or an abstract class stands for. A sealed type lists them itself. An <em>open</em> type, which is one of
+ * the application's that is not sealed, stands for its {@link Subclasses} on the class path.
  *
  * @since 0.1.0
  */
@@ -57,23 +59,41 @@ public final class SealedTypes {
 
     private SealedTypes() {}
 
-    /** Whether a declaration of this type stands for its subtypes. A concrete sealed class stands only for itself. */
-    public static boolean isSealed(Class<?> type) {
+    /** Whether a declaration of this type stands for its subtypes. A concrete class stands only for itself. */
+    public static boolean hasSubtypes(Class<?> type) {
         return Modifier.isAbstract(type.getModifiers())
-                && type.isSealed()
                 && !type.isEnum()
+                && !type.isArray()
+                && !type.isPrimitive()
                 && !type.getName().startsWith("java.")
                 && !isContainer(type)
-                && Converter.of(type) == null;
+                && Converter.of(type) == null
+                && (type.isSealed() || Subclasses.isOfApplication(type));
     }
 
-    /** The subtypes at all levels of the hierarchy, each once, sorted by name; empty unless the type {@link #isSealed}. */
+    /** Whether the type {@linkplain #hasSubtypes has subtypes}, and lists them itself. */
+    public static boolean isSealed(Class<?> type) {
+        return type.isSealed() && hasSubtypes(type);
+    }
+
+    /** Whether the type is open, or permits an open type. Its values may have a class that was not found, such as that of a test. */
+    public static boolean hasOpenLevel(Class<?> type) {
+        return hasSubtypes(type) && levelsOf(type, false).anyMatch(level -> !level.isSealed() && hasSubtypes(level));
+    }
+
+    /** The classes that a value can have, at all levels of the hierarchy, each once, sorted by name. */
     public static List<Subtype> subtypesOf(ResolvableType type) {
-        if (!isSealed(type.toClass())) {
-            return List.of();
-        }
+        return hasSubtypes(type.toClass()) ? subtypesOf(type, true) : List.of();
+    }
+
+    /** As {@link #subtypesOf}, without a search for the subclasses of open types; empty unless the type {@link #isSealed}. */
+    public static List<Subtype> permittedBy(ResolvableType type) {
+        return isSealed(type.toClass()) ? subtypesOf(type, false) : List.of();
+    }
+
+    private static List<Subtype> subtypesOf(ResolvableType type, boolean search) {
         Map<Class<?>, ResolvableType> found = new HashMap<>();
-        collect(type, found);
+        collect(type, search, false, found);
         String original = originalName(type.toClass());
         return found.values().stream()
                 .map(each -> {
@@ -85,27 +105,33 @@ public final class SealedTypes {
                 .toList();
     }
 
-    /** The types of {@link #subtypesOf}. */
+    /** The types of {@link #permittedBy}. */
     public static Stream<ResolvableType> typesOf(ResolvableType type) {
-        return subtypesOf(type).stream().map(Subtype::type);
+        return permittedBy(type).stream().map(Subtype::type);
     }
 
     /**
      * The sealed types that a value of this type can hold at any depth, in the order in which they are found.
      *
-     * @param allArguments whether a class is assumed to hold values of its type arguments even if no field does
+     * @param inJson whether a class is assumed to hold values of its type arguments even if no field does, and open types are left to
+     *     the application's mapper
      */
-    public static List<ValueType> within(ValueType root, boolean allArguments) {
+    public static List<ValueType> within(ValueType root, boolean inJson) {
         return ValueType.reach(List.of(root), type -> switch (type.kind()) {
                     case RECORD, CLASS, SEALED, CONVERTED ->
-                        Stream.concat(
-                                        type.treeTypes().stream(),
-                                        allArguments ? type.arguments().stream() : Stream.empty())
-                                .toList();
+                        inJson
+                                ? Stream.concat(
+                                                type.declaredParts().stream()
+                                                        .filter(part -> !part.isTransient())
+                                                        .map(ValueType.Part::type),
+                                                type.arguments().stream())
+                                        .toList()
+                                : type.treeTypes();
                     default -> type.arguments();
                 })
                 .limit(MAX_TYPES)
-                .filter(type -> type.kind() == ValueType.Kind.SEALED)
+                .filter(type -> type.kind() == ValueType.Kind.SEALED
+                        && (!inJson || type.raw().isSealed()))
                 .toList();
     }
 
@@ -114,22 +140,27 @@ public final class SealedTypes {
         return value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
     }
 
-    /** The clause for a value whose class extends a {@code non-sealed} subtype. */
+    /** The clause for a value whose class is none of the {@link #subtypesOf}. */
     public static String notPermitted(Class<?> sealed, Object value) {
         return "an object of " + value.getClass().getName() + " is not one of the permitted subtypes of "
-                + sealed.getName() + ", and would be deserialized as another class; seal its superclass and permit it";
+                + sealed.getName() + ", and would be deserialized as another class; "
+                + (hasOpenLevel(sealed)
+                        ? "use a named class in the application's own packages, and not one of a test"
+                        : "seal its superclass and permit it");
     }
 
-    /** What to add to the rejection of a subclass of this declared class; empty unless it is sealed. */
+    /** What to add to the rejection of a subclass of this declared class. */
     public static String adviceFor(Class<?> concrete) {
-        return concrete.isSealed() ? "; make the sealed class abstract, or declare a sealed interface above it" : "";
+        return concrete.isSealed()
+                ? "; make the sealed class abstract, or declare a sealed interface above it"
+                : "; declare the subclass itself, or an interface or abstract class that both extend";
     }
 
     /** The clause for stored data with a {@linkplain Subtype#tag() tag} that the declared type does not have. */
     public static String unknownTag(Class<?> declared, String tag) {
         if (tag.isEmpty()) {
             return "a value was stored without a subtype, and " + declared.getName()
-                    + " is sealed; if it replaced a class, mark it @Formerly with the name of that subtype";
+                    + " has subtypes; if it replaced a class, mark it @Formerly with the name of that subtype";
         }
         String name = StringUtils.truncate(tag);
         return "a value was stored as the subtype '" + name + "', which " + declared.getName()
@@ -140,9 +171,22 @@ public final class SealedTypes {
     /** Why the subtypes cannot be told apart or created, as a clause; null if they can. */
     public static @Nullable String problemWith(ResolvableType type) {
         String sealed = type.toClass().getSimpleName();
+        Class<?> withLambda = levelsOf(type.toClass(), true)
+                .filter(Class::isInterface)
+                .flatMap(level -> Subclasses.withLambdasOf(level).stream())
+                .findFirst()
+                .orElse(null);
+        if (withLambda != null) {
+            return sealed + " is an interface that " + withLambda.getName()
+                    + " implements with a lambda, which cannot be stored; replace the lambda by a record or an enum constant";
+        }
         Map<String, Class<?>> byName = new HashMap<>();
         for (Subtype subtype : subtypesOf(type)) {
             Class<?> raw = subtype.type().toClass();
+            if (raw.isAnonymousClass()) {
+                return sealed + " has the anonymous subclass " + raw.getName()
+                        + ", which cannot be stored; replace it by a record or a static class";
+            }
             Class<?> other = byName.put(subtype.name(), raw);
             if (other != null) {
                 return sealed + " would store both " + other.getName() + " and " + raw.getName() + " as '"
@@ -156,8 +200,12 @@ public final class SealedTypes {
                         + ", which is a collection or map; use a record that holds one";
             }
             if (!raw.isEnum() && Modifier.isAbstract(raw.getModifiers())) {
-                return sealed + " permits " + raw.getSimpleName()
-                        + ", which is non-sealed and does not say which class to create; seal it";
+                return (raw == type.toClass()
+                                ? sealed + " is " + (raw.isInterface() ? "an interface" : "abstract")
+                                : sealed + " permits " + raw.getSimpleName() + ", which is non-sealed")
+                        + ", and no class in the application's packages "
+                        + (raw.isInterface() ? "implements" : "extends")
+                        + " it; add such a class, or declare a concrete type";
             }
         }
         String original = originalName(type.toClass());
@@ -182,20 +230,42 @@ public final class SealedTypes {
         return formerly != null ? formerly.value() : null;
     }
 
-    private static void collect(ResolvableType type, Map<Class<?>, ResolvableType> found) {
+    /** The type and everything below it, including the abstract levels. */
+    private static Stream<Class<?>> levelsOf(Class<?> type, boolean search) {
+        return Stream.concat(
+                Stream.of(type),
+                childrenOf(type, search && hasSubtypes(type)).stream().flatMap(child -> levelsOf(child, search)));
+    }
+
+    private static List<Class<?>> childrenOf(Class<?> type, boolean search) {
+        if (type.isEnum() || Modifier.isFinal(type.getModifiers())) {
+            return List.of();
+        }
+        return type.isSealed() ? List.of(type.getPermittedSubclasses()) : search ? Subclasses.of(type) : List.of();
+    }
+
+    /**
+     * Adds the concrete classes at and below the type. An open type without any is added itself, for {@link #problemWith} to refuse.
+     *
+     * @param belowOpen whether an open type is above it. Only then do the subclasses of a concrete class count
+     */
+    private static void collect(
+            ResolvableType type, boolean search, boolean belowOpen, Map<Class<?>, ResolvableType> found) {
         Class<?> raw = type.toClass();
-        boolean closed = raw.isSealed() && !raw.isEnum();
-        if (!closed || !Modifier.isAbstract(raw.getModifiers())) {
+        boolean concrete = raw.isEnum() || !Modifier.isAbstract(raw.getModifiers());
+        boolean open = belowOpen || (search && !concrete && !raw.isSealed());
+        for (Class<?> child : childrenOf(raw, open)) {
+            ResolvableType subtype = specialize(child, type);
+            if (subtype != null) {
+                collect(subtype, search, open, found);
+            }
+        }
+        if (concrete
+                || (!belowOpen
+                        && !raw.isSealed()
+                        && (!search || found.keySet().stream().noneMatch(raw::isAssignableFrom)))) {
             // Of two paths to a class, one may leave its type arguments unknown.
             found.merge(raw, type, (one, other) -> unknowns(other) < unknowns(one) ? other : one);
-        }
-        if (closed) {
-            for (Class<?> permitted : raw.getPermittedSubclasses()) {
-                ResolvableType subtype = specialize(permitted, type);
-                if (subtype != null) {
-                    collect(subtype, found);
-                }
-            }
         }
     }
 

@@ -68,6 +68,7 @@ public final class ValueType {
         HOLDER,
         COLLECTION,
         MAP,
+        /** A sealed type, or an interface or abstract class of the application. Its parts are its subtypes. */
         SEALED,
         RECORD,
         CLASS,
@@ -272,7 +273,7 @@ public final class ValueType {
             return Kind.COLLECTION;
         } else if (raw.getName().startsWith("java.")) {
             return Kind.OPAQUE;
-        } else if (SealedTypes.isSealed(raw)) {
+        } else if (SealedTypes.hasSubtypes(raw)) {
             return Kind.SEALED;
         }
         return raw.isRecord() ? Kind.RECORD : Kind.CLASS;
@@ -314,6 +315,11 @@ public final class ValueType {
     /** The type arguments as they are declared, or the element type of an array. */
     public List<ValueType> arguments() {
         return key.arguments;
+    }
+
+    /** Whether it is a raw type, or has an unbounded wildcard as an argument. */
+    public boolean hasUnnamedArguments() {
+        return gap() == Gap.RAW || arguments().stream().anyMatch(each -> each.gap() == Gap.WILDCARD);
     }
 
     /** Whether it is serialized as named parts. */
@@ -360,16 +366,27 @@ public final class ValueType {
                 unnamed(List.of(
                         of(resolvable.asMap().getGeneric(0)),
                         of(resolvable.asMap().getGeneric(1))));
-            case SEALED ->
-                SealedTypes.subtypesOf(resolvable).stream()
-                        .map(subtype -> new Part(subtype.tag(), of(subtype.type()), null))
-                        .toList();
+            case SEALED -> tagged(SealedTypes.subtypesOf(resolvable));
             case RECORD, CLASS -> declaredFields();
             case CONVERTED -> {
                 Converter converter = Objects.requireNonNull(Converter.of(raw()));
                 yield List.of(new Part(converter.storedName(), of(converter.storedType(resolvable)), null));
             }
         };
+    }
+
+    /** The parts without the subclasses of open types, for the formats that the application's own codec or mapper decides. */
+    public List<Part> declaredParts() {
+        if (kind != Kind.SEALED) {
+            return parts();
+        }
+        return raw().isSealed() ? tagged(SealedTypes.permittedBy(resolvable)) : declaredFields();
+    }
+
+    private static List<Part> tagged(List<SealedTypes.Subtype> subtypes) {
+        return subtypes.stream()
+                .map(subtype -> new Part(subtype.tag(), of(subtype.type()), null))
+                .toList();
     }
 
     private static List<Part> unnamed(List<ValueType> types) {
@@ -411,7 +428,8 @@ public final class ValueType {
     /** Whether a value changes only if one of its parts does. */
     public boolean isUnchanging() {
         return switch (kind) {
-            case SCALAR, ENUM, OPTIONAL, SEALED, RECORD -> true;
+            case SCALAR, ENUM, OPTIONAL, RECORD -> true;
+            case SEALED -> !SealedTypes.hasOpenLevel(raw());
             default -> false;
         };
     }

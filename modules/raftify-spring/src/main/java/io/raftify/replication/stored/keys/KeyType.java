@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,14 +73,8 @@ public final class KeyType {
             if (!enclosing.add(type.toString())) {
                 throw new UnfitValueException(raw.getName() + " contains itself, and cannot be in a key");
             }
-            for (Field field : Keys.components(raw)) {
-                checkOrder(field);
-                String within = " ('" + field.getName() + "' of " + raw.getSimpleName() + ")";
-                components.put(
-                        SerializedNames.of(field),
-                        new KeyType(ResolvableType.forField(field, type), within, enclosing));
-            }
-            enclosing.remove(type.toString());
+            addComponents(type, enclosing);
+
         } else if (!raw.isEnum() && ScalarKey.of(raw) == null) {
             String refusal = raw.getTypeName() + " cannot be in a key" + place;
             UnfitTypeException unfit = ValueClasses.isApplicationClass(raw) ? ValueClasses.problemWith(raw) : null;
@@ -94,6 +89,28 @@ public final class KeyType {
         ownEquals = composite && !GeneratedEquals.isIn(raw);
         if (ownEquals) {
             checkEquals();
+        }
+    }
+
+    /** Names every component that cannot be in a key. */
+    private void addComponents(ResolvableType type, Set<String> enclosing) {
+        List<RuntimeException> problems = new ArrayList<>();
+        for (Field field : Keys.components(raw)) {
+            String within = " ('" + field.getName() + "' of " + raw.getSimpleName() + ")";
+            try {
+                checkOrder(field);
+                components.put(
+                        SerializedNames.of(field),
+                        new KeyType(ResolvableType.forField(field, type), within, new HashSet<>(enclosing)));
+            } catch (UnfitValueException | UnfitTypeException unfit) {
+                problems.add(unfit);
+            }
+        }
+        if (!problems.isEmpty()) {
+            throw problems.size() == 1
+                    ? problems.get(0)
+                    : new UnfitValueException(
+                            problems.stream().map(Throwable::getMessage).collect(Collectors.joining("; ")));
         }
     }
 

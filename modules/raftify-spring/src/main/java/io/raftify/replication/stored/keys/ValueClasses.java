@@ -93,7 +93,7 @@ public final class ValueClasses {
                     + field.getDeclaringClass().getSimpleName();
             if (!Modifier.isFinal(field.getModifiers())) {
                 return new UnfitTypeException(
-                        member + " is mutable",
+                        member + " is mutable" + otherMutableFields(type, field),
                         kotlin
                                 ? Objects.toString(KotlinTypes.adviceForMutable(field), "Make the field final.")
                                 : "Make the field final, or make " + name
@@ -112,6 +112,14 @@ public final class ValueClasses {
                 : new UnfitTypeException(
                         name + " is not final, so a subclass may be mutable",
                         kotlin ? "Remove 'open' from the class." : "Make the class final, or make it a record.");
+    }
+
+    private static String otherMutableFields(Class<?> type, Field first) {
+        List<String> others = ClassModel.of(type).stateFields().stream()
+                .filter(field -> !field.equals(first) && !Modifier.isFinal(field.getModifiers()))
+                .map(Field::getName)
+                .toList();
+        return others.isEmpty() ? "" : ", and so are " + others;
     }
 
     /** The fields in the order of each constructor that takes all of them. */
