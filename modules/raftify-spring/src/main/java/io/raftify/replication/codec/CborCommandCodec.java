@@ -430,20 +430,13 @@ public final class CborCommandCodec implements CommandCodec {
         }
         checkTags("The result", method, payload);
         try {
-            Object value = strict.reader(ResolvableType.forType(type)).readValue(payload);
-            if (SameValue.holds(
-                    format.readTree(payload),
-                    format.readTree(values(type).writer().writeValueAsBytes(value)),
-                    defaults.computeIfAbsent(type, each -> new Defaults(ResolvableType.forType(each)))
-                            ::hasKotlinDefault)) {
-                return value;
-            }
+            ResolvableType declared = ResolvableType.forType(type);
+            return SameValue.read(
+                    strict, payload, declared, defaults.computeIfAbsent(type, each -> new Defaults(declared)));
         } catch (RuntimeException failure) {
             throw new IllegalArgumentException(
                     "The result of " + method + " cannot be decoded: " + reason(failure), failure);
         }
-        throw new IllegalArgumentException("The result of " + method + " was written as another type, and a "
-                + type.getTypeName() + " does not hold it");
     }
 
     private static void checkTags(String what, ReplicatedMethod method, byte[] payload) {
@@ -469,7 +462,9 @@ public final class CborCommandCodec implements CommandCodec {
     }
 
     private static String reason(RuntimeException failure) {
-        String message = failure instanceof JacksonException known ? known.getOriginalMessage() : failure.toString();
+        String message = failure instanceof JacksonException known
+                ? known.getOriginalMessage()
+                : failure instanceof UnfitValueException ? failure.getMessage() : failure.toString();
         return message != null ? message : failure.getClass().getSimpleName();
     }
 

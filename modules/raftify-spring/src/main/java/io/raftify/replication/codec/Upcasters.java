@@ -10,11 +10,13 @@ import io.raftify.replication.encoding.Conversions;
 import io.raftify.replication.encoding.JavaNames;
 import io.raftify.replication.encoding.KotlinChanges;
 import io.raftify.replication.encoding.Redacted;
+import io.raftify.replication.encoding.Rewrapping;
 import io.raftify.replication.encoding.SameValue;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.UnknownFields;
 import io.raftify.replication.encoding.WrittenForms;
 import io.raftify.replication.kotlin.KotlinTypes;
+import io.raftify.replication.types.ValueType;
 import io.raftify.replication.types.kotlin.KotlinSchema;
 import io.raftify.replication.wire.CommandEnvelope;
 import java.lang.reflect.Type;
@@ -71,8 +73,9 @@ public final class Upcasters {
             ReplicatedMethod command = commands.get(upcaster.command());
             if (command == null) {
                 throw named.refused(
-                        "It brings up the command '" + upcaster.command() + "', which this application does not have.",
-                        "Name a command as its @ReplicatedCommand does, or remove the bean.");
+                        "This CommandUpcaster converts the arguments of the command '" + upcaster.command()
+                                + "', which this application does not have.",
+                        "Use the name in the command's @ReplicatedCommand, or remove the bean.");
             }
             if (upcaster.fromVersion() < 1 || upcaster.fromVersion() >= command.version()) {
                 throw named.refused(
@@ -142,17 +145,19 @@ public final class Upcasters {
         try {
             if (version < method.version()) {
                 how = ", brought up from version " + version;
-                byte[] upcast = upcast(where, payload, version, method, codec);
+                byte[] upcast = rewrap(upcast(where, payload, version, method, codec), method);
                 @Nullable Object[] arguments = decodeUpcast(upcast, method, codec);
                 checkConversions(upcast, method, Conversions.Origin.in(() -> format.readTree(payload)));
                 return arguments;
             }
-            @Nullable Object[] arguments = decode(envelope, payload, method, codec);
-            if (codec.id().equals(CborCommandCodec.ID)
-                    && !envelope.getMigrated()
-                    && envelope.getArgumentsForm() != form(method)) {
-                checkConversions(payload, method, Conversions.Origin.STORED);
+            if (!codec.id().equals(CborCommandCodec.ID)
+                    || envelope.getMigrated()
+                    || envelope.getArgumentsForm() == form(method)) {
+                return decode(envelope, payload, method, codec);
             }
+            byte[] rewrapped = rewrap(payload, method);
+            @Nullable Object[] arguments = decode(envelope, rewrapped, method, codec);
+            checkConversions(rewrapped, method, Conversions.Origin.STORED);
             return arguments;
         } catch (UnsupportedEntryException alreadySaid) {
             throw alreadySaid;
@@ -162,6 +167,22 @@ public final class Upcasters {
                     where + how + ": " + (ours ? unreadable.getMessage() : Redacted.reason(unreadable)) + "."
                             + (JavaNames.areUnknownIn(unreadable) ? "" : waysOut(method, version)),
                     unreadable);
+        }
+    }
+
+    /** Adds or removes the wrappers in the arguments that are trees. */
+    private byte[] rewrap(byte[] payload, ReplicatedMethod method) {
+        try {
+            CborFormat.check(payload);
+            JsonNode graphs = CallPayload.graphsIn(format, payload);
+            List<Type> types = method.argumentTypes();
+            return Rewrapping.ofArguments(
+                    format,
+                    payload,
+                    i -> i < types.size() && !graphs.path(i).isBinary() ? ValueType.of(types.get(i)) : null);
+        } catch (RuntimeException unfit) {
+            throw new IllegalArgumentException(
+                    "The arguments of " + method + " cannot be decoded: " + Redacted.reason(unfit), unfit);
         }
     }
 
@@ -269,7 +290,7 @@ public final class Upcasters {
                 + ", this application has version " + method.version();
         if (!codec.id().equals(CborCommandCodec.ID)) {
             throw new UnsupportedEntryException(what + ", and entries of the codec '" + codec.id()
-                    + "' cannot be brought up: deploy here a version whose method takes them as they are.");
+                    + "' cannot be upcast: deploy here a version whose method takes them as they are.");
         }
         Map<Integer, Named> known = steps.getOrDefault(method.command(), Map.of());
         CallPayload call = read(what, payload);
@@ -313,7 +334,8 @@ public final class Upcasters {
             } catch (RuntimeException | StackOverflowError failed) {
                 throw new UnsupportedEntryException(
                         what + ". The upcaster '" + beanName + "' from version " + upcaster.fromVersion() + " failed: "
-                                + Redacted.reason(failed) + ". Deploy here a version that mends it.",
+                                + Redacted.reason(failed)
+                                + ". Deploy a version in which the upcaster accepts this entry.",
                         failed);
             }
         }

@@ -134,6 +134,7 @@ public final class CborFormat {
     /** Reads what another type wrote without making numbers out of texts, or whole ones out of fractions. */
     public CborFormat withoutCoercions() {
         return new CborFormat(mapper.rebuild()
+                .addModule(ValueClassKeys.comparing())
                 .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
                 .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
                 .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)

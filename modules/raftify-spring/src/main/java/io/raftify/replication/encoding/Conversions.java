@@ -147,21 +147,18 @@ public final class Conversions {
         }
 
         public @Nullable Object read(byte[] stored) {
-            Object value = reader.readValue(stored);
-            check(trees.readTree(stored));
-            return value;
+            return readChecked(numberedContainers ? stored : Rewrapping.of(format, stored, type));
         }
 
         /** Reads the value at the parser's current token. */
         public @Nullable Object read(JsonParser parser) {
-            JsonNode stored = trees.readTree(parser);
-            Object value = convert(stored);
-            check(stored);
-            return value;
+            return readChecked(Rewrapping.of(format, parser, numberedContainers ? null : type));
         }
 
-        private void check(JsonNode stored) {
-            check(stored, Place.ROOT, Origin.STORED);
+        private @Nullable Object readChecked(byte[] stored) {
+            Object value = reader.readValue(stored);
+            check(trees.readTree(stored), Place.ROOT, Origin.STORED);
+            return value;
         }
 
         /** Checks a value that was deserialized as this type without an error. */
@@ -331,10 +328,15 @@ public final class Conversions {
                     known.put(CONTENT, new Part(to(type.content()), ""));
                 }
                 if (type.kind() == ValueType.Kind.MAP) {
-                    ResolvableType key = type.resolvable().asMap().getGeneric(0);
+                    ValueType key = type.parts().get(0).type();
                     ResolvableType text = ResolvableType.forClass(String.class);
                     known.put(KEY, new Part(to(key), ""));
-                    known.put(KEY_ALONE, new Part(to(ResolvableType.forClassWithGenerics(Map.class, key, text)), ""));
+                    while (Wrappers.isWrapper(key)) {
+                        key = key.content();
+                    }
+                    known.put(
+                            KEY_ALONE,
+                            new Part(to(ResolvableType.forClassWithGenerics(Map.class, key.resolvable(), text)), ""));
                 }
                 parts = known;
             }

@@ -97,7 +97,8 @@ public final class KotlinChanges implements AutoCloseable {
 
     /** Signed and unsigned numbers agree unless the sign bit is set. */
     private static boolean isEqual(Change change, Object value) {
-        return !change.was().equals(DURATION)
+        return !change.was().equals(KotlinSchema.WRAPPER)
+                && !change.was().equals(DURATION)
                 && !change.now().equals(DURATION)
                 && !value.toString().startsWith("-");
     }

@@ -312,13 +312,16 @@ public final class Losses {
                     + ", which has no equals method, would become a copy";
         }
         ClassModel model = ClassModel.of(original.getClass());
-        if (model.treeFields().size() < model.stateFields().size() && losesTransientContent(model, original, copy)) {
+        if (model.treeFields().size() == model.stateFields().size()) {
+            return;
+        }
+        if (losesTransientContent(model, original, copy)) {
             if (model.treeFields().isEmpty()) {
                 content = inTransientFields(model.type());
             } else if (content == null) {
                 content = inTransientFields(model.type()) + OR_NOT_NEEDED;
             }
-        } else if (model.treeFields().size() < model.stateFields().size() && !writesItself(model.type())) {
+        } else if (!writesItself(model.type())) {
             model.stateFields().stream()
                     .filter(field -> losesValue(field, original, copy))
                     .findFirst()

@@ -1,15 +1,34 @@
 package io.raftify.replication.encoding;
 
+import io.raftify.replication.types.ValueType;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.ResolvableType;
 import tools.jackson.databind.JsonNode;
 
 /** Whether a value that one type wrote has come whole into another type, by what that one writes of it. */
 public final class SameValue {
 
     private SameValue() {}
+
+    /**
+     * Reads a result or an event that another version of its type has written.
+     *
+     * @param strict a format {@linkplain CborFormat#withoutCoercions without coercions}
+     * @throws UnfitValueException if the type does not hold the whole value
+     */
+    public static @Nullable Object read(CborFormat strict, byte[] stored, ResolvableType type, Defaults defaults) {
+        byte[] rewrapped = Rewrapping.of(strict, stored, ValueType.of(type));
+        Object value = strict.reader(type).readValue(rewrapped);
+        JsonNode again = strict.readTree(strict.writer(type).writeValueAsBytes(value));
+        if (!holds(strict.readTree(rewrapped), again, defaults::hasKotlinDefault)) {
+            throw new UnfitValueException("it was written as another type, and a " + type + " does not hold it");
+        }
+        return value;
+    }
 
     /**
      * Numbers count by their value. In an object, what the reader's type does not know is passed over, and what it did not
@@ -23,7 +42,7 @@ public final class SameValue {
     }
 
     /** @param hasDefault whether a field that was not found may have another value than null, given its object's fields */
-    public static boolean holds(JsonNode came, JsonNode read, BiPredicate<Collection<String>, String> hasDefault) {
+    private static boolean holds(JsonNode came, JsonNode read, BiPredicate<Collection<String>, String> hasDefault) {
         if (came.isObject() && read.isObject()) {
             return holdsFields(came, read, hasDefault);
         }

@@ -1,10 +1,17 @@
 package io.raftify.replication.encoding;
 
+import io.raftify.replication.types.ValueType;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** A type as {@link StateSchema} describes it. It only makes values more readable, so whatever it cannot tell is {@link #UNKNOWN}. */
 public final class SchemaType {
@@ -74,6 +81,64 @@ public final class SchemaType {
         return field(SUBTYPE + tag);
     }
 
+    /** A place whose type has changed, such as {@code Driver.license}. The place of a root is empty. */
+    public record Change(String place, SchemaType was, ValueType now) {
+
+        private Change into(ValueType.Part part) {
+            if (now.isObject()) {
+                return new Change(now.raw().getSimpleName() + "." + part.name(), was.field(part.name()), part.type());
+            }
+            boolean replacedBySealedType = !was.isSealed() && part.name().isEmpty();
+            return new Change(place, replacedBySealedType ? was : was.subtype(part.name()), part.type());
+        }
+
+        @Override
+        public String toString() {
+            return place + " was " + was + " and is " + now;
+        }
+    }
+
+    /** The places that have another type now, nearest first. A new name of a class and an added {@code Optional} do not count. */
+    public List<Change> changesTo(ValueType root) {
+        List<Change> changes = new ArrayList<>();
+        Set<List<Object>> seen = new HashSet<>();
+        Deque<Change> pending = new ArrayDeque<>(List.of(new Change("", this, root)));
+        for (Change next = pending.poll(); next != null; next = pending.poll()) {
+            SchemaType was = next.was;
+            ValueType now = next.now;
+            if (was.is(Optional.class)) {
+                pending.add(new Change(next.place, was.argument(0), now));
+            } else if (now.kind() == ValueType.Kind.OPTIONAL) {
+                pending.add(new Change(next.place, was, now.content()));
+            } else if (!was.fields.isEmpty() && (now.isObject() || now.kind() == ValueType.Kind.SEALED)) {
+                if (seen.add(List.of(was.toString(), now))) {
+                    for (ValueType.Part part : now.treeParts()) {
+                        pending.add(next.into(part));
+                    }
+                }
+            } else if (was.arguments.size() == now.arguments().size() && !was.arguments.isEmpty()) {
+                for (int i = 0; i < was.arguments.size(); i++) {
+                    pending.add(new Change(
+                            next.place, was.argument(i), now.arguments().get(i)));
+                }
+            } else if (!was.name.isEmpty() && !was.is(now.raw())) {
+                changes.add(next);
+            }
+        }
+        return changes;
+    }
+
+    /** The type as it was declared, without the fields of its classes. */
+    @Override
+    public String toString() {
+        if (name.equals(ARRAY)) {
+            return argument(0) + ARRAY;
+        }
+        return arguments.isEmpty()
+                ? name
+                : arguments.stream().map(SchemaType::toString).collect(Collectors.joining(", ", name + "<", ">"));
+    }
+
     private static final class Parser {
 
         private final String text;
@@ -122,8 +187,7 @@ public final class SchemaType {
                 } while (skip(", "));
                 require(">");
             }
-            Map<String, SchemaType> fields =
-                    classes.computeIfAbsent(name + describe(arguments), any -> new HashMap<>());
+            Map<String, SchemaType> fields = classes.computeIfAbsent(name + arguments, any -> new HashMap<>());
             if (skip("{") && !skip("}")) {
                 do {
                     String field = until(":");
@@ -137,12 +201,6 @@ public final class SchemaType {
                 type = new SchemaType(ARRAY, List.of(type), Map.of());
             }
             return type;
-        }
-
-        private static String describe(List<SchemaType> types) {
-            StringBuilder words = new StringBuilder("<");
-            types.forEach(type -> words.append(type.name).append(describe(type.arguments)));
-            return words.append('>').toString();
         }
 
         private String until(String delimiters) {

@@ -21,6 +21,7 @@ import org.springframework.core.ResolvableType;
  */
 public final class StateSchema {
 
+    private static final int MAX_SHOWN_LENGTH = 200;
     private static final Pattern WHOLE_NUMBER = Pattern.compile("\\((int|long|java\\.lang\\.(Integer|Long))\\)");
 
     private static final TypeDigest SCHEMAS =
@@ -77,6 +78,24 @@ public final class StateSchema {
                     words.append('\n');
                 });
         return words.toString();
+    }
+
+    /** A schema for messages. A long one loses the fields of its classes, its subtypes and long lists of constants. */
+    public static String brief(String schema) {
+        if (schema.length() <= MAX_SHOWN_LENGTH) {
+            return schema;
+        }
+        StringBuilder brief = new StringBuilder();
+        int depth = 0;
+        for (int i = 0; i < schema.length() && schema.charAt(i) != ';'; i++) {
+            char next = schema.charAt(i);
+            depth += next == '{' ? 1 : 0;
+            if (depth == 0) {
+                brief.append(next);
+            }
+            depth -= next == '}' ? 1 : 0;
+        }
+        return brief.toString().replaceAll("\\[[^\\]]{60,}]", "");
     }
 
     /** Whether two schemas differ at most in the names of records, classes and enums. */

@@ -1,9 +1,7 @@
 package io.raftify.replication.encoding;
 
-import io.raftify.replication.kotlin.KotlinTypes;
-import io.raftify.replication.types.ClassModel;
-import io.raftify.replication.types.FinalFields;
-import java.lang.reflect.Field;
+import io.raftify.replication.types.ValueType;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
@@ -17,30 +15,49 @@ import tools.jackson.databind.KeyDeserializer;
 import tools.jackson.databind.SerializationConfig;
 import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.module.SimpleKeyDeserializers;
 import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.ser.ValueSerializerModifier;
 
-/** Serializes a Kotlin value class that is the key of a map as its content. */
+/**
+ * Serializes a Kotlin value class that is the key of a map as its content. A map whose keys are other {@link Wrappers} is stored as a
+ * graph, so those keys are only read from a tree that had their content as its keys.
+ */
 @NullMarked
 final class ValueClassKeys {
 
     private ValueClassKeys() {}
 
     static JacksonModule module() {
-        SimpleModule module = new SimpleModule("raftify-value-class-keys").setSerializerModifier(new Writers());
+        SimpleModule module = new SimpleModule("raftify-value-class-keys")
+                .setSerializerModifier(new Writers(KotlinValues::wrapsScalar));
         module.setKeyDeserializers(new Readers());
         return module;
     }
 
-    private static Class<?> contentType(Class<?> type) {
-        return ClassUtils.resolvePrimitiveIfNecessary(
-                KotlinTypes.contentOf(type).getType());
+    /** Also writes the keys that are wrappers, to compare them with the stored ones. */
+    static JacksonModule comparing() {
+        return new SimpleModule("raftify-wrapped-keys")
+                .setSerializerModifier(new Writers(type -> Wrappers.isWrapper(ValueType.of(type))));
+    }
+
+    private static JavaType contentOf(JavaType type, MapperConfig<?> config) {
+        ValueType content = ValueType.of(JacksonTypes.resolvable(type)).content();
+        return content.raw().isPrimitive()
+                ? config.constructType(ClassUtils.resolvePrimitiveIfNecessary(content.raw()))
+                : JacksonTypes.of(content.resolvable(), config.getTypeFactory());
     }
 
     private static final class Writers extends ValueSerializerModifier {
 
         private static final long serialVersionUID = 1L;
+
+        private final transient Predicate<Class<?>> selected;
+
+        Writers(Predicate<Class<?>> selected) {
+            this.selected = selected;
+        }
 
         @Override
         public ValueSerializer<?> modifyKeySerializer(
@@ -48,14 +65,14 @@ final class ValueClassKeys {
                 JavaType type,
                 BeanDescription.Supplier description,
                 ValueSerializer<?> serializer) {
-            if (!KotlinValues.wrapsScalar(type.getRawClass())) {
+            if (!selected.test(type.getRawClass())) {
                 return serializer;
             }
-            Class<?> contentType = contentType(type.getRawClass());
+            JavaType contentType = contentOf(type, config);
             return new ValueSerializer<Object>() {
                 @Override
                 public void serialize(Object key, JsonGenerator out, SerializationContext context) {
-                    Object content = KotlinTypes.unbox(key);
+                    Object content = Wrappers.contentOf(key);
                     ValueSerializer<Object> writer = content == null
                             ? context.findNullKeySerializer(type, null)
                             : context.findKeySerializer(contentType, null);
@@ -72,21 +89,18 @@ final class ValueClassKeys {
         @Override
         public @Nullable KeyDeserializer findKeyDeserializer(
                 JavaType type, DeserializationConfig config, BeanDescription.Supplier description) {
-            Class<?> raw = type.getRawClass();
-            if (!KotlinValues.wrapsScalar(raw)) {
+            ValueType wrapper = ValueType.of(JacksonTypes.resolvable(type));
+            if (!KotlinValues.wrapsScalar(wrapper.raw()) && !Wrappers.isWrapper(wrapper)) {
                 return null;
             }
-            JavaType contentType = config.constructType(contentType(raw));
-            Field field = KotlinTypes.contentOf(raw);
+            JavaType contentType = contentOf(type, config);
             return new KeyDeserializer() {
                 @Override
                 public Object deserializeKey(String text, DeserializationContext context) {
-                    Object key = ClassModel.of(raw).newInstance();
-                    FinalFields.set(
-                            field,
-                            key,
-                            context.findKeyDeserializer(contentType, null).deserializeKey(text, context));
-                    return KotlinValues.initialized(key, context);
+                    Object content =
+                            context.findKeyDeserializer(contentType, null).deserializeKey(text, context);
+                    return KotlinValues.initialized(
+                            ConvertedValues.inJackson(() -> Wrappers.wrap(wrapper, content)), context);
                 }
             };
         }

@@ -93,15 +93,9 @@ final class EventCodec {
             Binding binding = binding(type);
             byte[] cbor = event.getCbor().toByteArray();
             CborFormat.check(cbor);
-            Object value = binding.reader().readValue(cbor);
-            if (event.getForm() != binding.form()
-                    && !SameValue.holds(
-                            format.readTree(cbor),
-                            format.readTree(binding.writer().writeValueAsBytes(value)),
-                            binding.defaults()::hasKotlinDefault)) {
-                throw new Unusable("the member's version of the class has other fields");
-            }
-            return value;
+            return event.getForm() == binding.form()
+                    ? binding.reader().readValue(cbor)
+                    : SameValue.read(format, cbor, ResolvableType.forClass(type), binding.defaults());
         } catch (Throwable failure) {
             report(event.getType(), "deserialized", failure, "Deploy the members' version of the class.");
             return null;

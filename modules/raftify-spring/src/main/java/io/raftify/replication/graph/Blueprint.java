@@ -177,8 +177,8 @@ final class Blueprint {
         try {
             return by.newInstance(values);
         } catch (InvocationTargetException thrown) {
-            throw new UnfitValueException("the constructor of " + type.getName() + " refuses what was written with "
-                    + thrown.getTargetException().getClass().getName());
+            throw new UnfitValueException("the constructor of " + type.getName() + " rejects a stored value with "
+                    + thrown.getTargetException().getClass().getName() + "; let it accept the stored values");
         } catch (ReflectiveOperationException impossible) {
             throw new IllegalStateException(type.getName() + " cannot be created", impossible);
         }

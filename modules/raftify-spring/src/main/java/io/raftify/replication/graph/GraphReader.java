@@ -6,8 +6,10 @@ import io.raftify.replication.encoding.ContainerKind;
 import io.raftify.replication.encoding.Conversions;
 import io.raftify.replication.encoding.ConvertedValues;
 import io.raftify.replication.encoding.Redacted;
+import io.raftify.replication.encoding.Rewrapping;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.UnknownFields;
+import io.raftify.replication.encoding.Wrappers;
 import io.raftify.replication.graph.Shape.Kind;
 import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.types.ClassModel;
@@ -27,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -105,7 +108,10 @@ public final class GraphReader {
 
         private boolean checked;
 
-        /** Of a sealed type: what the places that declared it declare now. */
+        /** Of a wrapper: whether some place now declares its content. */
+        private boolean unwrapped;
+
+        /** Of a sealed type or a wrapper: what the places that declared it declare now. */
         private final Set<Shape> readAs = new HashSet<>();
 
         Written(Kind kind, String[] names, int[] parts) {
@@ -120,7 +126,7 @@ public final class GraphReader {
 
         Blueprint blueprint() {
             if (blueprint == null) {
-                throw new UnfitValueException("what was written as an object is now " + now);
+                throw new UnfitValueException("a stored object cannot be read as " + now);
             }
             return blueprint;
         }
@@ -157,7 +163,7 @@ public final class GraphReader {
 
     private final Shapes shapes;
     private final Roots roots;
-    private final JsonParser in;
+
     private final Subtypes subtypes;
     private final List<@Nullable Object> objects = new ArrayList<>();
 
@@ -180,6 +186,10 @@ public final class GraphReader {
     private final Map<Shape, Shape> optionalContents = new HashMap<>();
 
     private final Deque<Runnable> unresolved = new ArrayDeque<>();
+    /** The serialized field of each object whose type is {@linkplain Written#unwrapped unwrapped}, by the object's number. */
+    private final Map<Integer, byte[]> wrapped = new HashMap<>();
+
+    private JsonParser in;
     private Written[] table = {};
 
     /** Null unless some root is converted. */
@@ -284,6 +294,17 @@ public final class GraphReader {
             resolveSubtype(written, now, "");
             return;
         }
+        if (written.kind == Kind.OBJECT && Wrappers.isPlain(now.model())) {
+            if (written.parts.length == 1 && Wrappers.isFieldName(written.names[0]) && written.readAs.add(now)) {
+                written.unwrapped = true;
+                resolve(table[written.parts[0]], now);
+            }
+            return;
+        }
+        if (gainsWrapper(written, now)) {
+            resolve(written, contentOf(now));
+            return;
+        }
         if (written.now != null) {
             if (written.kind == Kind.OBJECT && written.now != now) {
                 throw readTwice(written.now, now);
@@ -322,6 +343,18 @@ public final class GraphReader {
         }
     }
 
+    /** Whether an array or a collection is now in a wrapper. For a value, only its first token tells. */
+    private static boolean gainsWrapper(Written written, Shape now) {
+        return (written.kind == Kind.VALUES || written.kind == Kind.ARRAY || written.kind == Kind.COLLECTION)
+                && Wrappers.isWrapper(now.model());
+    }
+
+    private Shape contentOf(Shape wrapper) {
+        return wrapper.isValue()
+                ? shapes.of(wrapper.model().content(), null)
+                : wrapper.part(0).shape();
+    }
+
     /** A subtype that is gone matters only if a place holds it. */
     private void resolveSubtype(Written written, Shape declared, String tag) {
         Shape now = subtypes.find(declared, tag);
@@ -331,8 +364,8 @@ public final class GraphReader {
     }
 
     private static UnfitValueException readTwice(Shape one, Shape other) {
-        return new UnfitValueException("what was written as one type would be read as " + one + " in one place and as "
-                + other + " in another; change both");
+        return new UnfitValueException("objects that were stored as one class are now declared as " + one
+                + " in one place and as " + other + " in another; change both fields to the same class");
     }
 
     /** @return whether the next root follows */
@@ -414,7 +447,7 @@ public final class GraphReader {
         Shape now = written.now();
         if (now.kind() != written.kind && written.kind != Kind.OBJECT) {
             throw new UnfitValueException(
-                    "what was written as a " + written.kind.name().toLowerCase(Locale.ROOT) + " is now " + now);
+                    "a stored " + written.kind.name().toLowerCase(Locale.ROOT) + " cannot be read as " + now);
         }
         return switch (written.kind) {
             case OBJECT -> written.blueprint().empty();
@@ -459,6 +492,14 @@ public final class GraphReader {
         Object inside = shells.remove(object);
         if (written.kind == Kind.VALUES) {
             objects.set(object, value(written.now));
+        } else if (written.unwrapped && table[written.parts[0]].kind != Kind.SEALED) {
+            in.nextToken();
+            byte[] field = Rewrapping.of(shapes.format(), in, null);
+            in.clearCurrentToken();
+            wrapped.put(object, field);
+            if (written.now != null) {
+                objects.set(object, readFrom(field, () -> object(written, inside)));
+            }
         } else {
             Head head = head(written);
             if (head.count() == 0 && (written.now == null || conversions != null)) {
@@ -473,6 +514,16 @@ public final class GraphReader {
             } else {
                 elements(object, written, head, inside);
             }
+        }
+    }
+
+    private @Nullable Object readFrom(byte[] bytes, Supplier<@Nullable Object> reading) {
+        JsonParser outer = in;
+        try (JsonParser inner = shapes.format().mapper().createParser(bytes)) {
+            in = inner;
+            return reading.get();
+        } finally {
+            in = outer;
         }
     }
 
@@ -586,7 +637,7 @@ public final class GraphReader {
             if (IntStream.range(0, elements.length)
                     .anyMatch(i -> elements[i] == null && ContainerKind.refusesNull(inside, i))) {
                 throw new UnfitValueException(
-                        "a " + inside.getClass().getName() + " does not take null, which was written");
+                        "a " + inside.getClass().getName() + " does not take null, which the stored collection holds");
             }
             roots.readStart(head.start(), elements);
             starts.add(filling);
@@ -611,7 +662,7 @@ public final class GraphReader {
     private Optional<Object> optional(Written written, Head head) {
         Shape now = written.now();
         if (now.raw() != Optional.class) {
-            throw new UnfitValueException("what was written as an Optional is now " + now);
+            throw new UnfitValueException("a value that was written as an Optional cannot be read as " + now);
         }
         if (head.count() == 0) {
             return Optional.empty();
@@ -628,6 +679,10 @@ public final class GraphReader {
         if (table[writtenShape].kind == Kind.VALUE) {
             return value(now);
         }
+        if (now != null && gainsWrapper(table[writtenShape], now)) {
+            Object content = place(writtenShape, contentOf(now));
+            return content == null ? null : Wrappers.wrap(now.model(), content);
+        }
         JsonToken token = in.nextToken();
         int object = token == JsonToken.VALUE_NULL ? -1 : in.getIntValue();
         in.clearCurrentToken();
@@ -638,6 +693,13 @@ public final class GraphReader {
         if (written.kind == Kind.SEALED) {
             // The number is that of a subtype.
             return place(written.parts[object], now == null ? null : subtypes.require(now, written.names[object]));
+        }
+        if (now != null && written.kind == Kind.OBJECT && Wrappers.isPlain(now.model())) {
+            byte[] field = wrapped.get(object);
+            if (field == null) {
+                throw new UnfitValueException("a stored object cannot be read as " + now);
+            }
+            return readFrom(field, () -> place(written.parts[0], now));
         }
         Shape exact = now != null && written.kind == Kind.OBJECT ? subtypes.require(now, "") : now;
         if (exact != null && origins.get(object) != written) {
@@ -679,7 +741,10 @@ public final class GraphReader {
      * @param now as what it is read; null if it is passed over
      */
     private @Nullable Object value(@Nullable Shape now) {
-        JsonToken token = in.nextToken();
+        return value(in.nextToken(), now);
+    }
+
+    private @Nullable Object value(JsonToken token, @Nullable Shape now) {
         Object value = null;
         if (now == null) {
             in.skipChildren();
@@ -691,6 +756,8 @@ public final class GraphReader {
             value = in.getLongValue();
         } else if (token == JsonToken.VALUE_NUMBER_INT && (now.raw() == int.class || now.raw() == Integer.class)) {
             value = in.getIntValue();
+        } else if (converting && token.isScalarValue() && Wrappers.isWrapper(now.model())) {
+            return Wrappers.wrap(now.model(), Objects.requireNonNull(value(token, contentOf(now))));
         } else if (converting) {
             return targets.computeIfAbsent(
                             now, shape -> Objects.requireNonNull(conversions).to(shape.type()))

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.ClassUtils;
 
 /**
  * Serializes one argument or result as heap state is serialized. The bytes are the digest of the type's schema, and then a
@@ -107,7 +108,7 @@ public final class ValueGraphs {
         } catch (IOException malformed) {
             throw new UnfitValueException(String.valueOf(malformed.getMessage()));
         }
-        if (!type.raw().isInstance(root.value)) {
+        if (!ClassUtils.resolvePrimitiveIfNecessary(type.raw()).isInstance(root.value)) {
             throw new UnfitValueException("an object graph does not hold a " + type);
         }
         return root.value;

@@ -1,5 +1,7 @@
 package io.raftify.replication.state;
 
+import io.raftify.replication.encoding.SchemaType;
+import io.raftify.replication.encoding.StateSchema;
 import io.raftify.replication.state.ImageFormat.Entry;
 import io.raftify.replication.state.ImageFormat.SectionType;
 import java.io.IOException;
@@ -10,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -17,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.helpers.NOPLogger;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * What becomes of each section of an image, and of everything that has none in it.
@@ -28,6 +32,8 @@ import org.slf4j.helpers.NOPLogger;
  * unless it holds an initial value. A part of the library that is only in the image is refused, since the entries that follow need it.
  */
 final class ImagePlan {
+
+    private static final int MAX_CHANGES_SHOWN = 10;
 
     private final Logger log;
 
@@ -53,6 +59,7 @@ final class ImagePlan {
 
     private final Map<String, List<Entry>> byFormerName = new HashMap<>();
     private final BeanNames beanNames;
+    private final SingletonSupplier<Function<String, SchemaType>> writtenTypes = SingletonSupplier.of(this::parser);
 
     /** @throws IOException if the image does not fit what is here */
     ImagePlan(List<Entry> entries, Collection<BeanState> beans, List<LibraryState> own, boolean quiet)
@@ -128,11 +135,12 @@ final class ImagePlan {
             String schema = entries.get(at).schema();
             if (!schema.equals(field.schema())) {
                 log.info(
-                        "The field '{}' of bean '{}' was written as {} and is read as {}",
+                        "The field '{}' of bean '{}' was written as {} and is read as {}{}",
                         field.name(),
                         field.bean(),
-                        schema,
-                        field.schema());
+                        StateSchema.brief(schema),
+                        StateSchema.brief(field.schema()),
+                        log.isInfoEnabled() ? listChanges(at, field) : "");
             }
             destinations.set(at, new Destination(null, field, null));
             return;
@@ -142,6 +150,25 @@ final class ImagePlan {
                 field.name(),
                 field.bean());
         lacking.put(sections.get(0), new Destination(null, field, null));
+    }
+
+    private Function<String, SchemaType> parser() {
+        return SchemaType.parser(Entry.classesIn(entries));
+    }
+
+    /** The places in a section whose types differ from those of its field. */
+    List<SchemaType.Change> changes(int section, StateField field) {
+        String schema = entries.get(section).schema().replaceFirst("^stored ", "");
+        return writtenTypes.obtain().apply(schema).changesTo(field.model());
+    }
+
+    /** A line for each field of a class within the section that has another type now. */
+    String listChanges(int section, StateField field) {
+        return changes(section, field).stream()
+                .filter(change -> !change.place().isEmpty())
+                .limit(MAX_CHANGES_SHOWN)
+                .map(change -> "\n- " + change)
+                .collect(Collectors.joining());
     }
 
     private void planStream(BeanState bean, Map<Entry, Integer> written) {
@@ -182,7 +209,7 @@ final class ImagePlan {
                             "The snapshot holds state of bean '{}' for which it has no field any more: '{}', a {}",
                             entry.owner(),
                             entry.field(),
-                            entry.schema());
+                            StateSchema.brief(entry.schema()));
                     boolean initial = entry.formerly().contains(Entry.INITIAL);
                     // A field that the image lacks may be this one under a new name, with another initial value.
                     if (!initial || !isComplete()) {

@@ -5,8 +5,11 @@ import io.raftify.node.StateTables;
 import io.raftify.node.StoredSnapshot;
 import io.raftify.replication.encoding.KotlinChanges;
 import io.raftify.replication.encoding.Redacted;
+import io.raftify.replication.encoding.SchemaType;
+import io.raftify.replication.encoding.StateSchema;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.UnknownFields;
+import io.raftify.replication.encoding.Wrappers;
 import io.raftify.replication.graph.GraphReader;
 import io.raftify.replication.graph.Shape;
 import io.raftify.replication.state.ImageFormat.ContentStream;
@@ -179,21 +182,37 @@ final class ImageReader implements GraphReader.Roots {
                 && values.values().stream().filter(other -> other == value).count() > 1) {
             throw new UnfitValueException("another field shares this map, which a StoredMap does not allow");
         }
-        return reader.read(field, schema, value, TableReference.read(content));
+        TableReference reference = TableReference.read(content);
+        if (reference != null && reference.rows() > 0 && isConverted(field, section)) {
+            // In a row, a map with one entry looks like a wrapper, and would lose its key.
+            for (SchemaType.Change change : plan.changes(section, field)) {
+                if (change.was().isMap() && Wrappers.isPlain(change.now())) {
+                    throw new UnfitValueException("a map cannot be read as " + change.now());
+                }
+            }
+        }
+        return reader.read(field, schema, value, reference);
     }
 
     private IOException unreadable(int section, @Nullable Throwable cause) {
         Entry entry = plan.entry(section);
         StateField field = plan.field(section);
-        String what = "The snapshot's value of field '" + entry.field() + "' of bean '" + entry.owner() + "'";
+        String what = "The field '" + entry.field() + "' of bean '" + entry.owner() + "'";
         String reason = cause != null ? Redacted.reason(cause) : "";
+        Throwable redacted = cause != null ? Redacted.cause(cause) : null;
+        if (field == null || entry.schema().equals(field.schema())) {
+            return new IOException(what + " cannot be read from the snapshot: " + reason, redacted);
+        }
+        String was = StateSchema.brief(entry.schema());
+        String now = StateSchema.brief(field.schema());
         return new IOException(
-                field == null || entry.schema().equals(field.schema())
-                        ? what + " cannot be read: " + reason
-                        : what + " was written as " + entry.schema() + " and cannot be read as " + field.schema()
-                                + ". Let the field have its former type, and an enum its former constants, and add a field of"
-                                + " another name for the new type. Cause: " + reason,
-                cause != null ? Redacted.cause(cause) : null);
+                what
+                        + (was.equals(now)
+                                ? " was written as another version of " + was + " and cannot be read"
+                                : " was written as " + was + " and cannot be read as " + now)
+                        + ": " + reason + "." + plan.listChanges(section, field)
+                        + "\nThe stored data is unchanged. Give the field its former type, or an enum its former constants. To change a type, add a field of another name, and fill it in a command",
+                redacted);
     }
 
     @Override

@@ -73,7 +73,7 @@ final class StateCheck {
         }
         StateField state = new StateField(bean, storedBean, target, field, shapes);
         if (before.stream().anyMatch(other -> other.name().equals(state.name()))) {
-            throw refused(what + " has the name of another one the class inherits.", "Rename one of them.");
+            throw refused(what + " has the same name as a replicated field of a superclass.", "Rename one of them.");
         }
         if (state.isMap() && state.get() instanceof RangeMap<?, ?> map) {
             bind(what, state, map);
@@ -83,10 +83,18 @@ final class StateCheck {
             throw refused(what + " holds no map.", "Make it final and initialize it with StoredMap.create().");
         }
         if (state.isFinal() && state.first() == null) {
-            throw refused(
-                    what + " is final, and what it holds cannot be emptied and filled, so it could not be restored.",
-                    "Make the field not final, or let it hold a collection, a map or a holder that can be changed, such as"
-                            + " new HashMap<>().");
+            boolean container = state.isMap() || state.isCollection();
+            problems.add(refused(
+                    what
+                            + " is final, and what it holds cannot be emptied. A member loads a snapshot into a final field by calling clear() and"
+                            + " adding the elements, which "
+                            + (container
+                                    ? "an unmodifiable collection or null"
+                                    : "the type " + field.getType().getSimpleName())
+                            + " does not allow.",
+                    container
+                            ? "Make the field not final, or initialize it with a modifiable collection, such as new HashMap<>() or new ArrayList<>()."
+                            : "Make the field not final."));
         }
         if (state.isMap() || state.isCollection()) {
             checkContainer(what, state);
@@ -119,15 +127,14 @@ final class StateCheck {
         if (first != null && ContainerKind.isLeftToChance(first.getClass())) {
             throw refused(
                     what + " holds a " + first.getClass().getName()
-                            + ", which loses its elements, or tells them apart, by what differs between members.",
-                    "Let it hold a HashMap or another one that goes by equals.");
+                            + ", which loses its elements to the garbage collector, or compares them by identity. Members would differ.",
+                    "Let it hold a HashMap instead.");
         }
         if (first instanceof LinkedHashMap<?, ?> map && isInOrderOfAccess(map)) {
             throw refused(
                     what + " holds a " + LinkedHashMap.class.getName()
-                            + " in the order of access, which queries change, each on its own member.",
-                    "Let it hold one in the order of insertion, such as new LinkedHashMap<>(); where a command is to move"
-                            + " a key to the end, let it take a key out and put it in again.");
+                            + " in the order of access. A get() in a query would reorder it on one member only.",
+                    "Use new LinkedHashMap<>(), which keeps the order of insertion. To move an entry to the end, let a command take a key out and put it in again.");
         }
         if (state.first() != null) {
             return;
@@ -136,8 +143,9 @@ final class StateCheck {
             state.newContainer();
         } catch (IllegalArgumentException notCreatable) {
             throw refused(
-                    what + " holds no mutable container, and none of its declared type can be created.",
-                    "Let it hold a mutable one from the start, such as new HashMap<>().");
+                    what + " is null or unmodifiable, and raftify cannot create a "
+                            + state.type().toClass().getSimpleName() + " to load a snapshot into.",
+                    "Initialize the field with a modifiable collection, or declare it as a List, Set or Map.");
         }
     }
 
@@ -160,7 +168,11 @@ final class StateCheck {
 
     private void encodable(String what, ResolvableType declared) {
         for (String problem : shapes.format().problemsWith(declared, type)) {
-            problems.add(refused(what + " cannot be encoded: " + problem + ".", "Change the type of the field."));
+            problems.add(refused(
+                    what + " cannot be encoded: " + problem + ".",
+                    problem.startsWith("its field ")
+                            ? "Make that change, or mark the field that holds it @Derived if it is only a cache."
+                            : "Change the type of the field."));
         }
     }
 

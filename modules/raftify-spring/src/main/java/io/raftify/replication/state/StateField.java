@@ -348,7 +348,7 @@ final class StateField {
                 ? isFinal() || field.getType().isPrimitive()
                 : !ClassUtils.isAssignableValue(stored != null ? Map.class : field.getType(), value)) {
             throw new UnfitValueException(this + " does not take "
-                    + (value == null ? "null" : "a " + value.getClass().getName()) + ", which was written");
+                    + (value == null ? "null" : "a " + value.getClass().getName()) + ", which the snapshot holds");
         }
     }
 

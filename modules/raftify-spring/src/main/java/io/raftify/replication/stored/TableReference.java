@@ -134,7 +134,7 @@ public final class TableReference {
         return rejected;
     }
 
-    long rows() {
+    public long rows() {
         return totals.rows();
     }
 }

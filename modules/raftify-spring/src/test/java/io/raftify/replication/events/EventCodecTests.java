@@ -47,6 +47,10 @@ class EventCodecTests {
 
     record WithIntCents(String seat, int cents) {}
 
+    record Seat(String name) {}
+
+    record WithSeat(Seat seat, long cents) {}
+
     record WithPrice(String seat, long price) {}
 
     record WithRow(String seat, long cents, int row) {}
@@ -67,6 +71,12 @@ class EventCodecTests {
     /** As a client whose version of the class is the given one. */
     private @Nullable Object readAs(Class<?> version, Object sent) {
         return read(member.write(sent).toBuilder().setType(version.getName()).build(), Object.class);
+    }
+
+    @Test
+    void componentGainsAndLosesAWrapper() {
+        assertThat(readAs(WithSeat.class, new Sold("A1", 7))).isEqualTo(new WithSeat(new Seat("A1"), 7));
+        assertThat(readAs(Sold.class, new WithSeat(new Seat("A1"), 7))).isEqualTo(new Sold("A1", 7));
     }
 
     @Test

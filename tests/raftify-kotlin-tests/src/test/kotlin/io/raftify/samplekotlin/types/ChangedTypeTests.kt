@@ -181,6 +181,55 @@ class ChangedTypeTests {
     }
 
     @Test
+    fun `a wrapped id is unwrapped in a rollback`() {
+        val changed = change(
+            Wrapped(Id(1), Id(2), listOf(Id(3)), listOf(Renamed(4)), mapOf(Id(5) to "a")),
+            listOf(WrappedHeap::class.java, WrappedMap::class.java),
+            listOf(BareHeap::class.java, BareMap::class.java),
+        )
+
+        assertThat(changed).containsOnly(Bare(1, Id(2), listOf(3), listOf(Id(4)), mapOf(5 to "a")))
+    }
+
+    data class Millis(val value: Long)
+
+    data class Span(val value: Duration)
+
+    data class MillisDelay(val wait: Millis, val name: String)
+
+    data class SpanDelay(val wait: Span, val name: String)
+
+    data class LongDelay(val wait: Long, val name: String)
+
+    data class RawDelay(val wait: Duration, val name: String)
+
+    open class DurationHeap : Heap<RawDelay>()
+
+    open class MillisHeap : Heap<MillisDelay>()
+
+    open class SpanHeap : Heap<SpanDelay>()
+
+    open class LongHeap : Heap<LongDelay>()
+
+    @Test
+    fun `a duration does not become a number by gaining or losing a wrapper`() {
+        val minute = 1.minutes
+        val bare = running(DurationHeap::class.java) { bean.put(RawDelay(minute, "a")).let { node.writeSnapshot() } }
+        val wrapped = running(SpanHeap::class.java) { bean.put(SpanDelay(Span(minute), "a")).let { node.writeSnapshot() } }
+        val number = running(LongHeap::class.java) { bean.put(LongDelay(1000L, "a")).let { node.writeSnapshot() } }
+
+        for ((snapshot, next) in listOf(bare to MillisHeap::class.java, wrapped to LongHeap::class.java, number to SpanHeap::class.java)) {
+            running(next) {
+                assertThat(catchThrowable { node.restore(snapshot) }?.messages()).contains("would be another value")
+            }
+        }
+        running(MillisHeap::class.java) {
+            node.restore(number)
+            assertThat(bean.get()).isEqualTo(MillisDelay(Millis(1000), "a"))
+        }
+    }
+
+    @Test
     fun `a value class as a key is serialized as its content`() {
         val format = CborFormat()
         val type = ResolvableType.forClassWithGenerics(Map::class.java, Id::class.java, String::class.java)

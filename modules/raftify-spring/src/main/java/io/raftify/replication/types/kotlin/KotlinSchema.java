@@ -56,6 +56,9 @@ public final class KotlinSchema {
     public static final String NULLABLE = "?";
     static final String NON_NULL = "!";
 
+    /** The recorded meaning of a place that has gained or lost a wrapper around a value that is not plain. */
+    public static final String WRAPPER = "a duration, an unsigned number or nullable elements";
+
     /** A value class may contain a list of itself. */
     private static final int MAX_NESTING = 12;
 
@@ -250,7 +253,10 @@ public final class KotlinSchema {
         for (Pair pair = pairs.poll(); pair != null; pair = pairs.poll()) {
             for (Place place : pair.now.all) {
                 String was = Objects.requireNonNullElse(stored.get(place.key(pair.recorded)), PLAIN);
-                if (place.object != null) {
+                String prefix = pair.recorded + "/" + place.name + "/";
+                if (isRewrapped(place, prefix, stored.keySet())) {
+                    changes.add(new Change(place.owner, place.path, WRAPPER, PLAIN));
+                } else if (place.object != null) {
                     Pair next = new Pair(was, classes.places.apply(place.object));
                     if (seen.add(next)) {
                         pairs.add(next);
@@ -263,5 +269,19 @@ public final class KotlinSchema {
             }
         }
         return changes;
+    }
+
+    /** Whether a recorded meaning was inside a class and is now outside, or the reverse. Such meanings cannot be compared. */
+    private static boolean isRewrapped(Place place, String prefix, Set<String> recorded) {
+        if (place.object != null && place.object.kind() == ValueType.Kind.CONVERTED) {
+            // A converted collection is an object, and has nullable elements too.
+            return false;
+        }
+        return recorded.stream()
+                .filter(key -> key.startsWith(prefix))
+                .map(key -> key.substring(prefix.length()))
+                .anyMatch(was -> place.object != null
+                        ? was.startsWith(place.path) && !was.contains(":") && !was.equals(place.path + NULLABLE)
+                        : place.suffix.isEmpty() && was.endsWith(":") && place.path.startsWith(was.replace(":", "")));
     }
 }
