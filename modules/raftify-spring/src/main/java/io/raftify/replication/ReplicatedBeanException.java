@@ -53,4 +53,14 @@ public final class ReplicatedBeanException extends RuntimeException {
     public String remedy() {
         return remedy;
     }
+
+    /**
+     * Only the first line, if {@linkplain #getSuppressed() suppressed exceptions} have the details. Spring logs this text before Spring Boot
+     * prints the whole {@linkplain #getMessage() message}, so a long list of problems would otherwise appear twice.
+     */
+    @Override
+    @SuppressWarnings("OverrideThrowableToString")
+    public String toString() {
+        return getSuppressed().length == 0 ? super.toString() : super.toString().replaceFirst("(?s)\\R.*", " ...");
+    }
 }

@@ -63,6 +63,15 @@ class FindingsTests {
     }
 
     @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void springsOwnWarningDoesNotRepeatTheListButAStackTraceHasIt(CapturedOutput output) throws IOException {
+        checking(DeterminismCheck.STRICT, shop("", "total = System.nanoTime();"))
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("[CLOCK]"));
+
+        assertThat(output.getAll()).contains("could make members differ").doesNotContain("[CLOCK]");
+    }
+
+    @Test
     void aSuppressionThatNamesItsKindHidesNoOther() throws IOException {
         String code = "total = sum() + System.nanoTime();";
 
@@ -83,6 +92,14 @@ class FindingsTests {
                 .contains("[CLOCK]")
                 .doesNotContain("[IO]", "[EVENTS]");
         assertThat(findings(shop("", "context.publishEvent(total);"))).contains("[EVENTS]");
+    }
+
+    @Test
+    void printingToTheConsoleIsNoFindingButPrintingToAFileIs() throws IOException {
+        assertThat(findings(shop("", "System.out.println(total); System.err.print(total);")))
+                .isEmpty();
+        assertThat(findings(shop("", "try { new java.io.PrintStream(\"file\").print(total); } catch (Exception e) {}")))
+                .contains("[IO]");
     }
 
     @ParameterizedTest

@@ -20,7 +20,7 @@ final class PrintedFindings {
         String cause = "";
         for (String line : output.lines().toList()) {
             Matcher place = PLACE.matcher(line);
-            if (place.find()) {
+            while (place.find()) {
                 cause = line.strip().startsWith("also ") ? cause : line;
                 found.merge(place.group(1), cause + line, String::concat);
             }

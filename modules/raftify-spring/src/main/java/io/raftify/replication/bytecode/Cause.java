@@ -163,8 +163,8 @@ enum Cause {
     UNREPLICATED_FIELD(
             Kind.UNREPLICATED,
             "changes a field that is not replicated",
-            "a restart loses the change.",
-            "Mark the field {} @ReplicatedState."),
+            "a restart loses the change. A queue that only feeds other threads should become CommandContext.publish.",
+            "Mark {} @ReplicatedState."),
     UNREPLICATED_OBJECT(
             Kind.UNREPLICATED,
             "changes an object that is not replicated",

@@ -35,9 +35,14 @@ public record Finding(Place place, Problem problem, boolean basic) {
      */
     public record Problem(Deterministic.Kind kind, String what, String detail, String why, String remedy) {}
 
-    /** The place, the problem and its remedy. */
+    /** The place, the problem, its consequence and its remedy. */
     public String text() {
-        return place.line + ", " + place.method + " " + problem.what + ": " + problem.why
-                + (place.entry != null ? " It runs in " + place.entry + ". " : " ") + problem.remedy;
+        return headline() + ": " + problem.why + (place.entry != null ? " It runs in " + place.entry + ". " : " ")
+                + problem.remedy;
+    }
+
+    /** The place and the problem. */
+    public String headline() {
+        return place.line + ", " + place.method + " " + problem.what;
     }
 }

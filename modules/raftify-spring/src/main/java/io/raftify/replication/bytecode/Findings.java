@@ -50,7 +50,11 @@ final class Findings {
                 ? "the deserialization of " + owner
                 : owner + "." + entry.name() + Code.parameters(entry.descriptor());
         boolean isEntry = ofBean && method.signature().equals(entry.name() + entry.descriptor());
-        return new Finding.Place(state.beanOf(entry), site.place(), method.describe(ofBean), isEntry ? null : name);
+        return new Finding.Place(
+                state.beanOf(entry),
+                site.place(),
+                method.describe(ofBean || site.place().startsWith(method.className() + ".")),
+                isEntry ? null : name);
     }
 
     List<Site> sitesOf(Cause... causes) {

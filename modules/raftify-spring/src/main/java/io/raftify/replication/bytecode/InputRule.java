@@ -3,6 +3,7 @@ package io.raftify.replication.bytecode;
 import io.raftify.asm.Opcodes;
 import io.raftify.asm.Type;
 import io.raftify.asm.tree.AbstractInsnNode;
+import io.raftify.asm.tree.FieldInsnNode;
 import io.raftify.asm.tree.LdcInsnNode;
 import io.raftify.asm.tree.MethodInsnNode;
 import io.raftify.asm.tree.MethodNode;
@@ -146,10 +147,21 @@ final class InputRule {
         boolean basic = keysOf(signature).anyMatch(cause::has)
                 && (!call.is(OF_SOURCE) || fieldsBehind(call.arguments().get(0)).anyMatch(state::isOfABean))
                 && own.contains(call);
-        findings.add(reach, cause, call, call.describe(), basic);
+        if (!printsToConsole(call)) {
+            findings.add(reach, cause, call, call.describe(), basic);
+        }
         if (cause == Cause.IO || cause == Cause.EVENT || cause == Cause.GENERATED) {
             external.add(call);
         }
+    }
+
+    /** Like a log line, that changes nothing that members compare. */
+    private boolean printsToConsole(Call call) {
+        return !call.receiver().insns.isEmpty()
+                && call.receiver().insns.stream()
+                        .allMatch(source -> source instanceof FieldInsnNode stream
+                                && stream.owner.equals("java/lang/System")
+                                && !stream.name.equals("in"));
     }
 
     /** Reports {@code Random.Default} and a generator in a property, but not one that the command has seeded. */

@@ -115,8 +115,7 @@ final class LocalRule {
                         + target.describe(true) + " on 'this'",
                 called.isCommand()
                         ? "past the proxy: it would not go through the log but change this member alone."
-                        : "past the proxy: it would be answered from this member's state as it stands, perhaps old and"
-                                + " half of a command.",
+                        : "past the proxy: it could see old data or a half-applied command.",
                 switch (entry.kind()) {
                     case INITIALISER ->
                         proxy + " when the application is ready, for example from an ApplicationRunner.";
@@ -203,13 +202,14 @@ final class LocalRule {
     private void refuse(Site site, FieldNode field, String what) {
         report.entriesTo(site)
                 .filter(LocalRule::isOutsideCommands)
-                .forEach(entry -> report.refuse(
-                        entry,
-                        site,
-                        what,
-                        "outside any command: it would change this member alone.",
-                        isAccessor(entry.code(), "set", field.name)
-                                ? "Declare the property private, or give it a 'protected set', and change it in a @ReplicatedCommand."
-                                : "Make it a @ReplicatedCommand; or, if only commands call it, private or protected."));
+                .forEach(
+                        entry -> report.refuse(
+                                entry,
+                                site,
+                                what,
+                                "outside any command: it would change this member alone.",
+                                isAccessor(entry.code(), "set", field.name)
+                                        ? "Declare the property private, or give it a 'protected set', and change it in a @ReplicatedCommand."
+                                        : "Make it a @ReplicatedCommand. If only commands of this bean call it, make it private or protected."));
     }
 }

@@ -4,6 +4,7 @@ import io.raftify.replication.bytecode.Entry.Kind;
 import io.raftify.replication.bytecode.Inspection.Refusal;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,7 @@ final class Report {
     private final Program program;
     private final Map<Code, List<Entry>> entries = new HashMap<>();
     private final Set<Refusal> refusals = new LinkedHashSet<>();
+    private final Set<String> refused = new HashSet<>();
     private final List<Finding> findings = new ArrayList<>();
 
     Report(Program program, List<Entry> all) {
@@ -57,6 +59,7 @@ final class Report {
     }
 
     void refuse(Entry entry, Site site, String what, String consequence, String remedy) {
+        refused.add(entry.code().describe(true));
         refusals.add(refusal(entry, site, what, consequence, remedy));
     }
 
@@ -69,6 +72,9 @@ final class Report {
     }
 
     List<Finding> findings() {
-        return List.copyOf(findings);
+        // The refusal of a method already says what to do about its reads.
+        return findings.stream()
+                .filter(finding -> !refused.contains(finding.place().method()))
+                .toList();
     }
 }

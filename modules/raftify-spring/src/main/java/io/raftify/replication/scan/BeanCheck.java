@@ -55,13 +55,13 @@ final class BeanCheck {
         if (!beanFactory.isSingleton(definition)) {
             throw bean.refused(
                     null,
-                    "The bean is not a singleton, so there is no one object for the log to act on.",
+                    "The bean is not a singleton, but replicated state needs exactly one object on each member.",
                     "Remove the scope from the bean, or the annotations from its class.");
         }
         if (Modifier.isFinal(bean.type().getModifiers())) {
             throw bean.refused(
                     firstMarked(),
-                    "The class is final, so a call cannot be intercepted and would stay local.",
+                    "The class is final, so its calls cannot be intercepted and would not be replicated.",
                     bean.type().isRecord()
                             ? "Make it a class instead of a record."
                             : KotlinCheck.fixForFinal(bean.type(), "Remove 'final' from the class."));
@@ -70,9 +70,8 @@ final class BeanCheck {
         if (local != null) {
             throw bean.refused(
                     local,
-                    "The container itself calls the method when it makes the bean or destroys it, on the object and past"
-                            + " its proxy, so that call would stay local.",
-                    "Leave it to a method that is not replicated, and call the command when the application is ready, for"
+                    "The container itself calls the method, as an init or destroy method. That call skips the bean's proxy, so it would not be replicated.",
+                    "Make another method the init or destroy method. Call the command when the application is ready, for"
                             + " example from an ApplicationRunner.");
         }
         if (scan.commands().isEmpty() && !scan.state().isEmpty()) {
@@ -108,7 +107,7 @@ final class BeanCheck {
     static ReplicatedBeanException withoutState(CheckedBean bean, @Nullable Method command, String detail) {
         return bean.refused(
                 command,
-                "The bean has commands but no field marked @ReplicatedState, so what they change would be in no snapshot and be lost at a restart."
+                "The bean has commands but no field marked @ReplicatedState, so a restart would lose what they change."
                         + detail,
                 "Mark the fields that the commands change @ReplicatedState, or let the class write its state itself as a StreamedState. A bean without state may call the commands of other beans.");
     }

@@ -134,13 +134,16 @@ public final class BeanDiscovery {
                     ReplicatedBean bean = check.check(beanFactory.getBean(name));
                     // The log acts on it, so it is destroyed after the member alone.
                     beanFactory.registerDependentBean(name, OtherContexts.REPLICATED_BEANS);
-                    bytecode.check(checked);
+
                     scan.state().forEach(field -> rollback.check(bean.name(), field));
                     checkDigest(bean);
                     checkCaching(bean, scan.methods());
                     found.add(bean);
                 }
             });
+            if (scanned.containsKey(checked)) {
+                refusals.attempt(() -> bytecode.check(checked));
+            }
         }
         refusals.attempt(() -> {
             ContextObjects objects = new ContextObjects(beanFactory, List.copyOf(scanned.values()));

@@ -187,33 +187,33 @@ public record BeanScan(
         if (Modifier.isPrivate(modifiers)) {
             throw bean.refused(
                     declared,
-                    "The method is private, so a call of it cannot be intercepted and would stay local.",
+                    "The method is private, so its calls cannot be intercepted and would not be replicated.",
                     "Make it public, protected or package-private, and call it from another bean.");
         }
         if (Modifier.isStatic(modifiers)) {
             throw bean.refused(
                     declared,
-                    "The method is static, so a call of it cannot be intercepted and would stay local.",
+                    "The method is static, so its calls cannot be intercepted and would not be replicated.",
                     "Make it an instance method.");
         }
         Method own = Declarations.own(declared, bean.type());
         if (Modifier.isFinal(own.getModifiers())) {
             throw bean.refused(
                     own,
-                    "The method is final, so a call of it cannot be intercepted and would stay local.",
+                    "The method is final, so its calls cannot be intercepted and would not be replicated.",
                     KotlinCheck.fixForFinal(own, "Remove 'final' from the method."));
         }
         if (AopUtils.isEqualsMethod(own) || AopUtils.isHashCodeMethod(own)) {
             throw bean.refused(
                     own,
-                    "A proxy answers " + own.getName() + " itself, so a call of it would stay local.",
+                    "A proxy answers " + own.getName() + " itself, so its calls would not be replicated.",
                     "Give the method another name.");
         }
         if (isHiddenFrom(bean.type(), own)) {
             throw bean.refused(
                     own,
                     "The method of " + own.getDeclaringClass().getName() + " is only seen in its own package, and the"
-                            + " bean's class is in another, so a call of it cannot be intercepted and would stay local.",
+                            + " bean's class is in another package, so its calls cannot be intercepted and would not be replicated.",
                     "Make it public or protected.");
         }
         return own;
@@ -263,7 +263,7 @@ public record BeanScan(
                     method,
                     "The command has no name.",
                     "Name it, for example @ReplicatedCommand(\"" + bean.name() + "." + method.getName()
-                            + "\"); the name stands in the log and must not change once written.");
+                            + "\"); the log stores that name, so never change it.");
         }
         if (command.version() < 1) {
             throw bean.refused(

@@ -126,7 +126,8 @@ final class BytecodeCheck {
         String others = refusals.stream()
                 .skip(1)
                 .limit(MOST_LINES)
-                .map(Refusal::place)
+                .map(each -> each.place()
+                        + (each.method() != null ? " from " + each.method().getName() + "()" : ""))
                 .distinct()
                 .collect(Collectors.joining(", "));
         String problem = first.problem() + (others.isEmpty() ? "" : " The same kind of mistake is at " + others + ".");

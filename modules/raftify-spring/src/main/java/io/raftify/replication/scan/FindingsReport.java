@@ -2,6 +2,7 @@ package io.raftify.replication.scan;
 
 import io.raftify.annotation.Deterministic;
 import io.raftify.replication.DeterminismCheck;
+import io.raftify.replication.ReplicatedBeanException;
 import io.raftify.replication.bytecode.Finding;
 import io.raftify.replication.model.CheckedBean;
 import java.util.ArrayList;
@@ -50,6 +51,7 @@ final class FindingsReport {
     /** A line is reported once for each cause, however many beans run it. */
     private final Set<List<String>> seen = new HashSet<>();
 
+    private final Set<List<Object>> explained = new HashSet<>();
     private final List<Finding> warned = new ArrayList<>();
 
     FindingsReport(DeterminismCheck level, Collection<CheckedBean> found) {
@@ -64,7 +66,7 @@ final class FindingsReport {
         if (!fatal.isEmpty()) {
             String separator = System.lineSeparator() + "  - ";
             boolean several = fatal.stream().map(this::beanOf).distinct().count() > 1;
-            throw beanOf(fatal.get(0))
+            ReplicatedBeanException refusal = beanOf(fatal.get(0))
                     .refused(
                             null,
                             (several ? "Its code and that of other replicated beans" : "Its code")
@@ -75,6 +77,8 @@ final class FindingsReport {
                                             .collect(Collectors.joining())
                                     + System.lineSeparator(),
                             "Make these changes. " + SUPPRESSION);
+            refusal.addSuppressed(new IllegalStateException(refusal.problem()));
+            throw refusal;
         }
     }
 
@@ -111,19 +115,31 @@ final class FindingsReport {
                 .limit(MAX_CAUSES);
     }
 
-    private static String describe(List<Finding> cause) {
+    /** Each unreplicated field is a cause of its own, but only the first needs the explanation. */
+    private String describe(List<Finding> cause) {
+        Finding first = cause.get(0);
+        boolean repeated = first.problem().kind() == Deterministic.Kind.UNREPLICATED
+                && !explained.add(List.of(first.problem().why(), isFatal(first)));
         StringBuilder text = new StringBuilder(
-                cause.get(0).text() + " [" + cause.get(0).problem().kind() + "]");
-        cause.stream().limit(MAX_PLACES).skip(1).forEach(other -> text.append(INDENT + "also " + briefly(other)));
+                repeated ? first.headline() + ". " + first.problem().remedy() : first.text());
+        text.append(" [" + first.problem().kind() + "]");
+        cause.stream()
+                .limit(MAX_PLACES)
+                .skip(1)
+                .collect(Collectors.groupingBy(
+                        FindingsReport::briefly,
+                        LinkedHashMap::new,
+                        Collectors.mapping(other -> other.place().line(), Collectors.joining(", "))))
+                .forEach((what, lines) -> text.append(INDENT + "also " + lines + ", " + what));
         if (cause.size() > MAX_PLACES) {
             text.append(INDENT + "and " + (cause.size() - MAX_PLACES) + " more");
         }
         return text.toString();
     }
 
-    /** For example {@code Order.java:42, pay(): Instant.now()}. */
+    /** For example {@code pay(): Instant.now()}. */
     private static String briefly(Finding finding) {
-        return finding.place().line() + ", " + finding.place().method().replaceFirst("\\(.*", "()") + ": "
+        return finding.place().method().replaceFirst("\\(.*", "()") + ": "
                 + finding.problem().detail();
     }
 

@@ -194,6 +194,9 @@ final class JpaCheck {
         annotationsOf(member)
                 .forEach(annotation -> Stream.of(Loss.values())
                         .filter(loss -> loss.annotation.matcher(annotation).matches())
+                        .filter(loss -> !(loss == Loss.NOT_NULL
+                                && member instanceof Field field
+                                && field.getType().isPrimitive()))
                         .forEach(loss -> add(loss, name, bean)));
     }
 
@@ -230,9 +233,15 @@ final class JpaCheck {
             String others = members.keySet().stream().limit(MAX_NAMES).skip(1).collect(Collectors.joining(", "))
                     + (members.size() > MAX_NAMES ? ", and " + (members.size() - MAX_NAMES) + " more" : "");
             texts.add(first + " " + loss.text);
+            // Linked entities are reached from many repositories, so the entity's own is named.
+            String bean = entities.entrySet().stream()
+                    .filter(entity -> first.startsWith(entity.getKey().raw().getSimpleName() + "."))
+                    .map(Map.Entry::getValue)
+                    .findFirst()
+                    .orElse(members.get(first));
             log.warn(
                     "Replicated bean '{}': {} {}{}",
-                    members.get(first),
+                    bean,
                     first,
                     loss.text,
                     others.isEmpty() ? "" : System.lineSeparator() + "      also " + others);

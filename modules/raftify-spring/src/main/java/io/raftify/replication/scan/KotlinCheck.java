@@ -41,7 +41,7 @@ final class KotlinCheck {
                 if (marked.isPresent()) {
                     throw bean.refused(
                             marked.get(),
-                            "The function is in a companion object, so a call cannot be intercepted and would stay local.",
+                            "The function is in a companion object, so its calls cannot be intercepted and would not be replicated.",
                             "Move it to the class.");
                 }
             }

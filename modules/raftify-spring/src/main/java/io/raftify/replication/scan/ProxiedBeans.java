@@ -106,8 +106,7 @@ public final class ProxiedBeans implements InstantiationAwareBeanPostProcessor {
                         name,
                         ClassUtils.getUserClass(target),
                         null,
-                        "An object with replicated methods was made that is not a bean of the application context, or not"
-                                + " the only one of its name, so the log does not know it.",
+                        "An object with replicated methods was made that is not a bean of the application context, or not the only one of its name, so no member could run its commands.",
                         "Declare it as a singleton bean of its own, with its class as the declared type.");
             }
         });

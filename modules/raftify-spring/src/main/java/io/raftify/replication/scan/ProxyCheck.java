@@ -49,7 +49,7 @@ final class ProxyCheck {
         if (layer == null || advisor == null) {
             throw bean.refused(
                     marked.stream().findFirst().orElse(null),
-                    "The bean has no proxy that intercepts its calls, so they would stay local. It was created before"
+                    "The bean has no proxy that intercepts its calls, so they would not be replicated. It was created before"
                             + " proxies could be made, most likely because a BeanPostProcessor depends on it, or outside"
                             + " of the application context.",
                     "Do not inject the bean into a BeanPostProcessor; let the processor look it up when it needs it,"
@@ -59,8 +59,7 @@ final class ProxyCheck {
         if (Proxies.target(proxy) instanceof SpringProxy) {
             throw bean.refused(
                     null,
-                    "The object behind the bean's proxy may change while the application runs, so there is no one object"
-                            + " for the log to act on.",
+                    "The object behind the bean's proxy may change while the application runs, but replicated state needs exactly one object on each member.",
                     "Remove the target source from the bean.");
         }
         refuseAdviceBehind(layer);
@@ -77,9 +76,9 @@ final class ProxyCheck {
                             null,
                             "The bean is made with a proxy of its own, whose advice "
                                     + each.getAdvice().getClass().getName()
-                                    + " would be passed over: it stands between the log and the object.",
+                                    + " would be passed over: it stands between the log and the object, and a member calls the object directly when it runs a command.",
                             "Let the bean be the object itself, and declare the advice as an aspect or as a bean of"
-                                    + " type Advisor, so that it stands before the log.");
+                                    + " type Advisor, so that it runs for the caller, before the call is replicated.");
                 }
             }
             inner = AopProxyUtils.getSingletonTarget(inner);

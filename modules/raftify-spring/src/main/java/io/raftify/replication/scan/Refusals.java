@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Collects the problems of several checks, so that one start names all of them. */
@@ -61,10 +62,20 @@ final class Refusals {
             throw first;
         }
         Set<String> outlined = new HashSet<>();
-        List<String> lines = all.stream()
-                .map(each -> "\n- " + withoutRepeatedOutline(String.valueOf(each.getMessage()), outlined))
-                .toList();
-        String others = String.join("", lines.subList(1, lines.size()));
+        CONVERTER.matcher(first.problem()).results().forEach(advice -> outlined.add(advice.group(1)));
+        StringBuilder others = new StringBuilder();
+        // Problems with the same remedy are listed together, and the remedy follows the last of them.
+        all.stream()
+                .skip(1)
+                .collect(
+                        Collectors.groupingBy(ReplicatedBeanException::remedy, LinkedHashMap::new, Collectors.toList()))
+                .forEach((remedy, problems) -> {
+                    for (ReplicatedBeanException each : problems) {
+                        String problem = String.valueOf(each.getMessage()).replace(" " + remedy, "");
+                        others.append("\n- ").append(withoutRepeatedOutline(problem, outlined));
+                    }
+                    others.append(" ").append(remedy);
+                });
         ReplicatedBeanException together = new ReplicatedBeanException(
                 first.beanName(),
                 first.beanClass(),

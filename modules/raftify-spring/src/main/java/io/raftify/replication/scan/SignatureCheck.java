@@ -45,7 +45,7 @@ final class SignatureCheck {
         if (keys.size() > 1) {
             throw bean.refused(
                     method,
-                    "The arguments " + keys + " are marked @IdempotencyKey, but a call is recognised by one.",
+                    "The arguments " + keys + " are marked @IdempotencyKey, but a call can have only one key.",
                     "Keep the annotation on one of them, or make them one argument, such as a record.");
         }
         checkForm(method);
@@ -107,8 +107,8 @@ final class SignatureCheck {
             if (parameter.getType() == CommandContext.class) {
                 throw bean.refused(
                         method,
-                        "The argument '" + parameter.getName() + "' is a CommandContext, but a query is no entry of the"
-                                + " log and has none.",
+                        "The argument '" + parameter.getName()
+                                + "' is a CommandContext, but a query is no entry in the log, so it has no context.",
                         "Remove the parameter, or make the method a @ReplicatedCommand.");
             }
         }
@@ -117,7 +117,7 @@ final class SignatureCheck {
             throw bean.refused(
                     method,
                     "The argument '" + keys.get(0)
-                            + "' is marked @IdempotencyKey, but a query may be repeated as it is.",
+                            + "' is marked @IdempotencyKey, but a query changes nothing, so a retry needs no key.",
                     "Remove @IdempotencyKey, or make the method a @ReplicatedCommand.");
         }
         checkForm(method);
