@@ -53,6 +53,12 @@ class OpenTypesTests {
 
     record Tariff(Rule rule) {}
 
+    interface Discount {}
+
+    record Percent(int rate) implements Discount {}
+
+    record Voucher(String code) implements Discount {}
+
     static final class RuleException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -87,6 +93,14 @@ class OpenTypesTests {
         }
         TypePositions.Version offers = position.declare(ResolvableType.forClass(Offer.class));
         assertThat(offers.read(offers.write(new Code("X")))).isEqualTo(new Code("X"));
+    }
+
+    @Test
+    void exampleOfTheManualIsAnArgument() throws Refused {
+        TypePositions.Version discounts = Position.ARGUMENT.declare(ResolvableType.forClass(Discount.class));
+        for (Discount discount : List.of(new Percent(10), new Voucher("X"))) {
+            assertThat(discounts.read(discounts.write(discount))).isEqualTo(discount);
+        }
     }
 
     @Test
@@ -176,6 +190,35 @@ class OpenTypesTests {
         assertThat(new JsonResults(new JsonMapper(), Compatibility.PREVIEW_5)
                         .write(Tariff.class.getDeclaredMethod("rule"), Tariff.class, new Flat(7)))
                 .isEqualTo("{\"cents\":7}");
+    }
+
+    @Test
+    void concreteClassBecomesASubtypeWithFormerly() throws IOException {
+        String shop = """
+                public static class Shop {
+                    @ReplicatedState final List<%s> staff = new ArrayList<>();
+                    @ReplicatedCommand("hire") public String hire() { staff.add(new %s()); return staff.toString(); }
+                }
+                """;
+        String employee =
+                "static class Employee %s { int id = 1; public String toString() { return getClass().getSimpleName(); } }";
+        AtomicReference<byte[]> snapshot = new AtomicReference<>();
+        new CompiledApp(directory, employee.formatted("") + shop.formatted("Employee", "Employee"))
+                .run("Shop", member -> {
+                    member.call("hire");
+                    snapshot.set(member.node().writeSnapshot());
+                });
+
+        String hierarchy = "@Formerly(\"Employee\") interface Staff {} static class Manager extends Employee {}";
+        new CompiledApp(
+                        directory,
+                        hierarchy + employee.formatted("implements Staff") + shop.formatted("Staff", "Manager"))
+                .run("Shop", member -> {
+                    member.node().restore(snapshot.get());
+                    member.call("hire");
+                    member.node().restore(member.node().writeSnapshot());
+                    assertThat(member.call("hire")).isEqualTo("[Employee, Manager, Manager]");
+                });
     }
 
     @Test
