@@ -120,7 +120,7 @@ class TypeChangeTests {
                         // Keys within a value are stored as text, so 0.1f and 0.1 convert to each other.
                         boolean sameKey = position == Position.ARGUMENT_KEY
                                 && String.valueOf(stored).equals(String.valueOf(read));
-                        if (!sameKey && !SameMeaning.holds(stored, read) && !isReadAsWrapper(position, stored, read)) {
+                        if (!sameKey && !SameMeaning.holds(stored, read)) {
                             wrong.add(cell + " is " + SameMeaning.show(read));
                         } else if (read != null && !SameMeaning.holds(read, after.read(after.write(read)))) {
                             wrong.add(cell + " changes when it is stored again");
@@ -134,15 +134,6 @@ class TypeChangeTests {
             }
         });
         return wrong;
-    }
-
-    /** An entry and an outcome do not record their types, so a map with one entry is the same data as a class with one field. */
-    private static boolean isReadAsWrapper(Position position, @Nullable Object stored, @Nullable Object read) {
-        return (position == Position.ARGUMENT || position == Position.RESULT)
-                && stored instanceof Map<?, ?> map
-                && map.size() == 1
-                && map.keySet().iterator().next() instanceof String
-                && SameMeaning.holds(map.values().iterator().next(), read);
     }
 
     /** What the first version itself reads, such as a stored BigDecimal key without its scale. */

@@ -1,6 +1,7 @@
 package io.raftify.replication;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.node.OutcomeUnknownException;
 import io.raftify.node.StateTable;
@@ -204,20 +205,25 @@ final class TypePositions {
             try {
                 byte[] payload = CODEC.encodeCall(method, new Object[] {value});
                 CODEC.decodeCall(method, payload);
-                return new Data(ByteString.copyFrom(payload), Map.of());
+                CommandEnvelope entry = CommandEnvelope.newBuilder()
+                        .setVersion(1)
+                        .setPayload(ByteString.copyFrom(payload))
+                        .setArgumentsForm(upcasters.form(method))
+                        .build();
+                return new Data(entry.toByteString(), Map.of());
             } catch (IllegalArgumentException unsupported) {
                 throw new Refused(unsupported.getMessage());
             }
         }
 
-        /** The entry does not tell its form, as in the log of an earlier release. */
+        /** An entry of the same type does not tell its form, as in the log of an earlier release, so it is checked too. */
         @Override
         public @Nullable Object read(Data data) throws Refused {
-            CommandEnvelope entry = CommandEnvelope.newBuilder()
-                    .setVersion(1)
-                    .setPayload(data.bytes())
-                    .build();
             try (UnknownFields unknown = UnknownFields.collect()) {
+                CommandEnvelope entry = CommandEnvelope.parseFrom(data.bytes());
+                if (entry.getArgumentsForm() == upcasters.form(method)) {
+                    entry = entry.toBuilder().clearArgumentsForm().build();
+                }
                 Object argument = upcasters.arguments(1, "n1", entry, method, CODEC)[0];
                 if (!unknown.isEmpty()) {
                     throw new Refused(NAME + " loses a field");
@@ -225,6 +231,8 @@ final class TypePositions {
                 return argument;
             } catch (UnsupportedEntryException parked) {
                 throw new Refused(parked.getMessage());
+            } catch (InvalidProtocolBufferException unexpected) {
+                throw new AssertionError(unexpected);
             }
         }
     }

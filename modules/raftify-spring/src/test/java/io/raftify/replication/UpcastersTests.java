@@ -112,6 +112,20 @@ class UpcastersTests {
     }
 
     @Test
+    void aMapThatAnUpcasterReturnsIsNotReadAsItsOnlyValue() {
+        CommandUpcaster toMap = new CommandUpcaster("orders.place", 1, arguments -> {
+            arguments.addObject().put("code", "EUR");
+            return arguments;
+        });
+        context(Orders.class, FromSecond.class)
+                .withBean(CommandUpcaster.class, () -> toMap)
+                .run(context -> assertThatExceptionOfType(UnsupportedEntryException.class)
+                        .isThrownBy(
+                                () -> apply(context.getBean(ReplicatedStateMachine.class), 1, "chair", BigDecimal.ONE))
+                        .withMessageContainingAll("may have been a map", "correct the CommandUpcaster"));
+    }
+
+    @Test
     void anUpcasterThatLeadsNowhereIsRefusedAtTheStart() {
         assertRefused(new CommandUpcaster("orders.plaice", 1, same -> same), "'orders.plaice'", "does not have");
         assertRefused(new CommandUpcaster("orders.place", 3, same -> same), "begins at version 3", "from 1 to 2");

@@ -6,17 +6,20 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.raftify.replication.TypePositions.Position;
 import io.raftify.replication.TypePositions.Refused;
+import io.raftify.replication.outcome.ExceptionFields;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.time.DayOfWeek;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -81,7 +84,31 @@ class WrapperChangeTests {
         }
     }
 
+    record Numbers(List<Integer> all) {}
+
     record Count(int items) {}
+
+    record Fare(
+            @Nullable Cents tip,
+            Cents price,
+            int seats,
+            Map<String, License> drivers,
+            @Nullable Fare next) {}
+
+    record PlainFare(
+            @Nullable Integer tip,
+            Integer price,
+            int seats,
+            Map<String, String> drivers,
+            @Nullable PlainFare next) {}
+
+    record Basket(Cents price, Map<String, Integer> items) {
+        Basket {
+            items = Map.copyOf(items);
+        }
+    }
+
+    record PlainBasket(int price, int items) {}
 
     sealed interface Payment {}
 
@@ -159,6 +186,42 @@ class WrapperChangeTests {
     }
 
     @ParameterizedTest
+    @EnumSource(names = {"FIELD", "ELEMENT", "STORED_VALUE", "ARGUMENT", "RESULT"})
+    void mapWithOneEntryNeverLosesItsKey(Position position) {
+        Map<String, Integer> apples = new LinkedHashMap<>(Map.of("apples", 3));
+        ResolvableType counts = ResolvableType.forClassWithGenerics(Map.class, String.class, Integer.class);
+        Typed maps =
+                new Typed(ResolvableType.forClassWithGenerics(List.class, counts), new ArrayList<>(List.of(apples)));
+        List<Map.Entry<Typed, ResolvableType>> changes = List.of(
+                Map.entry(new Typed(counts, apples), ResolvableType.forClass(Integer.class)),
+                Map.entry(new Typed(counts, apples), ResolvableType.forClass(AtomicInteger.class)),
+                Map.entry(new Typed(new Stock(apples)), ResolvableType.forClass(Integer.class)),
+                Map.entry(new Typed(new Stock(apples)), ResolvableType.forClass(Count.class)),
+                Map.entry(new Typed(new Basket(new Cents(7), apples)), ResolvableType.forClass(PlainBasket.class)),
+                Map.entry(maps, list(Integer.class).type),
+                Map.entry(maps, ResolvableType.forClassWithGenerics(Id.class, list(Integer.class).type)),
+                Map.entry(maps, ResolvableType.forClass(Numbers.class)));
+
+        assertThat(changes)
+                .filteredOn(change -> position.allows(change.getKey().type) && position.allows(change.getValue()))
+                .hasSizeGreaterThanOrEqualTo(3)
+                .allSatisfy(change -> assertThatExceptionOfType(Refused.class)
+                        .isThrownBy(() -> convert(position, change.getKey(), change.getValue()))
+                        .withMessageContaining(TypePositions.NAME)
+                        .withMessageNotContaining("apples"));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ARGUMENT", "RESULT"})
+    void severalFieldsLoseTheirWrappersAlthoughOneIsNull(Position position) throws Refused {
+        Fare last = new Fare(null, new Cents(1), 1, Map.of(), null);
+        Fare fare = new Fare(null, new Cents(7), 2, Map.of("ann", new License("AB1")), last);
+
+        assertThat(convert(position, new Typed(fare), ResolvableType.forClass(PlainFare.class)))
+                .isEqualTo(new PlainFare(null, 7, 2, Map.of("ann", "AB1"), new PlainFare(null, 1, 1, Map.of(), null)));
+    }
+
+    @ParameterizedTest
     @EnumSource(names = {"FIELD", "ELEMENT", "STORED_VALUE"})
     void storedMapWithOneEntryIsNoWrapper(Position position) {
         assertThatExceptionOfType(Refused.class)
@@ -184,6 +247,27 @@ class WrapperChangeTests {
                 .isNull();
         assertThatExceptionOfType(Refused.class)
                 .isThrownBy(() -> convert(position, empty, ResolvableType.forClass(int.class)));
+    }
+
+    @SuppressWarnings("serial")
+    static final class MissingItems extends RuntimeException {
+        Map<String, Integer> items = Map.of("apples", 3);
+    }
+
+    static final class MissingCount extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        int items;
+    }
+
+    @Test
+    void mapInAnExceptionNeverLosesItsKey() {
+        var written = ExceptionFields.write(new MissingItems(), 4);
+
+        assertThat(ExceptionFields.create(MissingItems.class, null, null, written))
+                .isNotNull();
+        assertThat(ExceptionFields.create(MissingCount.class, null, null, written))
+                .isNull();
     }
 
     @Test

@@ -424,6 +424,11 @@ public final class CborCommandCodec implements CommandCodec {
 
     @Override
     public @Nullable Object decodeResultOfAnotherForm(ReplicatedMethod method, byte[] payload) {
+        return decodeResultOfAnotherForm(method, payload, 0);
+    }
+
+    /** With the hash of the writer's form, the result can also lose a wrapper. */
+    public @Nullable Object decodeResultOfAnotherForm(ReplicatedMethod method, byte[] payload, long form) {
         Type type = method.resultType();
         if (type == void.class) {
             return null;
@@ -432,7 +437,7 @@ public final class CborCommandCodec implements CommandCodec {
         try {
             ResolvableType declared = ResolvableType.forType(type);
             return SameValue.read(
-                    strict, payload, declared, defaults.computeIfAbsent(type, each -> new Defaults(declared)));
+                    strict, payload, form, declared, defaults.computeIfAbsent(type, each -> new Defaults(declared)));
         } catch (RuntimeException failure) {
             throw new IllegalArgumentException(
                     "The result of " + method + " cannot be decoded: " + reason(failure), failure);

@@ -145,7 +145,8 @@ public final class Upcasters {
         try {
             if (version < method.version()) {
                 how = ", brought up from version " + version;
-                byte[] upcast = rewrap(upcast(where, payload, version, method, codec), method);
+                // The entry's form does not describe what an upcaster returns.
+                byte[] upcast = rewrap(upcast(where, payload, version, method, codec), method, 0);
                 @Nullable Object[] arguments = decodeUpcast(upcast, method, codec);
                 checkConversions(upcast, method, Conversions.Origin.in(() -> format.readTree(payload)));
                 return arguments;
@@ -155,7 +156,7 @@ public final class Upcasters {
                     || envelope.getArgumentsForm() == form(method)) {
                 return decode(envelope, payload, method, codec);
             }
-            byte[] rewrapped = rewrap(payload, method);
+            byte[] rewrapped = rewrap(payload, method, envelope.getArgumentsForm());
             @Nullable Object[] arguments = decode(envelope, rewrapped, method, codec);
             checkConversions(rewrapped, method, Conversions.Origin.STORED);
             return arguments;
@@ -171,15 +172,14 @@ public final class Upcasters {
     }
 
     /** Adds or removes the wrappers in the arguments that are trees. */
-    private byte[] rewrap(byte[] payload, ReplicatedMethod method) {
+    private byte[] rewrap(byte[] payload, ReplicatedMethod method, long form) {
         try {
             CborFormat.check(payload);
             JsonNode graphs = CallPayload.graphsIn(format, payload);
-            List<Type> types = method.argumentTypes();
+            List<ValueType> types =
+                    method.argumentTypes().stream().map(ValueType::of).toList();
             return Rewrapping.ofArguments(
-                    format,
-                    payload,
-                    i -> i < types.size() && !graphs.path(i).isBinary() ? ValueType.of(types.get(i)) : null);
+                    format, payload, types, i -> !graphs.path(i).isBinary(), form);
         } catch (RuntimeException unfit) {
             throw new IllegalArgumentException(
                     "The arguments of " + method + " cannot be decoded: " + Redacted.reason(unfit), unfit);

@@ -147,7 +147,12 @@ public final class Conversions {
         }
 
         public @Nullable Object read(byte[] stored) {
-            return readChecked(numberedContainers ? stored : Rewrapping.of(format, stored, type));
+            if (numberedContainers) {
+                return readChecked(stored);
+            }
+            // A row has a stored schema. Nothing tells whether the field of an exception was a wrapper or a map.
+            return readChecked(
+                    rows ? Rewrapping.of(format, stored, type) : Rewrapping.ofResult(format, stored, type, 0));
         }
 
         /** Reads the value at the parser's current token. */

@@ -3,8 +3,13 @@ package io.raftify.replication.encoding;
 import io.raftify.replication.types.ValueType;
 import io.raftify.replication.types.ValueType.Kind;
 import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
@@ -23,6 +28,10 @@ public final class Rewrapping {
 
     private final CborFormat format;
     private final JsonParser in;
+    private final RemovedWrappers removed = new RemovedWrappers();
+
+    /** The argument or the field that holds the current value. */
+    private String place = "";
 
     private Rewrapping(CborFormat format, JsonParser in) {
         this.format = format;
@@ -30,7 +39,7 @@ public final class Rewrapping {
     }
 
     /**
-     * Rewrites one value.
+     * Rewrites one value of the state. The caller knows from the stored schema that no map is in the place of a wrapper.
      *
      * @throws UnfitValueException if a wrapper would change its content, or an object with several fields would become one value
      */
@@ -47,15 +56,41 @@ public final class Rewrapping {
         return rewrapping.bytesOf(out -> rewrapping.value(type, out));
     }
 
-    /** Rewrites an array whose elements have their own types, and copies the values that follow it. */
-    public static byte[] ofArguments(CborFormat format, byte[] stored, IntFunction<@Nullable ValueType> types) {
+    /** Rewrites a result or an event. It loses a wrapper only if the hash of the writer's form {@linkplain RemovedWrappers proves} it. */
+    static byte[] ofResult(CborFormat format, byte[] stored, ValueType type, long form) {
+        try (JsonParser in = format.mapper().createParser(stored)) {
+            in.nextToken();
+            Rewrapping rewrapping = new Rewrapping(format, in);
+            byte[] rewritten = rewrapping.bytesOf(out -> rewrapping.value(type, out));
+            rewrapping.removed.requireIn(form, edit -> WrittenForms.words(type, "", edit));
+            return rewritten;
+        }
+    }
+
+    /**
+     * Rewrites the arguments that are trees, and copies the values that follow their array.
+     *
+     * @param form the hash of the writer's form; with 0, no argument can lose a wrapper
+     */
+    public static byte[] ofArguments(
+            CborFormat format, byte[] stored, List<ValueType> types, IntPredicate isTree, long form) {
         try (JsonParser in = format.mapper().createParser(stored)) {
             if (in.nextToken() != JsonToken.START_ARRAY) {
                 return stored;
             }
             Rewrapping rewrapping = new Rewrapping(format, in);
             ByteArrayOutputStream all = new ByteArrayOutputStream();
-            all.writeBytes(rewrapping.bytesOf(out -> rewrapping.array(types, out)));
+            all.writeBytes(rewrapping.bytesOf(out -> rewrapping.array(
+                    i -> {
+                        rewrapping.place = String.valueOf(i);
+                        return i < types.size() && isTree.test(i) ? types.get(i) : null;
+                    },
+                    out)));
+            rewrapping.removed.requireIn(
+                    form,
+                    edit -> IntStream.range(0, types.size())
+                            .mapToObj(i -> WrittenForms.words(types.get(i), String.valueOf(i), edit))
+                            .collect(Collectors.joining(", ", "(", ")")));
             int end = (int) in.currentLocation().getByteOffset();
             all.write(stored, end, stored.length - end);
             return all.toByteArray();
@@ -81,9 +116,16 @@ public final class Rewrapping {
         }
         if (token == null) {
             throw new UnfitValueException("a value is missing");
-        } else if (token == JsonToken.START_OBJECT && type != null && Wrappers.isPlain(type)) {
+        } else if (token != JsonToken.VALUE_NULL && type != null && Wrappers.isPlain(type)) {
             unwrap(type, out);
-        } else if (token == JsonToken.START_OBJECT) {
+        } else {
+            copy(type, out);
+        }
+    }
+
+    private void copy(@Nullable ValueType type, JsonGenerator out) {
+        JsonToken token = in.currentToken();
+        if (token == JsonToken.START_OBJECT) {
             object(type, out);
         } else if (token == JsonToken.VALUE_NULL) {
             ConstantTags.write(Math.max(0, ConstantTags.at(in)), out);
@@ -100,11 +142,17 @@ public final class Rewrapping {
     private void object(@Nullable ValueType type, JsonGenerator out) {
         ConstantTags.write(Math.max(0, ConstantTags.at(in)), out);
         out.writeStartObject();
+        String outer = place;
         for (String name = in.nextName(); name != null; name = in.nextName()) {
+            place = type != null && type.isObject() ? WrittenForms.placeOf(type, name) : outer;
+            if (type != null && KotlinValues.wrapsScalar(type.raw()) && Wrappers.isFieldName(name)) {
+                removed.addProperty(outer, type, name);
+            }
             out.writeName(name);
             in.nextToken();
             value(type == null ? null : type.kind() == Kind.MAP ? type.content() : partOf(type, name), out);
         }
+        place = outer;
         out.writeEndObject();
     }
 
@@ -142,7 +190,7 @@ public final class Rewrapping {
     }
 
     private void wrap(ValueType type, JsonGenerator out) {
-        byte[] content = of(format, in, type.content());
+        byte[] content = bytesOf(inner -> value(type.content(), inner));
         Consumer<JsonGenerator> wrapping = target -> {
             try (JsonParser stored = format.mapper().createParser(content)) {
                 stored.nextToken();
@@ -161,15 +209,27 @@ public final class Rewrapping {
         wrapping.accept(out);
     }
 
+    /** Copies a plain value without the wrappers around it, if it has any. */
     private void unwrap(ValueType type, JsonGenerator out) {
-        String field = in.nextName();
-        boolean named = field != null && Wrappers.isFieldName(field);
-        if (named) {
+        List<String> fields = new ArrayList<>();
+        while (in.isExpectedStartObjectToken()) {
+            String field = in.nextName();
+            if (field == null || !Wrappers.isFieldName(field)) {
+                throw noWrapper(type);
+            }
+            fields.add(field);
             in.nextToken();
-            value(type, out);
         }
-        if (!named || in.nextToken() != JsonToken.END_OBJECT) {
-            throw new UnfitValueException("an object or a map cannot be read as " + type);
+        removed.add(place, type, fields);
+        copy(type, out);
+        for (int i = 0; i < fields.size(); i++) {
+            if (in.nextToken() != JsonToken.END_OBJECT) {
+                throw noWrapper(type);
+            }
         }
+    }
+
+    private static UnfitValueException noWrapper(ValueType type) {
+        return new UnfitValueException("an object or a map cannot be read as " + type);
     }
 }

@@ -18,10 +18,12 @@ public final class SameValue {
      * Reads a result or an event that another version of its type has written.
      *
      * @param strict a format {@linkplain CborFormat#withoutCoercions without coercions}
+     * @param form the hash of the writer's {@linkplain WrittenForms form}; 0 if it is unknown
      * @throws UnfitValueException if the type does not hold the whole value
      */
-    public static @Nullable Object read(CborFormat strict, byte[] stored, ResolvableType type, Defaults defaults) {
-        byte[] rewrapped = Rewrapping.of(strict, stored, ValueType.of(type));
+    public static @Nullable Object read(
+            CborFormat strict, byte[] stored, long form, ResolvableType type, Defaults defaults) {
+        byte[] rewrapped = Rewrapping.ofResult(strict, stored, ValueType.of(type), form);
         Object value = strict.reader(type).readValue(rewrapped);
         JsonNode again = strict.readTree(strict.writer(type).writeValueAsBytes(value));
         if (!holds(strict.readTree(rewrapped), again, defaults::hasKotlinDefault)) {

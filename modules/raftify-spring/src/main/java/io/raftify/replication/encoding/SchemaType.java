@@ -10,8 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A type as {@link StateSchema} describes it. It only makes values more readable, so whatever it cannot tell is {@link #UNKNOWN}. */
 public final class SchemaType {
@@ -92,6 +94,18 @@ public final class SchemaType {
             return new Change(place, replacedBySealedType ? was : was.subtype(part.name()), part.type());
         }
 
+        /** The changes within a type that has gained or lost a wrapper, or that has another structure for a different reason. */
+        private Stream<Change> inside() {
+            if (!was.fields.isEmpty()) {
+                ValueType content = now.kind() == ValueType.Kind.MAP ? now.content() : now;
+                return was.fields.values().stream().map(field -> new Change("", field, content));
+            }
+            SchemaType content = was.isMap() ? was.argument(1) : now.isObject() ? was : was.argument(0);
+            return now.treeTypes().stream()
+                    .skip(now.kind() == ValueType.Kind.MAP ? 1 : 0)
+                    .map(part -> new Change("", content, part));
+        }
+
         @Override
         public String toString() {
             return place + " was " + was + " and is " + now;
@@ -106,9 +120,10 @@ public final class SchemaType {
         for (Change next = pending.poll(); next != null; next = pending.poll()) {
             SchemaType was = next.was;
             ValueType now = next.now;
-            if (was.is(Optional.class)) {
+            if (was.is(Optional.class) || was.is(AtomicReference.class)) {
                 pending.add(new Change(next.place, was.argument(0), now));
-            } else if (now.kind() == ValueType.Kind.OPTIONAL) {
+            } else if (now.kind() == ValueType.Kind.OPTIONAL
+                    || (now.kind() == ValueType.Kind.HOLDER && !was.is(now.raw()))) {
                 pending.add(new Change(next.place, was, now.content()));
             } else if (!was.fields.isEmpty() && (now.isObject() || now.kind() == ValueType.Kind.SEALED)) {
                 if (seen.add(List.of(was.toString(), now))) {
@@ -116,13 +131,18 @@ public final class SchemaType {
                         pending.add(next.into(part));
                     }
                 }
-            } else if (was.arguments.size() == now.arguments().size() && !was.arguments.isEmpty()) {
+            } else if (was.arguments.size() == now.arguments().size()
+                    && !was.arguments.isEmpty()
+                    && (was.is(now.raw()) || (was.fields.isEmpty() && !now.isObject()))) {
                 for (int i = 0; i < was.arguments.size(); i++) {
                     pending.add(new Change(
                             next.place, was.argument(i), now.arguments().get(i)));
                 }
             } else if (!was.name.isEmpty() && !was.is(now.raw())) {
                 changes.add(next);
+                if (seen.add(List.of(was.toString(), now))) {
+                    next.inside().forEach(pending::add);
+                }
             }
         }
         return changes;

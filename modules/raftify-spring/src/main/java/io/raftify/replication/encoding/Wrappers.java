@@ -45,7 +45,8 @@ public final class Wrappers {
     public static boolean isFieldName(String name) {
         return !name.isEmpty()
                 && Character.isJavaIdentifierStart(name.charAt(0))
-                && !Character.isUpperCase(name.charAt(0));
+                && !Character.isUpperCase(name.charAt(0))
+                && name.indexOf(':') < 0;
     }
 
     private static boolean hasOneValue(ValueType type) {

@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The <em>form</em> of a type that is serialized as a tree: {@code java.util.List<{cents: long, id: java.lang.String}>}. It omits the
@@ -22,6 +23,8 @@ import java.util.stream.Collectors;
  * each other's values. Entries, outcomes and announcements hold its hash. Thread-safe.
  */
 public final class WrittenForms {
+
+    static final String ITSELF = "itself";
 
     private static final String CBOR = "cbor";
 
@@ -44,6 +47,11 @@ public final class WrittenForms {
     private static final Dialect WITH_PERMITTED_SUBTYPES =
             new Dialect(ValueType::declaredParts, type -> type.raw().isSealed());
 
+    /** Replaces the words for a type. Its place is the position of the argument, or the nearest {@linkplain #placeOf field}. */
+    interface Edit {
+        String apply(String place, ValueType type, String words);
+    }
+
     private final Map<Type, Long> byType = new ConcurrentHashMap<>();
     private final Map<Type, Long> ofOtherCodecs = new ConcurrentHashMap<>();
 
@@ -60,6 +68,15 @@ public final class WrittenForms {
 
     public static String words(Type type) {
         return WITH_SUBTYPES.words(ValueType.of(type));
+    }
+
+    /** The form of a result or an argument, with an edit of each type in it. */
+    static String words(ValueType type, String place, Edit edit) {
+        return WITH_SUBTYPES.words(type, place, edit);
+    }
+
+    static String placeOf(ValueType owner, String field) {
+        return owner + "." + field;
     }
 
     /** The arguments of a command, in order. A long text is shortened, and keeps its {@link #hash}. */
@@ -114,11 +131,15 @@ public final class WrittenForms {
         }
 
         String words(ValueType type) {
+            return words(type, "", null);
+        }
+
+        String words(ValueType type, String place, @Nullable Edit edit) {
             if (tooLong.apply(type)) {
                 return "a model with the digest " + digest.of(type);
             }
             StringBuilder words = new StringBuilder();
-            append(type, words, new ArrayList<>());
+            append(type, words, new ArrayList<>(), place, edit);
             return words.toString();
         }
 
@@ -170,33 +191,43 @@ public final class WrittenForms {
         }
 
         /** A class within itself is named by its distance among the classes around it. */
-        private void append(ValueType type, StringBuilder words, List<String> around) {
+        private void append(
+                ValueType type, StringBuilder words, List<String> around, String place, @Nullable Edit edit) {
+            int start = words.length();
             boolean named = hasNamedParts(type);
             int known = named ? around.lastIndexOf(type.toString()) : -1;
             if (known >= 0) {
-                words.append("itself").append(around.size() - known);
+                words.append(ITSELF).append(around.size() - known);
             } else if (named) {
                 around.add(type.toString());
-                appendParts(type, words.append(labels.apply(type)).append('{'), around)
+                appendParts(type, words.append(labels.apply(type)).append('{'), around, place, edit)
                         .append('}');
                 around.remove(around.size() - 1);
             } else if (type.kind() == Kind.ARRAY) {
-                appendParts(type, words, around).append("[]");
+                appendParts(type, words, around, place, edit).append("[]");
             } else if (type.arguments().isEmpty()) {
                 words.append(labels.apply(type));
             } else {
-                appendParts(type, words.append(labels.apply(type)).append('<'), around)
+                appendParts(type, words.append(labels.apply(type)).append('<'), around, place, edit)
                         .append('>');
+            }
+            if (edit != null) {
+                words.replace(start, words.length(), edit.apply(place, type, words.substring(start)));
             }
         }
 
-        private StringBuilder appendParts(ValueType type, StringBuilder words, List<String> around) {
+        private StringBuilder appendParts(
+                ValueType type, StringBuilder words, List<String> around, String place, @Nullable Edit edit) {
             String separator = "";
             for (Part part : parts.apply(type)) {
+                // The keys of a map have another place than its values.
+                boolean ownPlace = hasNamedParts(type) || (type.kind() == Kind.MAP && separator.isEmpty());
                 append(
                         part.type(),
                         words.append(separator).append(part.name()).append(hasNamedParts(type) ? ": " : ""),
-                        around);
+                        around,
+                        edit != null && ownPlace ? placeOf(type, part.name()) : place,
+                        edit);
                 separator = ", ";
             }
             return words;

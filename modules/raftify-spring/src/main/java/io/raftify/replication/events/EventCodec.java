@@ -95,7 +95,7 @@ final class EventCodec {
             CborFormat.check(cbor);
             return event.getForm() == binding.form()
                     ? binding.reader().readValue(cbor)
-                    : SameValue.read(format, cbor, ResolvableType.forClass(type), binding.defaults());
+                    : SameValue.read(format, cbor, event.getForm(), ResolvableType.forClass(type), binding.defaults());
         } catch (Throwable failure) {
             report(event.getType(), "deserialized", failure, "Deploy the members' version of the class.");
             return null;

@@ -83,7 +83,12 @@ public final class OutcomeReader {
         byte[] value = outcome.getValue().toByteArray();
         boolean own = outcome.getResultForm() == forms.of(method.resultType(), codec.id());
         try {
-            return own ? codec.decodeResult(method, value) : codec.decodeResultOfAnotherForm(method, value);
+            if (own) {
+                return codec.decodeResult(method, value);
+            }
+            return codec instanceof CborCommandCodec cbor
+                    ? cbor.decodeResultOfAnotherForm(method, value, outcome.getResultForm())
+                    : codec.decodeResultOfAnotherForm(method, value);
         } catch (IllegalArgumentException unreadable) {
             OutcomeUnknownException unknown =
                     new OutcomeUnknownException("The " + method + " was applied, but its outcome cannot be read: "

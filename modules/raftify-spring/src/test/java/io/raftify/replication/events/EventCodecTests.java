@@ -51,6 +51,8 @@ class EventCodecTests {
 
     record WithSeat(Seat seat, long cents) {}
 
+    record WithSeats(Map<String, String> seat, long cents) {}
+
     record WithPrice(String seat, long price) {}
 
     record WithRow(String seat, long cents, int row) {}
@@ -77,6 +79,11 @@ class EventCodecTests {
     void componentGainsAndLosesAWrapper() {
         assertThat(readAs(WithSeat.class, new Sold("A1", 7))).isEqualTo(new WithSeat(new Seat("A1"), 7));
         assertThat(readAs(Sold.class, new WithSeat(new Seat("A1"), 7))).isEqualTo(new Sold("A1", 7));
+    }
+
+    @Test
+    void mapWithOneEntryIsNoWrapper() {
+        assertThat(readAs(Sold.class, new WithSeats(Map.of("name", "A1"), 7))).isNull();
     }
 
     @Test
