@@ -37,7 +37,7 @@ groups:
           severity: critical
         annotations:
           summary: "Members of {{ $labels.job }} have had different state."
-          description: "The state was changed outside a command, or a command is not deterministic. If all members have stopped, run 'raftify trust' on the one whose state counts; otherwise run 'raftify repair' on the diverged one."
+          description: "The state was changed outside a command, or a command is not deterministic. A member that differs normally copies the state that counts, so fix the cause. 'raftify status' names the fields, and any further action."
           runbook_url: docs/troubleshooting.md#replicas-diverge
 
       - alert: RaftifyApplyStalled

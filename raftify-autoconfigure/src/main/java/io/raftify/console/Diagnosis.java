@@ -151,6 +151,8 @@ final class Diagnosis {
                         warning,
                         "",
                         "A member does not catch up after recovery");
+            } else if (name.equals("leaderUnverified")) {
+                add(Severity.CRITICAL, null, "The leader takes no commands", warning, "", "The leader is unverified");
             } else if (name.equals(DeploymentStatus.WARNING)) {
                 Severity severity = warningUnless(plan.deploying() && !urgent.contains(name));
                 add(severity, null, "A deployment is unfinished", warning, "", "A deployment does not finish");
@@ -333,7 +335,7 @@ final class Diagnosis {
                 id,
                 id + " is parked and applies no commands",
                 reason,
-                "Unless the reason names another fix, restart it with the application version of the others.",
+                "Unless the reason names another fix, restart it with the deciding build, which loses nothing. ",
                 "A member is parked");
     }
 

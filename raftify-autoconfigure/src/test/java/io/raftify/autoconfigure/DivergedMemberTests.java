@@ -52,7 +52,7 @@ class DivergedMemberTests {
 
     @Test
     void theOddMemberIsFoundWithinAThousandEntriesStopsServingAndComesBackWithAnEmptyDirectory() throws IOException {
-        try (Members members = new Members(3, directory, App.class).start()) {
+        try (Members members = new Members(3, directory, App.class, Members.NO_COPIES).start()) {
             // The worst one: its answers are what callers get, and nothing ends its leadership while nobody calls.
             String odd = members.leader();
             String other = members.follower();
@@ -117,18 +117,20 @@ class DivergedMemberTests {
         }
     }
 
-    /** Each member does something else, so no majority says who is right. */
+    /** Each member does something else, so no majority can outvote the leader. */
     @Test
-    void tenKindsOfWhatIsNotDeterministicAreFoundAndIfNobodyAgreesNobodyServesUntilOneIsChosen() throws IOException {
-        try (Members members = new Members(3, directory, KindsApp.class, "raftify.repair.from-leader=false").start()) {
+    void tenKindsOfWhatIsNotDeterministicAreFoundAndIfNobodyAgreesOnlyTheLeaderServes() {
+        try (Members members = new Members(3, directory, KindsApp.class, Members.NO_COPIES).start()) {
+            String leader = members.leader();
+            List<String> followers = members.others(leader);
             // Only one: members stop as soon as they have compared its effect.
-            int steps = members.bean(members.leader(), Kinds.class).step(null);
+            int steps = members.bean(leader, Kinds.class).step(null);
 
             for (String id : members.ids()) {
                 await().atMost(PATIENCE)
                         .untilAsserted(() -> assertThat(members.bean(id, Heard.class).divergences)
                                 .anySatisfy(divergence -> {
-                                    assertThat(divergence.odd()).containsExactlyInAnyOrder("n1", "n2", "n3");
+                                    assertThat(divergence.odd()).containsExactlyInAnyOrderElementsOf(followers);
                                     assertThat(divergence.fields())
                                             .containsExactlyInAnyOrder(
                                                     "kinds.wallClock",
@@ -144,23 +146,24 @@ class DivergedMemberTests {
                                                     "kinds.identityOrder");
                                 }));
             }
-            for (String id : members.ids()) {
-                await().atMost(PATIENCE).until(() -> health(members, id) != Status.UP);
-                assertThatExceptionOfType(ReadUnavailableException.class)
-                        .isThrownBy(members.bean(id, Kinds.class)::stepsAsKnownHere)
-                        .withMessageContaining("every majority");
-            }
-            members.close();
+            followers.forEach(id -> assertStopped(members, id));
+            assertThat(members.bean(leader, Kinds.class).stepsAsKnownHere()).isEqualTo(steps);
 
-            Files.delete(directory.resolve("n1").resolve("diverged").resolve("not-serving.txt"));
+            members.close();
             members.start();
 
-            awaitUp(members, "n1");
-            assertThat(members.bean("n1", Kinds.class).stepsAsKnownHere()).isEqualTo(steps);
-            assertThat(members.bean("n2", Kinds.class).step(null)).isEqualTo(steps + 1);
-            assertThatExceptionOfType(ReadUnavailableException.class)
-                    .isThrownBy(members.bean("n2", Kinds.class)::stepsAsKnownHere);
+            awaitUp(members, leader);
+            assertThat(members.bean(leader, Kinds.class).stepsAsKnownHere()).isEqualTo(steps);
+            assertThat(members.bean(followers.get(0), Kinds.class).step(null)).isEqualTo(steps + 1);
+            followers.forEach(id -> assertStopped(members, id));
         }
+    }
+
+    private static void assertStopped(Members members, String id) {
+        await().atMost(PATIENCE).until(() -> health(members, id) != Status.UP);
+        assertThatExceptionOfType(ReadUnavailableException.class)
+                .isThrownBy(members.bean(id, Kinds.class)::stepsAsKnownHere)
+                .withMessageContainingAll("differs from that of", "kinds.uuid");
     }
 
     private static void assertAgreed(Members members, int sum) {

@@ -3,12 +3,14 @@ package io.raftify.autoconfigure;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.node.ClusterChange;
+import io.raftify.node.CommittedCommand;
 import io.raftify.node.NoLeaderException;
 import io.raftify.node.RaftNode;
 import io.raftify.node.ReadUnavailableException;
@@ -20,7 +22,9 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.NullMarked;
@@ -54,7 +58,9 @@ class EditedCommandTests {
         TAKES_A_FEE(Edited.class, "rule=fee"),
         THROWS_AND_HAS_ANOTHER_TYPE(Retyped.class),
         SETTING_THROWS(Original.class, "rule=throws"),
-        SETTING_TAKES_A_FEE(Original.class, "rule=fee");
+        SETTING_TAKES_A_FEE(Original.class, "rule=fee"),
+        /** The result does not show the fee. */
+        HIDDEN_FEE(Original.class, "rule=hidden");
 
         final Class<?> application;
         final List<String> properties;
@@ -66,7 +72,9 @@ class EditedCommandTests {
     }
 
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "SETTING_.*")
+    @EnumSource(
+            mode = EnumSource.Mode.MATCH_NONE,
+            names = {"SETTING_.*", "HIDDEN_FEE"})
     void twoEditedMembersDoNotOverruleTheLeaderThatAnswered(Edit edit) throws Exception {
         try (Members members = start(Members.NO_STANDBYS)) {
             String leader = payWhileBothFollowersAreEdited(members, edit);
@@ -87,7 +95,7 @@ class EditedCommandTests {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = "SETTING_.*")
-    void twoMembersWithAnotherSettingAreRepairedFromTheLeaderThatAnswered(Edit edit) {
+    void twoMembersWithAnotherSettingCopyFromTheLeaderThatAnswered(Edit edit) {
         try (Members members = start()) {
             String leader = payWhileBothFollowersAreEdited(members, edit);
 
@@ -96,25 +104,25 @@ class EditedCommandTests {
                         .ignoreException(ReadUnavailableException.class)
                         .until(() -> ledger(members, id).total() == 110);
             }
-            assertThat(warning(members, leader, "commandsDisabled")).contains("ledger.pay");
+            for (String follower : members.others(leader)) {
+                await().atMost(DEADLINE).until(() -> warning(members, follower, "statesDiffer") != null);
+            }
+            assertTotalEverywhere(members, 110);
+            assertThat(warning(members, leader, "commandsDisabled")).isNull();
 
             deploy(members, leader, edit);
-            node(members, leader).enableCommands();
-            await().atMost(DEADLINE)
-                    .until(() ->
-                            members.ids().stream().allMatch(id -> warning(members, id, "commandsDisabled") == null));
             assertThat(ledger(members, leader).pay(1)).isEqualTo(111);
             assertTotalEverywhere(members, 111);
         }
     }
 
     @Test
-    void memberThatDiffersFromTheLeaderNeitherAnswersNorDecidesWhileTheThirdIsDown() throws Exception {
+    void memberThatDiffersFromTheLeaderNeitherAnswersNorDecidesWhileTheThirdIsDown() {
         try (Members members = start("raftify.read.timeout=2s", "raftify.proposal.timeout=12s")) {
             String leader = members.leader();
             String edited = members.others(leader).get(0);
             String third = members.others(leader).get(1);
-            payWithoutTheSecondFollower(members, leader, Edit.SETTING_TAKES_A_FEE);
+            payWithoutTheSecondFollower(members, leader, Edit.HIDDEN_FEE);
             await().atMost(DEADLINE)
                     .until(() ->
                             members.bean(edited, StateMachine.class).agreement().kind()
@@ -123,16 +131,18 @@ class EditedCommandTests {
             assertThatExceptionOfType(ReadUnavailableException.class).isThrownBy(ledger(members, edited)::total);
             assertThat(ledger(members, leader).total()).isEqualTo(110);
 
-            node(members, leader).change(ClusterChange.lead(edited), DEADLINE).get();
-            assertThatExceptionOfType(NoLeaderException.class)
-                    .isThrownBy(() -> ledger(members, edited).pay(1));
-            assertThat(warning(members, leader, "statesDiffer")).contains("Start the missing member");
+            assertThatThrownBy(node(members, leader).change(ClusterChange.lead(edited), DEADLINE)::get)
+                    .hasMessageContaining(edited + " has another state than the leader");
+            assertThat(members.leader()).isEqualTo(leader);
+            assertThat(warning(members, leader, "statesDiffer")).contains("Start the missing voters");
 
             members.start(third);
-            await().atMost(DEADLINE).until(() -> warning(members, edited, "diverged") != null);
+            await().atMost(DEADLINE)
+                    .untilAsserted(() -> assertThat(warning(members, edited, "statesDiffer"))
+                            .contains("replaced its state by a copy"));
             assertThat(ledger(members, third).pay(1)).isEqualTo(111);
             await().atMost(DEADLINE).until(() -> warning(members, leader, "statesDiffer") == null);
-            assertThat(ledger(members, leader).total()).isEqualTo(111);
+            assertTotalEverywhere(members, 111);
         }
     }
 
@@ -160,7 +170,6 @@ class EditedCommandTests {
                 members.stop(edited);
                 members.start(edited);
             }
-            await().atMost(DEADLINE).until(() -> warning(members, edited, "statesDiffer") != null);
             node(members, leader).change(ClusterChange.lead(edited), DEADLINE).get();
             if (when == Snapshot.AS_THE_LEADER) {
                 snapshot(members, edited, paid);
@@ -168,22 +177,18 @@ class EditedCommandTests {
 
             members.start(third);
 
-            await().atMost(DEADLINE)
-                    .until(() -> warning(members, edited, "diverged") != null
-                            || warning(members, leader, "diverged") != null);
-            assertThat(warning(members, leader, "diverged")).isNull();
-            assertThat(members.status(third).snapshotIndex()).isGreaterThanOrEqualTo(paid);
-            await().atMost(DEADLINE)
-                    .ignoreException(ReadUnavailableException.class)
-                    .until(() -> ledger(members, leader).total() == 110);
+            assertTotalEverywhere(members, 110);
+            assertThat(warning(members, leader, "statesDiffer")).isNull();
         }
     }
 
+    /** A member writes no snapshot while its state is in doubt, so this may take several attempts. */
     private static void snapshot(Members members, String id, long through) {
         await().atMost(DEADLINE)
                 .pollInterval(Duration.ofMillis(10))
-                .until(() -> members.status(id).appliedIndex() >= through);
-        node(members, id).snapshot().join();
+                .ignoreException(CompletionException.class)
+                .until(() -> members.status(id).appliedIndex() >= through
+                        && node(members, id).snapshot().join() >= through);
     }
 
     /** Returns the leader, which has acknowledged a total of 110. */
@@ -224,14 +229,12 @@ class EditedCommandTests {
     void editedMajorityWaitsForTheOnlyMemberWithTheDecidingState() throws IOException {
         try (Members members = start("raftify.proposal.timeout=6s")) {
             String decider = loseTheDecider(members, 100);
-            String leader = members.leader();
+            String leader = awaitUnverifiedLeader(members);
 
             assertThatExceptionOfType(NoLeaderException.class)
                     .isThrownBy(() -> ledger(members, leader).pay(1))
-                    .withMessageContaining("not verified yet");
-            await().atMost(DEADLINE)
-                    .untilAsserted(() -> assertThat(warning(members, leader, "leaderUnverified"))
-                            .contains("Start or unpark " + decider));
+                    .withMessageContaining("Start a voter with that build");
+            assertThat(warning(members, leader, "leaderUnverified")).contains("Start a voter with that build");
 
             startAs(members, decider, Edit.THROWS);
 
@@ -256,9 +259,9 @@ class EditedCommandTests {
     @Test
     void operatorCanAcceptAnUnverifiedState() throws Exception {
         try (Members members = start()) {
-            loseTheDecider(members, 20);
-            String leader = members.leader();
-            await().atMost(DEADLINE).until(() -> warning(members, leader, "leaderUnverified") != null);
+            // The second version rejects this payment, so no seal can confirm its state.
+            loseTheDecider(members, 100);
+            String leader = awaitUnverifiedLeader(members);
 
             // The request also reports that one member does not answer.
             node(members, leader)
@@ -266,16 +269,23 @@ class EditedCommandTests {
                     .handle((done, unreachable) -> true)
                     .get();
 
-            assertThat(ledger(members, leader).pay(1)).isEqualTo(31);
-            assertTotalEverywhere(members, 31);
+            assertThat(ledger(members, leader).pay(1)).isEqualTo(11);
+            assertTotalEverywhere(members, 11);
         }
     }
 
     @Test
-    void membersThatAllReplayWithoutARecordContinueIfTheyAgree() throws IOException {
+    void membersThatAllReplayWithoutARecordContinueIfTheyMatchTheLastSeal() throws IOException {
         try (Members members = start("raftify.snapshot.shutdown-timeout=0")) {
-            ledger(members, members.leader()).pay(10);
+            String leader = members.leader();
+            ledger(members, leader).pay(10);
+            List<CommittedCommand> commands = node(members, leader).commands(1, 100);
+            long sealed = commands.get(commands.size() - 1).index() + 2;
             List<String> ids = members.ids();
+            await().alias("a mark and its seal follow the payment")
+                    .atMost(DEADLINE)
+                    .during(Duration.ofSeconds(1))
+                    .until(() -> ids.stream().allMatch(id -> members.status(id).commitIndex() >= sealed));
             members.close();
             for (String id : ids) {
                 FileSystemUtils.deleteRecursively(directory.resolve(id).resolve("replay"));
@@ -367,8 +377,21 @@ class EditedCommandTests {
 
             members.start(followers.get(1));
 
+            // A parked member stands for election only after several timeouts.
+            members.awaitReady(followers.get(1));
             assertThat(ledger(members, followers.get(1)).pay(1)).isEqualTo(101);
         }
+    }
+
+    /** Such a leader counts as parked, so {@link Members#leader} does not find it. */
+    private static String awaitUnverifiedLeader(Members members) {
+        return await().atMost(DEADLINE)
+                .until(
+                        () -> members.ids().stream()
+                                .filter(id -> warning(members, id, "leaderUnverified") != null)
+                                .findFirst(),
+                        Optional::isPresent)
+                .orElseThrow();
     }
 
     /** Leaves two members with the second version, which have replayed a payment without any record of it. Returns the third. */
@@ -447,7 +470,7 @@ class EditedCommandTests {
         return switch (rule) {
             case "throws" -> throw new IllegalArgumentException("Too much");
             case "ignores" -> 0;
-            case "fee" -> amount - 1;
+            case "fee", "hidden" -> amount - 1;
             default -> amount;
         };
     }
@@ -477,8 +500,10 @@ class EditedCommandTests {
         @Override
         @ReplicatedCommand("ledger.pay")
         public long pay(long amount) {
-            accounts.put("shop", new Account(total() + booked(requireNonNull(rule.get()), amount)));
-            return total();
+            String current = requireNonNull(rule.get());
+            long before = total();
+            accounts.put("shop", new Account(before + booked(current, amount)));
+            return current.equals("hidden") ? before + amount : total();
         }
 
         @Override

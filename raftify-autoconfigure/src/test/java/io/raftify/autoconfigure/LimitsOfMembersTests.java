@@ -10,6 +10,7 @@ import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.node.OverloadedException;
 import io.raftify.node.ProposalTooLargeException;
+import io.raftify.node.RaftNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -92,7 +93,7 @@ class LimitsOfMembersTests {
             accepted.add(gate.pass(text));
         }
         // On its way to the log, and not out of it, since the first one does not end.
-        long full = settledIndex();
+        long full = loggedCommands();
 
         for (int i = 0; i < 20; i++) {
             long begin = System.nanoTime();
@@ -103,7 +104,7 @@ class LimitsOfMembersTests {
                     .isLessThan(PATIENCE.dividedBy(2));
         }
         assertThat(accepted).noneMatch(CompletableFuture::isDone);
-        assertThat(settledIndex()).isEqualTo(full);
+        assertThat(loggedCommands()).isEqualTo(full);
 
         Gate.closed = false;
         for (CompletableFuture<Integer> each : accepted) {
@@ -113,8 +114,8 @@ class LimitsOfMembersTests {
         assertThat(gate.passed()).isEqualTo(before + fit + 1);
     }
 
-    /** Of the log of all members, when none of them grows any more. */
-    private static long settledIndex() {
+    /** The number of commands in the log, when it no longer grows on any member. The leader also appends marks and seals. */
+    private static long loggedCommands() {
         long[] last = {-1};
         await().atMost(PATIENCE).pollInterval(Duration.ofMillis(300)).until(() -> {
             List<Long> ends = members.ids().stream()
@@ -125,7 +126,9 @@ class LimitsOfMembersTests {
             last[0] = ends.get(0);
             return settled;
         });
-        return last[0];
+        return members.bean(members.leader(), RaftNode.class)
+                .commands(1, RaftNode.MOST_ENTRIES)
+                .size();
     }
 
     @Test
@@ -134,12 +137,12 @@ class LimitsOfMembersTests {
             Gate gate = members.bean(id, Gate.class);
             gate.pass("").get(30, TimeUnit.SECONDS);
             int before = gate.passed();
-            long end = settledIndex();
+            long end = loggedCommands();
 
             assertThatExceptionOfType(ProposalTooLargeException.class)
                     .isThrownBy(() -> gate.passAtOnce("x".repeat(LARGEST)))
                     .withMessageContaining("at most " + LARGEST);
-            assertThat(settledIndex()).isEqualTo(end);
+            assertThat(loggedCommands()).isEqualTo(end);
             assertThat(gate.passed()).isEqualTo(before);
 
             // Exactly the largest: what comes with a text is not the test's business, so it is found from above.
@@ -150,7 +153,7 @@ class LimitsOfMembersTests {
                 rejected++;
             }
             assertThat(rejected).as("what goes with the text").isBetween(10, 400);
-            assertThat(settledIndex()).isEqualTo(end + 1);
+            assertThat(loggedCommands()).isEqualTo(end + 1);
             assertThat(gate.passed()).isEqualTo(before + 1);
         }
     }

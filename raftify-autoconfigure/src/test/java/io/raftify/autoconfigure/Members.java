@@ -1,7 +1,9 @@
 package io.raftify.autoconfigure;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.raftify.actuate.Readiness;
 import io.raftify.member.FreePorts;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.RaftNode;
@@ -37,6 +39,12 @@ final class Members implements AutoCloseable {
 
     /** The rules that also apply beside a member of preview 4. */
     static final String NO_STANDBYS = "raftify.deployment.standby=false";
+
+    /** A member that differs from its own build then stops, and waits for a repair. */
+    static final String NO_COPIES = "raftify.repair.from-leader=false";
+
+    /** Needed by a member that is to {@link #crash}. */
+    static final String NO_SHUTDOWN_SNAPSHOT = "raftify.snapshot.shutdown-timeout=0";
 
     private final Map<String, Integer> ports = new LinkedHashMap<>();
     private final Map<String, ConfigurableApplicationContext> contexts = new ConcurrentHashMap<>();
@@ -109,6 +117,19 @@ final class Members implements AutoCloseable {
         if (context != null) {
             context.close();
         }
+    }
+
+    /** Stops a member without the steps of a graceful shutdown. */
+    void crash(String id) {
+        bean(id, RaftNode.class).close();
+        stop(id);
+    }
+
+    void awaitReady(String id) {
+        await().atMost(Duration.ofSeconds(60))
+                .untilAsserted(() -> assertThat(Readiness.of(status(id)).ready())
+                        .as("%s %s", status(id), bean(id, RaftNode.class).warnings())
+                        .isTrue());
     }
 
     <T> T bean(String id, Class<T> type) {

@@ -15,17 +15,13 @@ import io.raftify.annotation.ReplicatedState;
 import io.raftify.node.ClusterChange;
 import io.raftify.node.RaftException;
 import io.raftify.node.RaftNode;
-import io.raftify.node.ReadUnavailableException;
 import io.raftify.replication.StoredMap;
 import io.raftify.replication.UnsupportedCommandException;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -66,10 +62,9 @@ class NonDeterministicCommandTests {
 
             awaitAllServe(members, Map.of("first", receipt));
             assertDisabled(members, "till.issue");
-            assertThat(directory.resolve(members.leader()).resolve("repair")).doesNotExist();
-            assertThat(directory.resolve(members.follower()).resolve("repair/1/cause.txt"))
-                    .content()
-                    .contains("the leader chose", "till.receipts");
+            assertThat(node(members, members.leader()).warnings()).doesNotContainKey("statesDiffer");
+            assertThat(node(members, members.follower()).warnings().get("statesDiffer"))
+                    .contains("replaced its state by a copy", "till.receipts");
 
             members.close();
             members.start();
@@ -172,24 +167,39 @@ class NonDeterministicCommandTests {
     }
 
     @Test
-    void leaderThatIsLeftWithOneFollowerRepairsBothAndAnOperatorEnablesTheCommand() {
+    void oneMemberThatDiffersCopiesEvenIfItLeadsAndNothingIsDisabled() {
         try (Members members = new Members(3, directory, Faulty.class).start()) {
             String leader = members.leader();
-            List<String> followers = members.others(leader);
-            till(members, leader).favor(followers.get(0));
-            PATIENTLY.until(() -> node(members, leader).divergedPeers().contains(followers.get(0)));
-            assertThat(node(members, leader).warnings()).doesNotContainKey("commandsDisabled");
+            String follower = members.follower();
+
+            till(members, leader).favor(follower);
+
+            awaitCopy(members, follower);
+            awaitAllServe(members, Map.of(follower, "false"));
 
             till(members, leader).favor(leader);
 
-            awaitAllServe(members, Map.of(followers.get(0), "false", leader, "true"));
-            assertDisabled(members, "till.favor");
+            awaitCopy(members, leader);
+            awaitAllServe(members, Map.of(follower, "false", leader, "false"));
+            for (String id : members.ids()) {
+                assertThat(node(members, id).warnings()).doesNotContainKey("commandsDisabled");
+            }
+        }
+    }
+
+    @Test
+    void operatorEnablesADisabledCommand() {
+        try (Members members = new Members(3, directory, Faulty.class).start()) {
+            String leader = members.leader();
+            List<String> followers = members.others(leader);
+            till(members, leader).stamp("stamped");
+            awaitAllServe(members, till(members, leader).currentReceipts());
+            assertDisabled(members, "till.stamp");
 
             assertThat(node(members, followers.get(1)).enableCommands()).isTrue();
 
             awaitNoneDisabled(members);
             assertThat(node(members, leader).enableCommands()).isFalse();
-            till(members, followers.get(0)).favor("nobody");
             members.close();
             members.start();
             awaitNoneDisabled(members);
@@ -197,25 +207,16 @@ class NonDeterministicCommandTests {
     }
 
     @Test
-    void repairedMemberThatLeadsFinishesTheRepairsAndDecidesTheNextMistake() throws IOException {
+    void memberThatHasCopiedDecidesTheNextMistakeWhenItLeads() {
         try (Members members = new Members(3, directory, Faulty.class).start()) {
             String first = members.leader();
-            List<String> followers = members.others(first);
-            String second = followers.get(0);
-            Path obstacle = Files.createFile(directory.resolve(followers.get(1)).resolve("repair"));
+            String second = members.follower();
             String receipt = till(members, first).issue("issued", null);
-            PATIENTLY.until(() -> Files.exists(directory.resolve(second).resolve("repair/1"))
-                    && node(members, first).divergedPeers().equals(Set.of(followers.get(1))));
+            awaitCopy(members, second);
+            assertDisabled(members, "till.issue");
             members.stop(first);
             members.start(first);
-            PATIENTLY.ignoreExceptions().until(() -> {
-                node(members, second)
-                        .change(ClusterChange.lead(second), Duration.ofSeconds(5))
-                        .join();
-                return members.status(second).leading();
-            });
-
-            Files.delete(obstacle);
+            lead(members, second);
 
             awaitAllServe(members, Map.of("issued", receipt));
 
@@ -228,51 +229,42 @@ class NonDeterministicCommandTests {
         }
     }
 
-    @Test
-    void newLeaderDoesNotOverruleWhatItsPredecessorAnswered() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void newLeaderDoesNotOverruleWhatItsPredecessorAnswered(boolean byOperator) {
         try (Members members = new Members(3, directory, Faulty.class).start()) {
             String first = members.leader();
-            String absent = members.follower();
-            // Without the third digest, nothing is decided before the leader changes.
+            String absent = members.others(first).get(0);
+            String second = members.others(first).get(1);
             members.stop(absent);
+            // Routine comparisons are some time apart, so these payments keep the next one from coming at once.
+            for (int order = 0; order < 20; order++) {
+                till(members, first).pay("order " + order);
+            }
             till(members, first).stamp("stamped");
-            String answered = till(members, first).receipts().get("stamped");
-            assertThat(node(members, first).handOverLeadership(Duration.ofSeconds(30)))
-                    .isTrue();
-            String second = members.leader();
-            assertThat(second).isNotEqualTo(first);
-            // It takes the command only if it has not compared the digests yet.
-            Till till = till(members, second);
-            CompletableFuture<Void> again = CompletableFuture.runAsync(() -> till.stamp("again"));
-            PATIENTLY.until(
-                    () -> again.isDone() || node(members, second).warnings().containsKey("statesDiffer"));
+            Map<String, String> answered = till(members, first).receipts();
+
+            if (byOperator) {
+                node(members, first)
+                        .change(ClusterChange.lead(second), Duration.ofSeconds(30))
+                        .join();
+            } else {
+                assertThat(node(members, first).handOverLeadership(Duration.ofSeconds(30)))
+                        .isTrue();
+            }
+
+            assertNoneContradicts(members, members.ids(), answered);
 
             members.start(absent);
 
-            // The second leader stops, and may hand over before the first one has compared the digests.
-            Set<String> verdict = PATIENTLY.until(
-                    () -> node(members, first).warnings().keySet(),
-                    warnings -> warnings.contains("diverged") || warnings.contains("commandsDisabled"));
-            if (!verdict.contains("diverged")) {
-                for (String id : members.ids()) {
-                    PATIENTLY
-                            .ignoreException(ReadUnavailableException.class)
-                            .untilAsserted(() ->
-                                    assertThat(till(members, id).receipts()).containsEntry("stamped", answered));
-                }
-                return;
-            }
-            for (String id : members.ids()) {
-                PATIENTLY.untilAsserted(() -> assertThatExceptionOfType(ReadUnavailableException.class)
-                        .isThrownBy(till(members, id)::receipts)
-                        .withMessageContainingAll("every majority", "raftify trust"));
-            }
+            assertNoneContradicts(members, members.ids(), answered);
+            awaitAllServe(members, answered);
         }
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"till.issue", "till.stamp"})
-    void mistakeRightAfterTheSwitchIsDisabledAndItsAnswerSurvivesTheRollback(String command) {
+    void answerOfAMistakeRightAfterTheSwitchSurvivesTheRollback(String command) {
         try (Members members = new Members(3, directory, Fixed.class).start()) {
             till(members, members.leader()).pay("first");
             String last = members.leader();
@@ -290,7 +282,10 @@ class NonDeterministicCommandTests {
             call(till, command);
 
             Map<String, String> answered = till.receipts();
-            assertDisabled(members, command);
+            // Only two members run this build, and two states are too few to blame a clock reading.
+            if (command.equals("till.issue")) {
+                assertDisabled(members, command);
+            }
             awaitAllServe(members, answered);
 
             deploy(members, leader, Fixed.class);
@@ -303,7 +298,7 @@ class NonDeterministicCommandTests {
     }
 
     @Test
-    void memberThatDiffersStopsWhenTheOneThatAnsweredGetsTheFix() {
+    void answerStaysTrueWhenTheMemberThatGaveItGetsTheFix() {
         try (Members members = new Members(3, directory, Faulty.class).start()) {
             String first = members.leader();
             String absent = members.follower();
@@ -317,21 +312,15 @@ class NonDeterministicCommandTests {
 
             deploy(members, first, Fixed.class);
 
-            PATIENTLY.untilAsserted(() -> assertThatExceptionOfType(ReadUnavailableException.class)
-                    .isThrownBy(till(members, second)::receipts)
-                    .withMessageContainingAll("whose results the callers have received", "raftify trust"));
+            assertNoneContradicts(members, List.of(first, second), Map.of("order", receipt));
             members.runs(absent, Fixed.class).start(absent);
-            PATIENTLY.ignoreExceptions().until(() -> {
-                node(members, first).trust(Duration.ofSeconds(30)).join();
-                return node(members, first).divergedPeers().isEmpty();
-            });
             awaitAllServe(members, Map.of("order", receipt));
         }
     }
 
     @ParameterizedTest
     @CsvSource({"till.issue, false", "till.issue, true", "till.stamp, true"})
-    void undecidedDifferenceOutlastsARestartOfBothMembers(String command, boolean otherLeads) {
+    void answerOutlastsARestartOfBothMembersThatDiffered(String command, boolean otherLeads) {
         try (Members members = new Members(3, directory, Faulty.class, "raftify.read.timeout=2s").start()) {
             String first = members.leader();
             String second = members.others(first).get(0);
@@ -343,29 +332,28 @@ class NonDeterministicCommandTests {
             members.close();
 
             members.startOnly(first, second);
-            String leader = otherLeads ? second : first;
-            PATIENTLY.ignoreExceptions().until(() -> {
-                node(members, leader)
-                        .change(ClusterChange.lead(leader), Duration.ofSeconds(5))
-                        .join();
-                return members.status(leader).leading();
-            });
-            PATIENTLY.until(() -> {
-                assertNoneContradicts(members, List.of(first, second), answered);
-                return node(members, second).warnings().containsKey("statesDiffer");
-            });
+            assertNoneContradicts(members, List.of(first, second), answered);
+            lead(members, otherLeads ? second : first);
+            assertNoneContradicts(members, List.of(first, second), answered);
             members.start(absent);
 
-            PATIENTLY.until(() -> {
-                assertNoneContradicts(members, List.of(first, second), answered);
-                return node(members, second).warnings().containsKey("diverged");
-            });
-            PATIENTLY.ignoreExceptions().until(() -> {
-                node(members, first).trust(Duration.ofSeconds(30)).join();
-                return node(members, first).divergedPeers().isEmpty();
-            });
+            assertNoneContradicts(members, members.ids(), answered);
             awaitAllServe(members, answered);
         }
+    }
+
+    private static void lead(Members members, String id) {
+        PATIENTLY.ignoreExceptions().until(() -> {
+            node(members, id)
+                    .change(ClusterChange.lead(id), Duration.ofSeconds(5))
+                    .join();
+            return members.status(id).leading();
+        });
+    }
+
+    private static void awaitCopy(Members members, String id) {
+        PATIENTLY.untilAsserted(() ->
+                assertThat(node(members, id).warnings().get("statesDiffer")).contains("replaced its state by a copy"));
     }
 
     private static void call(Till till, String command) {
@@ -412,8 +400,7 @@ class NonDeterministicCommandTests {
             Till till = till(members, id);
             Map<String, Runnable> calls = Map.of(
                     "till.issue", () -> till.issue("rejected", null),
-                    "till.stamp", () -> till.stamp("rejected"),
-                    "till.favor", () -> till.favor("rejected"));
+                    "till.stamp", () -> till.stamp("rejected"));
             for (String command : commands) {
                 assertThatExceptionOfType(UnsupportedCommandException.class)
                         .isThrownBy(Objects.requireNonNull(calls.get(command))::run)

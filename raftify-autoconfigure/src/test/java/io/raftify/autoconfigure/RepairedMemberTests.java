@@ -53,7 +53,7 @@ class RepairedMemberTests {
     @Test
     void repairsTwoDivergedMembersOneAfterTheOther() {
         Audit.ALL.clear();
-        try (Members members = new Members(5, directory, App.class, AUTOMATIC).start()) {
+        try (Members members = new Members(5, directory, App.class, AUTOMATIC, Members.NO_COPIES).start()) {
             members.ids().forEach(id -> awaitUp(members, id));
             List<String> odd = List.of(members.leader(), members.follower());
             members.bean(odd.get(0), Notes.class).add("kept");
@@ -75,7 +75,8 @@ class RepairedMemberTests {
 
     @Test
     void repairsOnRequestADivergenceFoundBeforeARestart() throws Exception {
-        try (Members members = new Members(3, directory, App.class, "raftify.snapshot.shutdown-timeout=0").start()) {
+        try (Members members =
+                new Members(3, directory, App.class, Members.NO_SHUTDOWN_SNAPSHOT, Members.NO_COPIES).start()) {
             members.ids().forEach(id -> awaitUp(members, id));
             String odd = members.follower();
             members.bean(members.leader(), Notes.class).addOnlyOn(List.of(odd));

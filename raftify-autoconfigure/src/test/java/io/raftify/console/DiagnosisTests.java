@@ -140,6 +140,26 @@ class DiagnosisTests {
     }
 
     @Test
+    void clusterThatWaitsForABuildIsCriticalAndIsToldTheLosslessRemedy() {
+        PeerStatus parked = peer("n3", Role.FOLLOWER, 0, 100, "the members run different code");
+        Diagnosis diagnosis = new Diagnosis(status(Role.LEADER, "n1", null, HEALTHY, parked), List.of(), NO_PLAN);
+
+        diagnosis.checkWarnings(
+                Map.of("leaderUnverified", "No running voter has the deciding build"), Set.of("leaderUnverified"));
+        diagnosis.checkCluster(Map.of(), Set.of());
+
+        Diagnosis.Finding first = diagnosis.findings().get(0);
+        assertThat(first.severity()).isEqualTo(Severity.CRITICAL);
+        assertThat(first.runbook()).isEqualTo("The leader is unverified");
+        assertThat(diagnosis.findings())
+                .filteredOn(finding -> "n3".equals(finding.member()))
+                .singleElement()
+                .extracting(Diagnosis.Finding::action)
+                .asString()
+                .contains("the deciding build", "loses nothing");
+    }
+
+    @Test
     void deploymentIsPlannedUntilItIsOverdueOrBlocked() {
         Plan deploying = new Plan(Set.of(), Set.of(), true);
 

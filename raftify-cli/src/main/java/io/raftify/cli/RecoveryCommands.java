@@ -112,7 +112,7 @@ final class RecoveryCommands {
             name = "trust",
             description = {
                 "Makes the state of the member that is asked count, and repairs the diverged members from it.",
-                "For replicas that have diverged so that no majority agrees."
+                "A last resort, which can change answers. First try the remedy that 'raftify status' names."
             })
     static final class Trust extends Subcommand {
 

@@ -17,8 +17,6 @@ import io.raftify.node.NodeStatus;
 import io.raftify.node.RaftNode;
 import io.raftify.node.ReadUnavailableException;
 import io.raftify.replication.StoredMap;
-import io.raftify.replication.divergence.DivergenceWatch;
-import io.raftify.replication.wire.DigestReport;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -48,7 +46,7 @@ import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.health.contributor.Status;
 
-/** {@code raftify trust}, on real members whose replicas diverge so that no majority agrees. */
+/** {@code raftify trust}, on real members that stop because their replicas diverge. */
 @NullMarked
 class TrustTests {
 
@@ -116,15 +114,13 @@ class TrustTests {
     @Test
     @Tag("extended")
     void theChosenStateCountsAfterAChangeOutsideACommand() throws IOException {
-        // No command explains the difference, so the leader does not decide it.
-        fromLeader = true;
         startCluster(3);
-        String chosen = member(false);
+        String chosen = member(true);
         shop(chosen).order("tea");
         assertThat(trust(chosen).out()).contains("No member has diverged");
         others(chosen).forEach(id -> changeOutsideACommand(id, "edit on " + id));
         shop(chosen).order("milk");
-        awaitAllStopped();
+        awaitStopped(others(chosen));
 
         String other = others(chosen).get(0);
         for (String shown : List.of(
@@ -132,20 +128,20 @@ class TrustTests {
                 String.valueOf(health(other).health().getDetails().get("reason")),
                 console(other))) {
             assertThat(shown)
-                    .contains("Shop.owners", "no two members agree", "outside a command", "raftify trust")
-                    .doesNotContain("raftify repair", "empty data directory");
+                    .contains("Shop.owners", "differs from that of " + chosen, "outside a command")
+                    .doesNotContain("empty data directory");
         }
         assertRefused(web(other).run("repair"), "raftify trust");
         assertRefused(web(chosen).run("trust", "--keep", other), "Point --at to " + other);
         assertRefused(typing("yes", chosen), "Not confirmed");
-        awaitAllStopped();
+        awaitStopped(others(chosen));
         byte[] identity = Files.readAllBytes(root.resolve(other).resolve("member.id"));
         NodeStatus before = status(other);
 
         Run run = typing(chosen, chosen);
 
         assertThat(run.exitCode()).as(run.toString()).isZero();
-        assertThat(run.out()).contains("Shop.owners", other + ": does not serve", "All members serve");
+        assertThat(run.out()).contains(chosen + ": has not diverged", other + ": does not serve", "All members serve");
         running.keySet().forEach(id -> assertThat(shop(id).content()).isEqualTo("[] [tea, milk] of 2"));
         assertThat(root.resolve(other).resolve("member.id")).hasBinaryContent(identity);
         assertThat(status(other).term()).isGreaterThanOrEqualTo(before.term());
@@ -163,22 +159,19 @@ class TrustTests {
     }
 
     @ParameterizedTest
-    @CsvSource({"2, true, file", "2, false, lmdb", "3, true, rocksdb", "5, false, file"})
+    @CsvSource({"2, file", "2, lmdb", "3, rocksdb", "5, file"})
     @Tag("slow")
-    void storedMapsAreRepairedWhicheverMemberLeads(int size, boolean leads, String store) {
+    void storedMapsAreRepairedFromTheLeader(int size, String store) {
         properties.add("--raftify.storage.type=" + store);
         startCluster(size);
-        String chosen = member(leads);
+        String chosen = member(true);
         shop(chosen).stock(2_000);
         running.values().forEach(member -> member.succeeds("snapshot"));
-        changeOutsideACommand(chosen, "kept");
         shop(chosen).sign();
-        awaitAllStopped();
-        // Every member stores this command, and parks before it.
-        Shop caller = shop(chosen);
-        var unused = CompletableFuture.runAsync(() -> caller.order("late"), NEW_THREAD);
-        PATIENTLY.until(
-                () -> running.keySet().stream().allMatch(id -> status(id).parked() != null));
+        awaitStopped(others(chosen));
+        changeOutsideACommand(chosen, "kept");
+        // The others store this command without applying it.
+        assertThat(shop(chosen).order("late")).isEqualTo(2_002);
 
         trust(chosen);
 
@@ -201,121 +194,125 @@ class TrustTests {
         List.of("n3", "n4").forEach(id -> changeOutsideACommand(id, "right"));
         List.of("n3", "n4").forEach(id -> web(id).succeeds("snapshot"));
         shop("n1").order("milk");
-        awaitAllStopped();
+        awaitStopped(List.of("n3", "n4"));
         restartAll();
-        awaitAllStopped();
-        assertThat(web("n1").succeeds("status").out()).contains("[n1, n2] agree and [n3, n4] agree", "raftify trust");
+        awaitStopped(List.of("n3", "n4"));
         assertRefused(web("n4").run("trust", "--keep", "n4"), "Choose a voter");
-        awaitConnected();
+        assertRefused(web("n3").run("trust", "--keep", "n3"), "has not diverged, so its state counts");
 
-        trust("n3");
+        trust(member(true));
 
-        awaitAllServe("[right] [tea, milk] of 2");
+        awaitAllServe("[left] [tea, milk] of 2");
         ports.put("n5", FreePorts.one());
         start(List.of("n5"));
         web("n3").succeeds("add", "n5", "127.0.0.1:" + ports.get("n5"));
-        awaitAllServe("[right] [tea, milk] of 2");
+        awaitAllServe("[left] [tea, milk] of 2");
     }
 
     @Test
     @Tag("slow")
     void aMajorityIsEnoughAndARepeatedCommandRepairsTheRest() {
-        startCluster(3);
-        shop("n1").sign();
-        awaitAllStopped();
-        stop("n2");
-        stop("n3");
-        assertRefused(web("n1").run("trust", "--keep", "n1"), "reaches no majority");
-        awaitAllStopped();
-        start(List.of("n2"));
-        awaitConnected();
+        String chosen = signOnTheLeader(3);
+        String early = others(chosen).get(0);
+        String late = others(chosen).get(1);
+        stop(early);
+        stop(late);
+        assertRefused(web(chosen).run("trust", "--keep", chosen), "reaches no majority");
+        start(List.of(early));
+        awaitStopped(List.of(early));
 
-        PATIENTLY.untilAsserted(() -> {
-            Run run = web("n1").run("trust", "--keep", "n1", "--timeout", "1");
-            assertThat(run.exitCode()).as(run.toString()).isEqualTo(Failure.NOT_YET);
-            assertThat(run.err()).contains("no answer from n3");
-        });
+        awaitTrustWithout(chosen, late);
 
-        shop("n1").order("tea");
-        awaitAllServe("[] [signed by n1, tea] of 2");
-        stop("n1");
-        start(List.of("n1", "n3"));
+        shop(chosen).order("tea");
+        awaitAllServe("[] [signed by " + chosen + ", tea] of 2");
+        stop(chosen);
+        start(List.of(chosen, late));
         awaitConnected();
-        assertRefused(web("n3").run("trust", "--keep", "n3"), "has not diverged, so its state counts");
-        trust("n1");
-        awaitAllServe("[] [signed by n1, tea] of 2");
-        assertThat(root.resolve("n2/repair/2")).doesNotExist();
-        assertThat(root.resolve("n3/repair/1/cause.txt")).exists();
+        assertRefused(web(late).run("trust", "--keep", late), "has not diverged, so its state counts");
+        trust(chosen);
+        awaitAllServe("[] [signed by " + chosen + ", tea] of 2");
+        assertThat(root.resolve(early).resolve("repair/2")).doesNotExist();
+        assertThat(root.resolve(late).resolve("repair/1/cause.txt")).exists();
     }
 
     @Test
     @Tag("slow")
-    void theChosenMemberIsNotStoppedAgainByTheDigestsOfOneThatAwaitsItsRepair() throws IOException {
-        startCluster(2);
-        shop("n1").sign();
-        awaitAllStopped();
-        stop("n1");
-        start(List.of("n1"));
-        awaitAllStopped();
-        Path obstacle = Files.createFile(root.resolve("n2/repair"));
+    void theChosenMemberIsNotStoppedByOneThatAwaitsItsRepair() throws IOException {
+        String chosen = signOnTheLeader(2);
+        String other = others(chosen).get(0);
+        stop(chosen);
+        start(List.of(chosen));
+        awaitStopped(List.of(other));
+        Path obstacle = Files.createFile(root.resolve(other).resolve("repair"));
 
-        assertRefused(web("n1").run("trust", "--keep", "n1"), "n2 was not repaired");
+        assertRefused(web(chosen).run("trust", "--keep", chosen), other + " was not repaired");
 
-        PATIENTLY.until(() -> node("n2").announced("n1", DivergenceWatch.PART) != null);
         PATIENTLY
                 .during(Duration.ofSeconds(1))
-                .until(() -> health("n1").health().getStatus().equals(Status.UP));
+                .until(() -> health(chosen).health().getStatus().equals(Status.UP));
         Files.delete(obstacle);
-        trust("n1");
-        awaitAllServe("[] [signed by n1] of 1");
+        trust(chosen);
+        awaitAllServe("[] [signed by " + chosen + "] of 1");
     }
 
     @Test
     @Tag("slow")
     void aMemberThatCannotBeRepairedKeepsItsDataAndDoesNotHoldUpTheOthers() throws IOException {
-        startCluster(3);
-        shop("n1").sign();
-        awaitAllStopped();
-        Path obstacle = Files.createFile(root.resolve("n2/repair"));
+        String chosen = signOnTheLeader(3);
+        String blocked = others(chosen).get(0);
+        String repaired = others(chosen).get(1);
+        String content = "[] [signed by " + chosen + "] of 1";
+        Path obstacle = Files.createFile(root.resolve(blocked).resolve("repair"));
 
-        assertRefused(web("n1").run("trust", "--keep", "n1"), "n2 was not repaired");
+        assertRefused(web(chosen).run("trust", "--keep", chosen), blocked + " was not repaired");
 
-        assertThat(shop("n3").content()).isEqualTo("[] [signed by n1] of 1");
-        assertThatExceptionOfType(ReadUnavailableException.class).isThrownBy(shop("n2")::content);
+        assertThat(shop(repaired).content()).isEqualTo(content);
+        assertThatExceptionOfType(ReadUnavailableException.class).isThrownBy(shop(blocked)::content);
         Files.delete(obstacle);
         // As a crash during a transfer leaves it.
-        Files.createFile(Files.createDirectories(root.resolve("n2/repair/incoming/snapshot_1"))
-                .resolve("state"));
-        trust("n3");
-        awaitAllServe("[] [signed by n1] of 1");
-        assertThat(root.resolve("n2/repair/incoming")).doesNotExist();
+        Files.createFile(
+                Files.createDirectories(obstacle.resolve("incoming/snapshot_1")).resolve("state"));
+        trust(repaired);
+        awaitAllServe(content);
+        assertThat(obstacle.resolve("incoming")).doesNotExist();
     }
 
     @Test
     @Tag("slow")
-    void ofTwoMembersThatAreChosenAtOnceAtMostOneCounts() {
-        startCluster(3);
-        shop("n1").sign();
-        awaitAllStopped();
+    void ofTwoMembersThatAreChosenAtOnceAfterTheLossOfTheLeaderAtMostOneCounts() {
+        String lost = signOnTheLeader(3);
+        stop(lost);
+        List<String> left = others(lost);
 
         Map<String, CompletableFuture<Boolean>> requests = new TreeMap<>();
-        List.of("n1", "n2")
-                .forEach(id ->
-                        requests.put(id, node(id).trust(Duration.ofMinutes(1)).exceptionally(rejected -> false)));
+        for (String id : left) {
+            // A member whose state counts still reports that the lost one does not answer.
+            requests.put(
+                    id,
+                    node(id).trust(Duration.ofMinutes(1))
+                            .exceptionally(failure ->
+                                    String.valueOf(failure.getMessage()).contains("The state of " + id + " counts")));
+        }
         List<String> winners =
-                requests.keySet().stream().filter(id -> requests.get(id).join()).toList();
+                left.stream().filter(id -> requests.get(id).join()).toList();
 
         assertThat(winners).hasSizeLessThan(2);
-        String chosen = winners.isEmpty() ? "n1" : winners.get(0);
+        String chosen = winners.isEmpty() ? left.get(0) : winners.get(0);
+        awaitTrustWithout(chosen, lost);
+        assertThat(shop(chosen).order("tea")).isEqualTo(2);
+        awaitAllServe("[] [signed by " + chosen + ", tea] of 2");
+
+        start(List.of(lost));
+        awaitStopped(List.of(lost));
         trust(chosen);
-        awaitAllServe("[] [signed by " + chosen + "] of 1");
+        awaitAllServe("[] [signed by " + chosen + ", tea] of 2");
     }
 
     @Test
     @Tag("extended")
     void aDisabledCommandIsShownAndCanBeEnabled() throws IOException {
         fromLeader = true;
-        startCluster(2);
+        startCluster(3);
         String leader = member(true);
         String follower = member(false);
         assertThat(web(follower).succeeds("enable").out()).contains("No command is disabled");
@@ -329,6 +326,23 @@ class TrustTests {
         assertThat(shop(follower).order("tea")).isEqualTo(2);
         assertThat(web(follower).succeeds("enable").out()).contains("All commands are enabled");
         PATIENTLY.untilAsserted(() -> assertThat(node(leader).warnings()).doesNotContainKey("commandsDisabled"));
+    }
+
+    /** Starts a cluster in which every member gets another state. Returns the leader, once the others have stopped. */
+    private String signOnTheLeader(int size) {
+        startCluster(size);
+        String leader = member(true);
+        shop(leader).sign();
+        awaitStopped(others(leader));
+        return leader;
+    }
+
+    private void awaitTrustWithout(String chosen, String absent) {
+        PATIENTLY.untilAsserted(() -> {
+            Run run = web(chosen).run("trust", "--keep", chosen, "--timeout", "1");
+            assertThat(run.exitCode()).as(run.toString()).isEqualTo(Failure.NOT_YET);
+            assertThat(run.err()).contains("no answer from " + absent);
+        });
     }
 
     private void startCluster(int size) {
@@ -366,17 +380,12 @@ class TrustTests {
         start(List.copyOf(ports.keySet()));
     }
 
-    /** Waits for the digest of the last command, so that the change is found only after the next one. */
+    /** Waits for the mark and the seal after the last command, so that the change is found only after the next one. */
     private void changeOutsideACommand(String id, String owner) {
         node(id).readIndex(Duration.ofSeconds(30)).join();
         List<CommittedCommand> commands = node(id).commands(1, 100);
         long last = commands.get(commands.size() - 1).index();
-        PATIENTLY.until(() -> {
-            byte[] digests = node(others(id).get(0)).announced(id, DivergenceWatch.PART);
-            return digests != null
-                    && DigestReport.parseFrom(digests).getCheckpointsList().stream()
-                            .anyMatch(checkpoint -> checkpoint.getIndex() == last);
-        });
+        PATIENTLY.during(Duration.ofMillis(500)).until(() -> node(id).applyingIndex() >= last + 2);
         ((Shop) Objects.requireNonNull(AopProxyUtils.getSingletonTarget(shop(id)))).owners.add(owner);
     }
 
@@ -399,24 +408,26 @@ class TrustTests {
         assertThat(run.err()).contains(reason);
     }
 
-    private void awaitAllStopped() {
-        for (String id : running.keySet()) {
+    private void awaitStopped(List<String> ids) {
+        for (String id : ids) {
             PATIENTLY.untilAsserted(() -> assertThatExceptionOfType(ReadUnavailableException.class)
                     .isThrownBy(shop(id)::content)
-                    .withMessageContaining("every majority"));
+                    .withMessageContaining("differs from that of"));
         }
-        awaitPeers(true);
+        awaitPeers(ids);
     }
 
     private void awaitConnected() {
-        awaitPeers(false);
+        awaitPeers(List.of());
     }
 
-    private void awaitPeers(boolean stopped) {
+    private void awaitPeers(List<String> stopped) {
         PATIENTLY.until(() -> running.keySet().stream()
                 .flatMap(id -> status(id).peers().stream())
                 .filter(peer -> running.containsKey(peer.nodeId()))
-                .allMatch(peer -> peer.connected() && peer.role() != null && (!stopped || peer.parked() != null)));
+                .allMatch(peer -> peer.connected()
+                        && peer.role() != null
+                        && (!stopped.contains(peer.nodeId()) || peer.parked() != null)));
     }
 
     private void awaitAllServe(String content) {

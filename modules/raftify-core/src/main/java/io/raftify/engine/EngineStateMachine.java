@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -76,23 +77,15 @@ final class EngineStateMachine extends StateMachineAdapter implements AutoClosea
                 entries.setErrorAndRollback(1, new Status(RaftError.EIO, "%s", unreadable));
                 return;
             }
-            long start = System.nanoTime();
             appliedIndex = entries.getIndex();
-            Outcome outcome;
-            Thread.interrupted(); // Of the command before.
+            Consumer<Outcome> ended = entries.done() instanceof Proposal proposal ? proposal::applied : null;
             try {
                 // A view of its own: the log writer and the replicators may have yet to read the entry.
-                outcome = replica.apply(
-                        entries.getIndex(), entries.getTerm(), entries.getData().duplicate());
+                replica.apply(
+                        entries.getIndex(), entries.getTerm(), entries.getData().duplicate(), ended);
             } catch (Replica.MemberFailedException failed) {
                 entries.setErrorAndRollback(1, new Status(RaftError.ESTATEMACHINE, "%s", failed.getMessage()));
                 return;
-            }
-            if (outcome.kind() != Outcome.Kind.UNKNOWN) {
-                replica.timed(Step.APPLY, System.nanoTime() - start);
-            }
-            if (entries.done() instanceof Proposal proposal) {
-                proposal.applied(outcome);
             }
             awaitCheckpoint(entries);
             entries.next();

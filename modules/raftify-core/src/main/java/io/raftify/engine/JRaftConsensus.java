@@ -197,6 +197,16 @@ final class JRaftConsensus implements Consensus {
                 Objects.requireNonNull(EngineInternals.log(node).getEntry(index), "an entry that was passed over"));
     }
 
+    @Override
+    public long givenIndex() {
+        return hooks.requests().appliedIndex();
+    }
+
+    @Override
+    public long termAt(long index) {
+        return EngineInternals.log(node).getTerm(index);
+    }
+
     private static @Nullable Entry entryOf(@Nullable LogEntry entry) {
         return entry == null || entry.getType() != EnumOutter.EntryType.ENTRY_TYPE_DATA
                 ? null

@@ -2,11 +2,15 @@ package io.raftify.engine;
 
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.closure.SaveSnapshotClosure;
+import com.alipay.sofa.jraft.conf.ConfigurationEntry;
+import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.storage.LogManager;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import io.raftify.member.consensus.Replica;
 import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -53,22 +57,29 @@ final class SnapshotPosition {
             return meta;
         }
         long term = entries.getTerm(index);
-        boolean sameMembers =
-                entries.getConfiguration(meta.getLastIncludedIndex()).getId().getIndex() <= index;
-        if (term == 0 || !sameMembers) {
+        ConfigurationEntry members = entries.getConfiguration(index);
+        if (term == 0 || members == null || members.isEmpty()) {
             return meta;
         }
         chosen = index;
-        return meta.toBuilder()
+        return SnapshotMeta.newBuilder()
                 .setLastIncludedIndex(index)
                 .setLastIncludedTerm(term)
+                .addAllPeers(names(members.getConf().getPeers()))
+                .addAllLearners(names(members.getConf().getLearners()))
+                .addAllOldPeers(names(members.getOldConf().getPeers()))
+                .addAllOldLearners(names(members.getOldConf().getLearners()))
                 .build();
+    }
+
+    private static List<String> names(Collection<PeerId> peers) {
+        return peers.stream().map(PeerId::toString).toList();
     }
 
     /** A snapshot with a later index than its state would lose the entries between them. */
     void require(long index) throws IOException {
         if (index != chosen) {
-            throw new IOException("this member stands by, and needs a newer copy of the state first");
+            throw new IOException("the newest snapshot already has this member's state");
         }
     }
 }

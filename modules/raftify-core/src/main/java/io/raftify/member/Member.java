@@ -33,6 +33,7 @@ import io.raftify.node.RaftNodeListener;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.ReadBound;
 import io.raftify.node.ReadUnavailableException;
+import io.raftify.node.Referee;
 import io.raftify.node.RepairEvent;
 import io.raftify.node.RepairSettings;
 import io.raftify.node.Role;
@@ -199,7 +200,7 @@ final class Member implements RaftNode {
 
     @Override
     public boolean enableCommands() {
-        return stateMachine.leaderNotes().enableCommands();
+        return Referee.of(stateMachine).enableCommands();
     }
 
     @Override

@@ -4,12 +4,12 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets the leader's state machine tell the others, in the log, which code decides an entry and which results callers have received.
- * Implemented for replicated beans; not meant for applications. Notes do not affect how an entry is applied, and earlier releases
- * ignore them. Implementations are thread-safe and must not block.
+ * The notes that a leader of preview 5 added to its log entries. Members no longer call any of these methods.
  *
  * @since 0.1.0
+ * @deprecated a state machine that wraps that of the replicated beans only needs to pass on {@link StateMachine#standby()}
  */
+@Deprecated
 public interface LeaderNotes {
 
     /** Writes no notes, and never holds commands back. */

@@ -83,10 +83,15 @@ public interface Standby {
         String self();
     }
 
-    /** Called whenever the member starts. */
+    /**
+     * Members no longer call this method.
+     *
+     * @deprecated it has no replacement in the supported API
+     */
+    @Deprecated
     default void attach(Host host) {}
 
-    /** Identifies the code that runs here; 0 if it is not known. A leader prefers a successor with the same build. */
+    /** Identifies the code that runs here; 0 if it is not known.  */
     default long build() {
         return 0;
     }
@@ -95,21 +100,27 @@ public interface Standby {
         return Mode.OFF;
     }
 
-    /** Whether the state is the one from which callers were answered, up to the last applied entry. */
+    /**
+     * Members no longer call this method.
+     *
+     * @deprecated it has no replacement in the supported API
+     */
+    @Deprecated
     default boolean isFaithful() {
         return false;
     }
 
-    /** The last entry up to which the state was faithful; {@link Long#MAX_VALUE} if it still is, and negative if none is known. */
+    /** The last entry at which the state was known to be the one that counts; negative if there is none. A copy has the changes since then. */
     default long faithfulThrough() {
         return -1;
     }
 
     /**
-     * Called on the apply thread before an entry with a command changes anything.
+     * Members no longer call this method.
      *
-     * @throws UnsupportedEntryException to stop before the entry
+     * @deprecated it has no replacement in the supported API
      */
+    @Deprecated
     default void beforeCommand(long index, ByteBuffer note) {}
 
     /** The member has begun to pass over entries, or a read has begun to wait meanwhile. */

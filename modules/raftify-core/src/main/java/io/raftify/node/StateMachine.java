@@ -82,16 +82,18 @@ public interface StateMachine {
     }
 
     /**
-     * The same object at every call.
+     * Members no longer call this method.
      *
      * @since 0.1.0
+     * @deprecated pass on {@link #standby()} instead
      */
+    @Deprecated
     default LeaderNotes leaderNotes() {
         return LeaderNotes.NONE;
     }
 
     /**
-     * The same object at every call.
+     * The same object at every call. A state machine that wraps that of the replicated beans must pass it on.
      *
      * @since 0.1.0
      */

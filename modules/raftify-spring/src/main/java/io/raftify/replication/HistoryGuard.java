@@ -10,6 +10,7 @@ import io.raftify.replication.divergence.DivergenceWatch;
 import io.raftify.replication.replay.CommandRate;
 import io.raftify.replication.replay.History;
 import io.raftify.replication.replay.ReplayRecord;
+import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -75,8 +76,8 @@ public final class HistoryGuard implements AutoCloseable {
             });
         };
         context.getBeanProvider(DivergenceWatch.class).ifAvailable(watch -> {
-            started.announce(watch, machine::lastCommand);
-            machine.allowDeployments(context.getBean(RaftNode.class), watch.versions(), started);
+            started.announce(watch);
+            machine.followRules(context.getBean(RaftNode.class), watch, started);
         });
         context.getBeanProvider(RaftNode.class).ifAvailable(node -> {
             started.addWarningsTo(node);
@@ -130,14 +131,14 @@ public final class HistoryGuard implements AutoCloseable {
 
     /** Writes a snapshot, so that the next version does not replay this version's commands. A failure is logged. */
     public void snapshotForShutdown() {
-        deployments.ifPresent(Deployment::decideNoMore);
+        deployments.ifPresent(Deployment::leave);
         shutdownSnapshot.run();
     }
 
     @Override
     public void close() {
         timer.shutdownNow();
-        deployments.ifPresent(Deployment::close);
+        Optional.ofNullable(deployments.prepared()).ifPresent(Deployment::close);
         closeRecord.run();
     }
 }

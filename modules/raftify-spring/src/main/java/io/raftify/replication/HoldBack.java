@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tells whether a command can be called during a deployment. A new command or version can as soon as a majority of the voters has it.
- * The following stricter rules apply while a member cannot stand by: it runs preview 4 or earlier, or has {@code
+ * The following stricter rules apply while a member cannot stand by: it runs preview 5 or earlier, or has {@code
  * raftify.deployment.standby=false}.
  *
  * <p>Keeps a new command out of the log until every member is known to run a build of the application that can apply it. It

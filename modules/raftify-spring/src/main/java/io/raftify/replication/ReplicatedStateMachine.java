@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftify.internal.DaemonThreads;
 import io.raftify.node.CommittedCommand;
-import io.raftify.node.LeaderNotes;
 import io.raftify.node.MigratedKeys;
 import io.raftify.node.PeerTables;
 import io.raftify.node.RaftNode;
@@ -26,11 +25,11 @@ import io.raftify.replication.call.QueryCaller;
 import io.raftify.replication.deploy.Deployment;
 import io.raftify.replication.deploy.Deployments;
 import io.raftify.replication.deploy.LocalState;
-import io.raftify.replication.divergence.Answers;
+import io.raftify.replication.deploy.RunningCommand;
 import io.raftify.replication.divergence.Checkpoints;
 import io.raftify.replication.divergence.Divergence;
+import io.raftify.replication.divergence.DivergenceWatch;
 import io.raftify.replication.divergence.PeerVersions;
-import io.raftify.replication.divergence.Verification;
 import io.raftify.replication.encoding.Waiver;
 import io.raftify.replication.events.HeldEvents;
 import io.raftify.replication.model.StateGate;
@@ -49,6 +48,7 @@ import io.raftify.replication.upgrade.AppliedCommands;
 import io.raftify.replication.upgrade.AppliedCommands.Applied;
 import io.raftify.replication.wire.CommandEnvelope;
 import io.raftify.replication.wire.CommandOutcome;
+import io.raftify.replication.wire.FieldPart;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -92,7 +92,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
     private final TimerTable timers;
     private final StateGate gate;
     private final Divergence divergence;
-    private final Answers answers;
+    private final BiFunction<LocalState, DivergenceWatch, Deployment> newDeployment;
     private final AppliedCommands appliedCommands;
     private final RejectedEntryCheck rejectedEntries;
     private final Waiver waiver;
@@ -121,7 +121,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         this.timers = parts.tasks.table();
         this.gate = parts.gate;
         this.divergence = parts.divergence;
-        this.answers = parts.answers;
+        this.newDeployment = parts::deployment;
         this.appliedCommands = parts.appliedCommands;
         this.rejectedEntries = parts.admission.rejectedEntries();
         this.waiver = parts.codecs.waiver();
@@ -137,9 +137,8 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         this.clearCaches = parts.caches::clear;
         this.application = parts.commandApplication(this::formatLevel);
         this.digests = new StateDigests(applicationState);
-        this.checkpoints =
-                new Checkpoints(digests, divergence, task -> HASHING.execute(DaemonThreads.withCurrentLoader(task)));
-        this.origin = new StateOrigin(checkpoints, gate.verification(), answers);
+        this.checkpoints = new Checkpoints(digests, divergence, ReplicatedStateMachine::hash);
+        this.origin = new StateOrigin(checkpoints, deployments);
         this.image = new StateImage(applicationState, List.of(appliedCommands, origin));
     }
 
@@ -147,28 +146,25 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         History guarded = histories.apply(digests, checkpoints);
         origin.runs(guarded.version().fingerprint());
         history = guarded;
-        answers.onComparison(() -> ifIdle(guarded::compare));
+
         return guarded;
     }
 
-    void allowDeployments(RaftNode member, PeerVersions versions, History guarded) {
-        if (deployments.isEnabled() && answers.isActive()) {
-            Deployment deployment = new Deployment(
-                    member,
-                    gate.verification(),
-                    answers,
-                    checkpoints,
-                    versions,
-                    new Deployed(guarded),
-                    events::release);
-            answers.use(deployment);
-            deployments.begin(deployment);
-        }
+    private static void hash(Runnable task) {
+        HASHING.execute(DaemonThreads.withCurrentLoader(task));
+    }
+
+    void followRules(RaftNode member, DivergenceWatch divergenceWatch, History guarded) {
+        PeerVersions versions = divergenceWatch.versions();
+        Deployment deployment = newDeployment.apply(new Deployed(guarded, versions), divergenceWatch);
+        deployment.addWarningsTo(member);
+        versions.silenceFor(peer -> deployments.test(started -> started.canStandBy(peer)));
+        deployments.begin(deployment);
     }
 
     @Override
     public Standby standby() {
-        return Objects.requireNonNullElse(deployments.current(), Standby.NONE);
+        return Objects.requireNonNullElse(deployments.prepared(), Standby.NONE);
     }
 
     long lastCommand() {
@@ -216,8 +212,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
     @Override
     public boolean canSnapshot() {
         History guarded = history;
-        return (guarded == null || !guarded.isUnverified())
-                && gate.verification().contradiction() == null;
+        return guarded == null || !guarded.isUnverified();
     }
 
     @Override
@@ -231,13 +226,8 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
     }
 
     @Override
-    public LeaderNotes leaderNotes() {
-        return answers;
-    }
-
-    @Override
     public StateAgreement agreement() {
-        return divergence.agreement();
+        return divergence.agreement(deployments.test(Deployment::isUndecided));
     }
 
     @Override
@@ -269,13 +259,6 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
 
     @Override
     public synchronized byte[] apply(CommittedCommand command) {
-        CommandEffects effects = new CommandEffects();
-        byte[] outcome = applyOrStop(command, effects);
-        events.applied(command.index(), effects.events(), deployments.test(Deployment::isInDoubt));
-        return outcome;
-    }
-
-    private byte[] applyOrStop(CommittedCommand command, CommandEffects effects) {
         String diverged = divergence.reason();
         if (diverged != null) {
             // Every further outcome could be wrong. It goes on keeping the log, and votes, but does not lead.
@@ -283,28 +266,31 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         }
         try {
             History guarded = history;
+            Deployment deployment = deployments.current();
             if (guarded != null) {
                 guarded.applying(command);
             }
+            if (deployment != null) {
+                deployment.command().begin(command.index());
+            }
+            CommandEffects effects = new CommandEffects();
             CommandOutcome outcome = applyNow(command, effects);
-            origin.applied(command.index(), answers.isOwnDecision());
-            answers.published(() -> events.hash(effects.events()));
-            if (guarded != null) {
-                guarded.applied(command, outcome);
-            } else {
+            origin.applied(command.index());
+            boolean recorded = guarded != null && guarded.applied(command, outcome);
+            if (guarded == null) {
                 checkpoints.applied(command.index());
             }
+            RunningCommand.Events fate = RunningCommand.Events.DELIVER;
+            if (deployment != null) {
+                int published = deployment.command().hashesEvents() ? events.hash(effects.events()) : 0;
+                deployment.command().end(outcome, published, recorded);
+                fate = deployment.command().eventsOf(outcome, published);
+            }
+            events.applied(command.index(), effects.events(), fate);
             return outcome.toByteArray();
         } catch (UnsupportedEntryException unsupported) {
             // Unless a replay was rejected, what is here is whole, only behind, and LOCAL queries may go on reading it.
             gate.releaseStaleQueries();
-            if (deployments.test(Deployment::isInDoubt)) {
-                gate.verification()
-                        .contradict(new Verification.Contradiction(
-                                command.index(),
-                                "it cannot apply entry " + command.index() + ": " + unsupported.getMessage(),
-                                true));
-            }
             throw unsupported;
         } catch (RuntimeException | Error failure) {
             gate.condemn("applying entry " + command.index() + " failed: " + failure.getMessage());
@@ -363,12 +349,12 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
             return skipped;
         }
         // What the proposer's build would have done does not matter where this one decides.
-        boolean decides = answers.isOwnDecision() && deployments.test(Deployment::wasOn);
+        boolean decides = deployments.test(deployment -> deployment.command().isOwnDecision() && deployment.isOn());
         CommandReader.Prepared command = reader.prepare(committed.index(), committed.proposer(), envelope, decides);
         rejectedEntries.before(
                 committed.index(), envelope, formatLevel, decides || (history != null && history.isUnverified()));
         ReplicatedMethod method = command.method();
-        answers.running(committed.index(), method.command());
+        deployments.ifPresent(deployment -> deployment.command().named(method.command()));
         appliedCommands.add(
                 new Applied(method.command(), envelope.getVersion(), envelope.getCodec(), method.beanName()),
                 committed.index());
@@ -431,7 +417,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
             state = image.read(snapshot);
             dataLoss.snapshot(state);
         } catch (UnsupportedEntryException unsupported) {
-            deployments.ifPresent(deployment -> deployment.snapshotRefused(true));
+
             if (!applicationState.isBegun()) {
                 // The state is not one that was behind, but none at all.
                 gate.condemn(String.valueOf(unsupported.getMessage()));
@@ -440,13 +426,8 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         }
         boolean another = invalidated || applicationState.isBegun();
         events.discard();
-        gate.alone(() -> {
-            replace(state);
-            if (deployments.test(Deployment::isOn)) {
-                origin.doubtIfIncomplete();
-            }
-            return Boolean.TRUE;
-        });
+        deployments.ifPresent(Deployment::restoring);
+        gate.alone(() -> replace(state));
         replaced(snapshot, state, another);
     }
 
@@ -482,15 +463,13 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
     private void replaced(StoredSnapshot snapshot, StateImage.Replacement state, boolean another) throws IOException {
         applicationState.storedMaps().restored(snapshot);
         timers.tablesRestored();
-        deployments.ifPresent(deployment -> deployment.snapshotRefused(false));
+
         restored = true;
-        if (dataLoss.mayDrop(state)) {
-            origin.droppedData();
-        }
+
         if (another) {
             clearCaches.run();
         }
-        answers.restored(origin.lastCommand(), origin.lastFollowed(), snapshot.peerTables() != null);
+
         if (history != null) {
             history.restored(snapshot.peerTables() != null);
         }
@@ -499,6 +478,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         }
         // Whatever was wrong with the state that was here, it is another one now.
         divergence.replaced(another);
+        origin.restored(snapshot.peerTables() != null);
         if (snapshot.peerTables() == null) {
             events.restored();
         } else {
@@ -522,14 +502,16 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         private static final long LARGE_VALUES = 100_000;
 
         private final History guarded;
+        private final PeerVersions versions;
 
-        Deployed(History guarded) {
+        Deployed(History guarded, PeerVersions versions) {
             this.guarded = guarded;
+            this.versions = versions;
         }
 
         @Override
-        public long lastCommand() {
-            return origin.lastCommand();
+        public long build() {
+            return guarded.build();
         }
 
         @Override
@@ -543,8 +525,35 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         }
 
         @Override
-        public void takeDigest() {
-            ifIdle(guarded::compare);
+        public Supplier<List<FieldPart>> capture(boolean confirmed) {
+            synchronized (ReplicatedStateMachine.this) {
+                return guarded.capture(origin.lastCommand(), confirmed);
+            }
+        }
+
+        @Override
+        public void hash(Runnable task) {
+            ReplicatedStateMachine.hash(task);
+        }
+
+        @Override
+        public boolean isCheckedByRecord() {
+            return guarded.isCheckedByRecord();
+        }
+
+        @Override
+        public boolean discards() {
+            return guarded.discards();
+        }
+
+        @Override
+        public Set<String> uncompared() {
+            return versions.uncompared();
+        }
+
+        @Override
+        public boolean releaseEvents() {
+            return events.release();
         }
 
         @Override

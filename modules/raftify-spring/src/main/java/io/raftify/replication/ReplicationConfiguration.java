@@ -7,7 +7,6 @@ import io.raftify.replication.codec.CborCommandCodec;
 import io.raftify.replication.codec.Codecs;
 import io.raftify.replication.deploy.Deployments;
 import io.raftify.replication.divergence.DivergenceWatch;
-import io.raftify.replication.divergence.LeaderRepair;
 import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.events.EventFeed;
 import io.raftify.replication.events.Notices;
@@ -118,7 +117,6 @@ public final class ReplicationConfiguration {
             ObjectProvider<RaftNode> node,
             ReplicatedBeans beans,
             ObjectProvider<ReplicationSettings> settings,
-            Environment environment,
             ApplicationEventPublisher events) {
         RaftNode member = node.getIfAvailable();
         if (member == null) {
@@ -128,20 +126,14 @@ public final class ReplicationConfiguration {
         if (diverged != null) {
             beans.parts().divergence.keepIn(diverged);
         }
-        LeaderRepair repair = new LeaderRepair(
-                member,
-                beans.parts().answers,
-                beans.parts().gate.verification(),
-                beans.parts().culprits(),
-                diverged,
-                environment.getProperty("raftify.repair.from-leader", Boolean.class, true));
+        Deployments deployments = beans.parts().deployments;
         DivergenceWatch watch = new DivergenceWatch(
                 member,
                 beans.parts().divergence,
-                beans.parts().gate.verification(),
-                beans.parts().answers,
-                repair,
+                beans.parts().disabled,
+                diverged,
                 beans.parts().admission::runsSameBuild,
+                () -> !deployments.test(deployment -> !deployment.isBesideEarlierRelease()),
                 (index, members, fields) -> events.publishEvent(new StateDivergence(index, members, fields)));
         watch.begin();
         return watch;

@@ -27,10 +27,14 @@ import io.raftify.replication.call.ReplicatedMethodInterceptor;
 import io.raftify.replication.client.ClientCalls;
 import io.raftify.replication.client.RemoteCluster;
 import io.raftify.replication.codec.Codecs;
+import io.raftify.replication.deploy.Deployment;
 import io.raftify.replication.deploy.Deployments;
-import io.raftify.replication.divergence.Answers;
+import io.raftify.replication.deploy.LocalState;
+import io.raftify.replication.deploy.Mismatches;
 import io.raftify.replication.divergence.Checkpoints;
+import io.raftify.replication.divergence.DisabledCommands;
 import io.raftify.replication.divergence.Divergence;
+import io.raftify.replication.divergence.DivergenceWatch;
 import io.raftify.replication.divergence.SharedSettings;
 import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.events.AfterApply;
@@ -97,7 +101,7 @@ final class ReplicationParts {
     final StateGate gate = new StateGate();
     final CommandWatch watch = new CommandWatch();
     final Divergence divergence = new Divergence(gate::condemn, gate::mended);
-    final Answers answers = new Answers(gate.verification());
+    final DisabledCommands disabled = new DisabledCommands();
     final RollbackRules rollbackRules =
             new RollbackRules(catalog, () -> analysis().storedWrites());
     final Compatibility compatibility;
@@ -159,7 +163,7 @@ final class ReplicationParts {
         this.tasks = new TaskHandlers(new TimerTable(state.storedMaps()::tables));
         this.afterApply = new AfterApply(gate, exits, compatibility);
         this.deployments = deployments;
-        this.heldEvents = new HeldEvents(afterApply, exits, gate.verification());
+        this.heldEvents = new HeldEvents(afterApply, exits, gate.exposure());
         KnownCommands known = new KnownCommands(catalog, tasks, this::build, this::retired, deployments.isEnabled());
         this.appliedCommands = new AppliedCommands(known::canHold, command -> retired.skips(command));
         if (deployments.isEnabled()) {
@@ -173,7 +177,7 @@ final class ReplicationParts {
                 codecs,
                 tasks,
                 appliedCommands,
-                answers.disabled(),
+                disabled,
                 deployments,
                 this::build);
         this.dataLoss = new DataLossCheck(appliedCommands, this::historySettings);
@@ -197,7 +201,7 @@ final class ReplicationParts {
         ConfigurableListableBeanFactory beanFactory = context.beanFactory();
         BeanCatalog.Contents found = discovery.discover();
         retired = RetiredBeans.of(beanFactory, found.beans());
-        answers.distrust(discovery.distrustedCommands());
+
         exits.begin(found.beans(), beanFactory);
         CommandAnalysis commands = new CommandAnalysis(found.beans(), files, discovery.doubtfulCommands());
         AtomicScopes scopes = new AtomicScopes(state, found.beans(), commands);
@@ -230,7 +234,19 @@ final class ReplicationParts {
     }
 
     LikelyCulprits culprits() {
-        return new LikelyCulprits(catalog, () -> analysis().commands());
+        return new LikelyCulprits(catalog, () -> analysis().commands(), discovery.distrustedCommands());
+    }
+
+    Deployment deployment(LocalState local, DivergenceWatch divergenceWatch) {
+        return new Deployment(
+                local,
+                gate.exposure(),
+                divergence,
+                disabled,
+                new Mismatches(deployments, divergence, disabled, culprits(), divergenceWatch),
+                discovery.distrustedCommands(),
+                deployments.isEnabled(),
+                historySettings().acceptThrough());
     }
 
     RetiredBeans retired() {
@@ -283,7 +299,7 @@ final class ReplicationParts {
                 historySettings(),
                 digests,
                 checkpoints,
-                answers,
+                deployments,
                 fingerprint -> new SharedSettings(
                         buildCode().identity(fingerprint, deployments.revision()),
                         discovery.settingValues(),

@@ -2,6 +2,7 @@ package io.raftify.replication;
 
 import io.raftify.node.NodeStatus;
 import io.raftify.node.RaftNode;
+import io.raftify.node.Referee;
 import io.raftify.node.Role;
 import io.raftify.replication.admission.CommandAdmission;
 import java.time.Duration;
@@ -88,6 +89,9 @@ record ShutdownSnapshot(
         }
         if (machine.refusal() != null || admission.differentStart() != null) {
             return "the member's state may differ from the other members'";
+        }
+        if (status.leaderId() == null && !Referee.of(machine).maySnapshot()) {
+            return "no leader can confirm the member's state";
         }
         return machine.canSnapshot() ? null : "the replay of the log is not verified yet";
     }

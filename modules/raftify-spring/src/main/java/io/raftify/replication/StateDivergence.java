@@ -8,7 +8,7 @@ import java.util.Set;
  * once for each index.
  *
  * @param index of the entry after which the members were compared
- * @param odd members that differ from a majority, and have stopped serving; empty while no majority says who is right
+ * @param odd members whose state is not the one that counts, and that copy it or stop serving; empty while that is undecided
  * @param fields in which they differ, as {@code bean.field}
  */
 public record StateDivergence(long index, Set<String> odd, Set<String> fields) {

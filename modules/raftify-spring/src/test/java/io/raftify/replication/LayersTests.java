@@ -29,7 +29,7 @@ class LayersTests {
     /** From the bottom up. A package may use those of the layers below it. */
     private static final List<Set<String>> LAYERS = List.of(
             Set.of("kotlin"),
-            Set.of("support", "wire", "bytecode"),
+            Set.of("support", "wire", "bytecode", "agreement"),
             Set.of("types"),
             Set.of("types.kotlin"),
             Set.of("encoding"),

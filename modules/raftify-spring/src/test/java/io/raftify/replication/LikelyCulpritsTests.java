@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,9 +36,13 @@ class LikelyCulpritsTests {
             LikelyCulprits culprits =
                     context.getBean(ReplicatedBeans.class).parts().culprits();
 
-            assertThat(culprits.among(names(ran), names(otherOutcome), Set.of(field)))
+            assertThat(culprits.among(hashes(ran), hashes(otherOutcome), Set.of(field), false))
                     .isEqualTo(names(blamed));
         });
+    }
+
+    private static Set<Integer> hashes(String list) {
+        return names(list).stream().map(String::hashCode).collect(Collectors.toSet());
     }
 
     private static Set<String> names(String list) {

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,7 @@ final class CrashableStore implements MemberStore {
 
     private final MemberStore real;
     private final LogStorage log;
+    private final AtomicBoolean closed = new AtomicBoolean();
     private volatile boolean crashed;
 
     CrashableStore(MemberStore real) {
@@ -85,7 +87,9 @@ final class CrashableStore implements MemberStore {
 
     @Override
     public void close() {
-        real.close();
+        if (!closed.getAndSet(true)) {
+            real.close();
+        }
     }
 
     /** The log, whose changes are refused once this store has crashed. */
@@ -94,6 +98,9 @@ final class CrashableStore implements MemberStore {
                 LogStorage.class.getClassLoader(), new Class<?>[] {LogStorage.class}, (proxy, method, arguments) -> {
                     if (crashed && CHANGES.contains(method.getName())) {
                         return method.getReturnType() == int.class ? (Object) 0 : (Object) false;
+                    }
+                    if (closed.get()) {
+                        throw new IllegalStateException("This member was killed.");
                     }
                     try {
                         return method.invoke(real, arguments);

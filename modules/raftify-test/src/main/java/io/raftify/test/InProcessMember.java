@@ -80,5 +80,10 @@ final class InProcessMember {
             disk.crash();
         }
         node.close();
+        if (disk != null) {
+            // A member that is still in a command keeps its data directory locked, which the end of a process would
+            // not.
+            disk.close();
+        }
     }
 }

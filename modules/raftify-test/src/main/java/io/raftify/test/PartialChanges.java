@@ -1,8 +1,8 @@
 package io.raftify.test;
 
 import io.raftify.node.CommittedCommand;
-import io.raftify.node.LeaderNotes;
 import io.raftify.node.Standby;
+import io.raftify.node.StateAgreement;
 import io.raftify.node.StateMachine;
 import io.raftify.node.StateSnapshot;
 import io.raftify.node.StateTables;
@@ -97,8 +97,28 @@ final class PartialChanges implements StateMachine {
     }
 
     @Override
-    public LeaderNotes leaderNotes() {
-        return next.leaderNotes();
+    public boolean isSnapshotOfOtherCode() {
+        return next.isSnapshotOfOtherCode();
+    }
+
+    @Override
+    public StateAgreement agreement() {
+        return next.agreement();
+    }
+
+    @Override
+    public void invalidate(String reason) {
+        next.invalidate(reason);
+    }
+
+    @Override
+    public void acceptState() {
+        next.acceptState();
+    }
+
+    @Override
+    public boolean mayUseDiskReserve(byte[] command, Set<String> chosen) {
+        return next.mayUseDiskReserve(command, chosen);
     }
 
     @Override

@@ -7,11 +7,13 @@ import io.raftify.member.consensus.Outcome;
 import io.raftify.member.consensus.Replica;
 import io.raftify.member.dedup.ExactlyOnce;
 import io.raftify.node.RaftNodeSettings;
+import io.raftify.node.Referee;
 import io.raftify.node.Standby;
 import io.raftify.node.StateAgreement;
 import io.raftify.node.StateMachine;
 import io.raftify.node.StateSnapshot;
 import io.raftify.node.StoredSnapshot;
+import io.raftify.node.TimingListener;
 import io.raftify.node.UnsupportedEntryException;
 import io.raftify.storage.table.Checkpoint;
 import io.raftify.storage.table.MemberTables;
@@ -20,16 +22,22 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Applies the log to this member's state machine, and writes and restores its snapshots. */
+/**
+ * Applies the log to this member's state machine, and writes and restores its snapshots.
+ *
+ * <p>The engine never waits for a member that is parked, or that its {@link Referee} has paused. Such a member reads the entries from its
+ * log again when it continues.
+ */
 public final class Applier {
 
     private static final Logger log = LoggerFactory.getLogger(Applier.class);
@@ -38,12 +46,15 @@ public final class Applier {
 
     private final String self;
     private final ExactlyOnce state;
+    private final Referee referee;
+    private final PendingOutcomes outcomes;
     private final AppliedIndex applied;
     private final FailStop failStop;
     private final Parking parking;
     private final Checkpoints checkpoints;
     private final MemberTables tables;
     private final SnapshotSchedule schedule;
+    private final TimingListener timing;
     private final AtomicLong snapshotFailures = new AtomicLong();
     private volatile long snapshotIndex;
     private volatile @Nullable String snapshotFailure;
@@ -54,13 +65,24 @@ public final class Applier {
 
     private long givenTerm;
 
-    /** The size of the entries that were passed over since the last copy. Guarded by this. */
+    /** The last entry in the state. Guarded by this, like the next two fields. */
+    private long position;
+
+    /** The last entry that the referee has seen. */
+    private long read;
+
+    /** The size of the entries that were passed over since the last copy. */
     private long passedBytes;
 
-    private volatile boolean unsavedCopy;
+    private volatile LongFunction<Consensus.@Nullable Entry> storedLog = index -> null;
+    private volatile long stoppedAt = Replica.NOT_STOPPED;
 
-    /** Whether the newest snapshot holds a state that was not verified when it was taken. */
-    private volatile boolean snapshotInDoubt;
+    /** The index that the engine has given to the snapshot which it is about to take. Used by the engine's thread. */
+    private long snapshotStoppedAt = Replica.NOT_STOPPED;
+
+    private volatile boolean snapshotPostponed;
+    private volatile boolean closed;
+    private volatile boolean working;
 
     /** Held while the state is replaced, and taken before this object's monitor. The engine passes over entries meanwhile. */
     private final Object replacing = new Object();
@@ -73,23 +95,36 @@ public final class Applier {
             FailStop failStop,
             Parking parking,
             DiskRoom room,
-            SnapshotSchedule schedule) {
+            SnapshotSchedule schedule,
+            TimingListener timing) {
+        this.timing = timing;
         this.self = settings.nodeId();
         this.state = new ExactlyOnce(stateMachine);
+        this.referee = Referee.of(stateMachine);
+        this.outcomes = new PendingOutcomes(referee);
         this.applied = applied;
         this.failStop = failStop;
         this.parking = parking;
 
         this.schedule = schedule;
         this.checkpoints = new Checkpoints(
-                settings, snapshots, state.format(), () -> parking.parked() == null && canSnapshot(), failStop, room);
+                settings, snapshots, state.format(), () -> canSnapshot() && referee.maySnapshot(), failStop, room);
         this.tables = checkpoints.tables();
     }
 
-    /** Call before the engine starts. */
-    public void attachTables() {
+    /**
+     * Call before the engine starts.
+     *
+     * @param entries reads an entry that the engine has delivered; it returns null for an entry of the engine's own
+     */
+    public void attach(LongFunction<Consensus.@Nullable Entry> entries) {
+        storedLog = entries;
         state.attach(tables.current(), !tables.isOnDisk());
         tables.recordChangesAfter(0);
+    }
+
+    public Referee referee() {
+        return referee;
     }
 
     public Checkpoints checkpoints() {
@@ -127,61 +162,185 @@ public final class Applier {
     }
 
     /** See {@link Replica#apply}. */
-    public synchronized Outcome apply(long index, long term, ByteBuffer entry) {
+    public void apply(long index, long term, ByteBuffer entry, @Nullable Consumer<Outcome> ended) {
+        try {
+            synchronized (this) {
+                if (ended != null) {
+                    outcomes.expect(index, ended);
+                }
+                give(index, term);
+                advance(new Consensus.Entry(term, entry));
+            }
+        } catch (RuntimeException failure) {
+            throw failure instanceof Replica.MemberFailedException ? failure : failed(failure);
+        } finally {
+            outcomes.deliver();
+        }
+    }
+
+    /**
+     * See {@link Referee.Member#betweenEntries}.
+     *
+     * @param index the engine's applied index, which includes entries that it does not deliver, such as the first one of a term
+     * @param termOf finds the term of that entry
+     */
+    public void betweenEntries(long index, LongUnaryOperator termOf, Runnable action) {
+        try {
+            synchronized (this) {
+                working = true;
+                try {
+                    work(index, termOf, action);
+                } finally {
+                    working = false;
+                }
+            }
+        } catch (Replica.MemberFailedException reported) {
+            log.debug("Member {} has failed at an entry that had to wait", self, reported);
+        } catch (RuntimeException failure) {
+            var unused = failed(failure);
+        } finally {
+            outcomes.deliver();
+        }
+    }
+
+    private void work(long index, LongUnaryOperator termOf, Runnable action) {
+        if (closed) {
+            return;
+        }
+        if (index > givenIndex) {
+            give(index, termOf.applyAsLong(index));
+            advance(null);
+        }
+        action.run();
+        advance(null);
+        outcomes.expire();
+    }
+
+    /** After an exception of the referee, nobody knows whether the state counts. */
+    private Replica.MemberFailedException failed(RuntimeException failure) {
+        String reason = "The log could not be followed: " + describe(failure) + ". Restart this member.";
+        log.error("Member {} stops taking part. {}", self, reason, failure);
+        failStop.fail(reason);
+        return new Replica.MemberFailedException(reason);
+    }
+
+    private void give(long index, long term) {
+        // The entries in between are the engine's own.
+        position = position == givenIndex && parking.parked() == null ? index - 1 : position;
+        read = read == givenIndex ? index - 1 : read;
         givenIndex = index;
         givenTerm = term;
+    }
+
+    /** Goes through the given entries for as long as the referee allows. The newest of them need not be read from the log. */
+    private void advance(Consensus.@Nullable Entry newest) {
+        while (!closed && failStop.reason() == null) {
+            // A command may have set the flag, which would close the files of the log.
+            Thread.interrupted();
+            Referee.Next next = parking.parked() != null ? Referee.Next.PASS_OVER : referee.next();
+            if (next == Referee.Next.PASS_OVER && parking.parked() == null) {
+                park(referee.reason());
+            }
+            long index = (next == Referee.Next.APPLY ? position : read) + 1;
+            // The engine waits for a checkpoint after each entry that it gives, but not within a backlog.
+            boolean full = next == Referee.Next.APPLY && index < givenIndex && checkpoints.mustPause();
+            if (next == Referee.Next.WAIT || index > givenIndex || full) {
+                break;
+            }
+            Consensus.Entry entry = index == givenIndex && newest != null ? newest : storedLog.apply(index);
+            if (entry == null && failStop.reason() != null) {
+                break;
+            }
+            if (next == Referee.Next.APPLY) {
+                applyNext(index, entry);
+            } else {
+                skip(index, entry);
+            }
+        }
+        stoppedAt = position < givenIndex || parking.parked() != null ? position : Replica.NOT_STOPPED;
+    }
+
+    private void applyNext(long index, Consensus.@Nullable Entry entry) {
+        if (entry != null) {
+            Outcome outcome = applyNow(index, entry.term(), entry.bytes().duplicate());
+            if (outcome == null) {
+                return;
+            }
+            position = read = index;
+            referee.applied();
+            outcomes.applied(index, outcome);
+        } else {
+            position = read = index;
+            if (index == givenIndex) {
+                referee.applying(ExactlyOnce.logged(index, givenTerm, null));
+                referee.applied();
+            }
+        }
+        applied.reached(index);
+    }
+
+    private void skip(long index, Consensus.@Nullable Entry entry) {
+        read = index;
+        if (entry != null) {
+            passedBytes += parking.parked() != null ? entry.bytes().remaining() : 0;
+            referee.skipped(
+                    ExactlyOnce.logged(index, entry.term(), entry.bytes().duplicate()));
+        } else if (index == givenIndex) {
+            referee.skipped(ExactlyOnce.logged(index, givenTerm, null));
+        }
         String parked = parking.refusal();
         if (parked != null) {
-            passedBytes += entry.remaining();
-            // To the engine it counts as applied, or its queue of committed entries would fill, and hold up appends.
-            return Outcome.of(Outcome.Kind.UNKNOWN, parked);
+            outcomes.abandon(parked);
         }
-        return applyNow(index, term, entry);
     }
 
     /**
      * Accepts a diverged state, and applies the entries that were skipped since the member parked. The engine waits meanwhile.
      *
-     * @param entries reads the stored log
      * @throws RepairBlockedException if nothing has changed
      */
-    public synchronized void acceptState(LongFunction<Consensus.@Nullable Entry> entries)
-            throws RepairBlockedException {
+    public synchronized void acceptState() throws RepairBlockedException {
         Parking.Parked parked = parking.parked();
-        if (parked != null) {
-            if (snapshotIndex > parked.appliedIndex()) {
-                throw new RepairBlockedException(self + " could not load its snapshot: " + parked.reason());
-            }
-            Consensus.Entry last = entries.apply(givenIndex);
-            if (last == null || last.term() != givenTerm) {
-                throw new RepairBlockedException(self + " has not stored entry " + givenIndex + " yet. Try again");
-            }
+        if (parked != null && snapshotIndex > position) {
+            throw new RepairBlockedException(self + " could not load its snapshot: " + parked.reason());
         }
         state.stateMachine().acceptState();
         if (divergence() != null) {
             throw new RepairBlockedException("the state machine does not implement acceptState()");
         }
+        if (!trust()) {
+            forgetChanges();
+            resume();
+        }
+    }
+
+    /** See {@link Referee#trust}. */
+    public synchronized boolean trust() {
+        if (snapshotIndex > position || !referee.trust(givenIndex)) {
+            return false;
+        }
         forgetChanges();
-        resume(entries);
+        resume();
+        return true;
     }
 
     /** Applies the entries that were passed over, until the state machine rejects one. The engine waits meanwhile. */
-    public synchronized void resume(LongFunction<Consensus.@Nullable Entry> entries) {
-        Parking.Parked parked = parking.parked();
-        if (parked == null || snapshotIndex > parked.appliedIndex()) {
-            return;
+    public synchronized void resume() {
+        if (parking.parked() != null && snapshotIndex <= position) {
+            read = position;
+            parking.lift();
+            advance(null);
         }
-        for (long index = parked.appliedIndex() + 1; index <= givenIndex; index++) {
-            // No entry stands for one without a command, unless reading it has stopped the member.
-            Consensus.Entry entry = entries.apply(index);
-            if (failStop.refusal() != null
-                    || (entry != null
-                            && applyNow(index, entry.term(), entry.bytes()).kind() == Outcome.Kind.UNKNOWN)) {
-                return;
-            }
-            Thread.interrupted(); // Of the command.
-        }
-        parking.lift();
+    }
+
+    /** No further entry is applied. */
+    public void close() {
+        closed = true;
+    }
+
+    /** Whether {@link #betweenEntries} is using the log or the tables. */
+    public boolean isWorking() {
+        return working;
     }
 
     /** The last committed entry that was applied or passed over. */
@@ -194,52 +353,15 @@ public final class Applier {
         tables.recordChangesAfter(seenIndex() + 1);
     }
 
-    /** See {@link Standby.Host#hasUnsavedCopy}. */
-    public boolean hasUnsavedCopy() {
-        return unsavedCopy;
-    }
-
-    /** Whether the newest snapshot may have other effects of commands than the build that decided them gave. */
-    public boolean isSnapshotInDoubt() {
-        Standby standby = state.stateMachine().standby();
-        return snapshotInDoubt
-                && standby.status().waitingFor() != null
-                && (standby.faithfulThrough() < snapshotIndex || unsavedCopy);
-    }
-
-    /** Passes over all further entries. */
-    public synchronized Parking.Parked stop(String reason) {
-        if (parking.parked() == null) {
-            parking.park(applied.known(), reason);
-        }
-        return Objects.requireNonNull(parking.parked());
-    }
-
-    /** Passes the last applied index to the reader, between two entries, if peers may copy the state. */
-    public <T> T ifFaithful(LongFunction<T> reader) throws IOException {
-        // Also before the locks, so that two members which ask each other do not wait.
-        requireFaithful();
-        synchronized (replacing) {
-            synchronized (this) {
-                requireFaithful();
-                return reader.apply(applied.known());
-            }
-        }
-    }
-
-    private void requireFaithful() throws IOException {
-        if (!state.stateMachine().standby().isFaithful()
-                || !canSnapshot()
-                || failStop.awaitsSnapshot()
-                || failStop.refusal() != null) {
-            throw new IOException("its state is not verified");
-        }
+    /** The last entry in the state. Call between entries. */
+    public synchronized long position() {
+        return position;
     }
 
     /**
      * Replaces the state by a peer's. The engine must have passed that index, and must not write a snapshot meanwhile.
      *
-     * @param stopped what {@link #stop} has returned
+     * @param stopped where the member was parked when it asked for the copy
      */
     public void adopt(Parking.Parked stopped, long index, Supplier<StoredSnapshot> copy) throws IOException {
         synchronized (replacing) {
@@ -249,12 +371,11 @@ public final class Applier {
             Set<String> before = tables.current().names();
             applied.giving(index);
             tables.applying(index);
-            boolean unsaved = unsavedCopy;
-            unsavedCopy = true;
+
             try {
                 state.restore(copy.get());
             } catch (IOException | UnsupportedEntryException unchanged) {
-                unsavedCopy = unsaved;
+
                 tables.current().names().stream()
                         .filter(name -> !before.contains(name))
                         .forEach(tables.current()::drop);
@@ -267,30 +388,46 @@ public final class Applier {
                 throw new IOException(reason, halfway);
             }
             synchronized (this) {
-                parking.park(index, stopped.reason());
                 schedule.applied(index, passedBytes);
                 passedBytes = 0;
-                applied.reached(index);
+                loaded(index);
+                advance(null);
             }
         }
     }
 
-    private Outcome applyNow(long index, long term, ByteBuffer entry) {
+    private void loaded(long index) {
+        outcomes.abandon("this member's state was replaced");
+        position = read = index;
+        givenIndex = Math.max(givenIndex, index);
+        referee.loaded(index, null);
+        parking.lift();
+        stoppedAt = position < givenIndex ? position : Replica.NOT_STOPPED;
+        applied.reached(index);
+    }
+
+    /** Returns null if the member has parked before the entry. */
+    private @Nullable Outcome applyNow(long index, long term, ByteBuffer entry) {
         if (failStop.awaitsSnapshot()) {
             String reason =
                     "The leader sent log entries instead of a snapshot. Restart this member to complete its repair.";
             failStop.fail(reason);
             throw new Replica.MemberFailedException(reason);
         }
+        long start = System.nanoTime();
         int size = entry.remaining();
         applied.giving(index);
         tables.applying(index);
         Outcome outcome;
+
         try {
             outcome = state.apply(index, term, entry);
             tables.requireUsable(); // The command may have caught the failure of a table.
         } catch (UnsupportedEntryException unknown) {
-            return Outcome.of(Outcome.Kind.UNKNOWN, park(index - 1, unknown));
+            String reason = reasonOf(unknown);
+            referee.failed(reason);
+            park(reason);
+            return null;
         } catch (Throwable cannotApply) {
             // Also errors: an entry half applied must not be followed by the next one, and never skipped.
             String event = "Entry " + index + " (term " + term + ") could not be applied: ";
@@ -306,7 +443,7 @@ public final class Applier {
             throw new Replica.MemberFailedException(reason);
         }
         schedule.applied(index, size);
-        applied.reached(index);
+        timing.timed(TimingListener.Step.APPLY, System.nanoTime() - start);
         return outcome;
     }
 
@@ -319,12 +456,17 @@ public final class Applier {
         }
     }
 
-    private String park(long lastApplied, UnsupportedEntryException unknown) {
+    private String reasonOf(UnsupportedEntryException unknown) {
+        log.debug("Member {} parks after index {}", self, position, unknown);
         String message = String.valueOf(unknown.getMessage());
-        String reason = message.endsWith(".") ? message.substring(0, message.length() - 1) : message;
-        log.debug("Member {} parks after index {}", self, lastApplied, unknown);
-        parking.park(lastApplied, reason);
-        return reason;
+        return message.endsWith(".") ? message.substring(0, message.length() - 1) : message;
+    }
+
+    private void park(String reason) {
+        read = Math.max(position, snapshotIndex);
+        stoppedAt = position;
+        parking.park(position, reason);
+        outcomes.abandon(reason);
     }
 
     /** See {@link ExactlyOnce#dropResults}. Waits for the entry in progress. */
@@ -353,28 +495,48 @@ public final class Applier {
     }
 
     private boolean canSnapshot() {
-        return (parking.parked() == null || isFaithfulStandby())
+        return parking.parked() == null
                 && divergence() == null
                 && state.stateMachine().canSnapshot();
     }
 
-    private boolean isFaithfulStandby() {
-        return parking.standsBy() && state.stateMachine().standby().isFaithful();
+    /** Whether the last attempt at a snapshot has failed only because the state has to be confirmed first. */
+    boolean isSnapshotPostponed() {
+        return snapshotPostponed;
+    }
+
+    /** Throws unless the state may be written as a snapshot. */
+    void requireStorable() throws IOException {
+        String parked = parking.refusal();
+        snapshotPostponed = parked != null ? parking.lastingRefusal() == null : !referee.maySnapshot();
+        if (snapshotPostponed) {
+            referee.snapshotDue();
+            throw new IOException("the members have not confirmed this member's state yet. Retry, or ask the leader");
+        }
+        if (parked != null) {
+            // The engine would note it down as one that covers what was passed over, and cut the log behind it.
+            throw new IOException(parked);
+        }
+    }
+
+    /** The last entry in the state while the engine is further; otherwise {@link Replica#NOT_STOPPED}. */
+    public long stoppedAt() {
+        return stoppedAt;
     }
 
     /** See {@link Replica#stoppedAt}. */
-    public long stoppedAt() {
-        Parking.Parked parked = parking.parked();
-        return parked == null ? Replica.NOT_STOPPED : parked.appliedIndex();
+    public long positionOfSnapshot() {
+        snapshotStoppedAt = stoppedAt;
+        return snapshotStoppedAt;
     }
 
     /** See {@link Replica#snapshotWriter}. */
     public synchronized Replica.SnapshotWriter snapshot() throws IOException {
-        String parked = parking.refusal();
-        long stoppedAt = stoppedAt();
-        if (parked != null && !isFaithfulStandby()) {
-            // The engine would note it down as one that covers what was passed over, and cut the log behind it.
-            throw new IOException(parked);
+        requireStorable();
+        long fixedAt = stoppedAt;
+        if (fixedAt != snapshotStoppedAt) {
+            snapshotPostponed = true;
+            throw new IOException("this member has continued with its log meanwhile");
         }
         if (failStop.awaitsSnapshot()) {
             throw new IOException("this member is being repaired");
@@ -384,7 +546,7 @@ public final class Applier {
             throw new IOException("this member's state has diverged");
         }
         SnapshotSchedule.Position upTo = schedule.position();
-        boolean inDoubt = !state.stateMachine().standby().isFaithful();
+        Runnable stored = referee.snapshotting();
         StateSnapshot fixed;
         Checkpoint checkpoint;
         try {
@@ -401,7 +563,7 @@ public final class Applier {
 
             @Override
             public long stoppedAt() {
-                return stoppedAt;
+                return fixedAt;
             }
 
             @Override
@@ -411,11 +573,9 @@ public final class Applier {
 
             @Override
             public void write(Path file, Replica.SnapshotCommit commit) throws IOException {
-                if (inDoubt) {
-                    snapshotInDoubt = true;
-                }
+
                 Applier.this.write(file, fixed, checkpoint, upTo, commit);
-                snapshotInDoubt = inDoubt;
+                stored.run();
             }
         };
     }
@@ -440,7 +600,6 @@ public final class Applier {
         } catch (IOException | RuntimeException | Error notWritten) {
             throw snapshotFailed(upTo.index(), notWritten);
         }
-        unsavedCopy = false;
         snapshotIndex = upTo.index();
         snapshotFailure = null;
         log.debug(
@@ -480,17 +639,18 @@ public final class Applier {
             tables.restore(file, restored -> state.restore(Checkpoints.withTables(content, restored)));
             checkpoints.snapshotStored(Files.size(file));
             tables.recordChangesAfter(index);
-            snapshotInDoubt = !state.stateMachine().standby().isFaithful();
-            unsavedCopy = false;
+
             failStop.awaitsSnapshot(false);
             snapshotIndex = index;
             schedule.restored(index, Files.size(file));
-            applied.reached(index);
-            parking.lift();
+            loaded(index);
         } catch (UnsupportedEntryException unknown) {
             // It is whole and on disk, only for another build: that one will restore it.
             snapshotIndex = index;
-            park(applied.known(), unknown);
+            String reason = reasonOf(unknown);
+            givenIndex = index;
+            referee.loaded(index, reason);
+            park(reason);
         } catch (IOException | RuntimeException | Error notRestored) {
             String reason = "The state could not be restored from snapshot " + file + ": " + notRestored.getMessage();
             log.error("Member {} stops taking part. {}", self, reason, notRestored);

@@ -3,8 +3,10 @@ package io.raftify.member.apply;
 import io.raftify.member.common.MemberContext;
 import io.raftify.member.consensus.Consensus;
 import io.raftify.member.consensus.Membership;
+import io.raftify.member.consensus.Replica;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.StateMachine;
+import io.raftify.node.TimingListener;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -24,15 +26,16 @@ public record ApplyParts(
             StateMachine stateMachine,
             Supplier<Membership> members,
             Supplier<List<String>> peersShortOfRoom,
-            Consumer<String> onParked) {
+            Consumer<String> onParked,
+            TimingListener timing) {
         RaftNodeSettings settings = context.settings();
         AppliedIndex applied = new AppliedIndex();
         Parking parking = new Parking(context.self(), settings.electionTimeout(), stateMachine.standby(), onParked);
         DiskRoom room = new DiskRoom(settings, members, context.store(), peersShortOfRoom);
         SnapshotSchedule schedule = new SnapshotSchedule(
                 settings.snapshotEntries(), settings.snapshotBytes(), settings.snapshotInterval(), room);
-        Applier applier =
-                new Applier(settings, directory, stateMachine, applied, context.failStop(), parking, room, schedule);
+        Applier applier = new Applier(
+                settings, directory, stateMachine, applied, context.failStop(), parking, room, schedule, timing);
         return new ApplyParts(directory, applied, parking, room, schedule, applier);
     }
 
@@ -44,9 +47,9 @@ public record ApplyParts(
     /** The engine's applied index, without the entries that a parked state machine has skipped. May block. */
     public long engineApplied(Consensus consensus) {
         long engine = consensus.state().appliedIndex();
-        // In this order: the member parks before the engine counts a skipped entry.
-        Parking.Parked parked = parking.parked();
-        return parked == null ? engine : Math.min(engine, parked.appliedIndex());
+        // In this order: the member stops before the engine counts a skipped entry.
+        long stoppedAt = applier.stoppedAt();
+        return stoppedAt == Replica.NOT_STOPPED ? engine : Math.min(engine, stoppedAt);
     }
 
     /** The last index in the stored log or snapshot, also after the engine has stopped. */

@@ -46,9 +46,6 @@ public final class Parking {
     private volatile @Nullable String reported;
     private volatile boolean maySeekVotes;
 
-    /** Whether a standby is applying the entries after its copy. Its mode can end at the first of them. */
-    private volatile boolean resuming;
-
     /** When no leader was known any more. Used by the clock's thread alone, as is the next one. */
     private long leaderlessSince = System.nanoTime();
 
@@ -99,22 +96,12 @@ public final class Parking {
 
     /** Whether the state machine serves all the same; see {@link Standby}. */
     public boolean standsBy() {
-        return standby.mode() != Standby.Mode.OFF || resuming;
-    }
-
-    /** Keeps a standby serving while it runs the action. */
-    public void whileResuming(Runnable action) {
-        resuming = true;
-        try {
-            action.run();
-        } finally {
-            resuming = false;
-        }
+        return standby.mode() != Standby.Mode.OFF;
     }
 
     /** Like {@link #refusal}, but null while copies of a peer's state keep this member current. */
     public @Nullable String lastingRefusal() {
-        return parked == null || standby.mode() == Standby.Mode.COPYING || resuming ? null : refusal();
+        return parked == null || standby.mode() == Standby.Mode.COPYING ? null : refusal();
     }
 
     /** A read waits for a later entry. */

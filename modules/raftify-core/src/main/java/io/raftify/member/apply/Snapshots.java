@@ -17,10 +17,14 @@ public final class Snapshots {
 
     private static final long PAUSE_MILLIS = 5;
 
+    /** How long a requested snapshot waits for the members to confirm the state. */
+    private static final long CONFIRMATION_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     /** A snapshot that somebody waits for. */
     private static final class Wanted extends CompletableFuture<Long> {
 
         private final long index;
+        private final long since = System.nanoTime();
 
         Wanted(long index) {
             this.index = index;
@@ -75,11 +79,12 @@ public final class Snapshots {
             return;
         }
         try {
+            applier.requireStorable();
             // With a disk so full that not even a directory can be made, the engine would end the member.
             room.checkForSnapshot();
             consensus.snapshot(this::ended);
-        } catch (IOException full) {
-            ended(String.valueOf(full.getMessage()));
+        } catch (IOException notNow) {
+            ended(String.valueOf(notNow.getMessage()));
         }
     }
 
@@ -88,7 +93,8 @@ public final class Snapshots {
         for (Wanted each : wanted) {
             if (covered >= each.index) {
                 each.complete(covered);
-            } else if (failure != null) {
+            } else if (failure != null
+                    && (!applier.isSnapshotPostponed() || System.nanoTime() - each.since > CONFIRMATION_NANOS)) {
                 each.completeExceptionally(new IllegalStateException("No snapshot: " + failure));
             }
         }

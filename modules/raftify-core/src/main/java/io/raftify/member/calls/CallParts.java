@@ -41,13 +41,6 @@ public record CallParts(
         return new CallParts(asking, lostMajority, pending, reads, format, commands, proposals);
     }
 
-    /** The read brings a follower up to the entry without waiting for a heartbeat. */
-    public CompletableFuture<?> appendNote(boolean compare) {
-        return commands.appendNote(compare)
-                .handle((none, noResult) -> true)
-                .thenCompose(ended -> reads.readIndex(Calls.PATIENCE_WITH_NOTES));
-    }
-
     /** See {@link FormatUpgrade#upgrade}. */
     public CompletableFuture<Boolean> upgradeFormat(Duration timeout) {
         return format.upgrade(commands, reads, timeout);

@@ -58,7 +58,7 @@ public final class Calls {
 
     private static final Duration PATIENCE_WITH_QUESTIONS = Duration.ofSeconds(10);
 
-    static final Duration PATIENCE_WITH_NOTES = Duration.ofSeconds(2);
+    private static final Duration PATIENCE_WITH_NOTES = Duration.ofSeconds(2);
 
     private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -208,9 +208,9 @@ public final class Calls {
         return begin(new Call(Entry.newBuilder(), 0, false, PATIENCE_WITH_QUESTIONS));
     }
 
-    /** See {@link io.raftify.node.LeaderNotes.Log#append}. Having no command, it always completes exceptionally. */
-    public CompletableFuture<byte[]> appendNote(boolean compare) {
-        return begin(new Call(Entry.newBuilder().setCompare(compare), 0, false, PATIENCE_WITH_NOTES));
+    /** See {@link io.raftify.node.Referee.Member#append}. The entry has priority, because commands may wait for it. */
+    public CompletableFuture<byte[]> appendNote(byte[] note) {
+        return begin(new Call(Entry.newBuilder().setNote(ByteString.copyFrom(note)), 0, true, PATIENCE_WITH_NOTES));
     }
 
     private CompletableFuture<byte[]> begin(Call call) {

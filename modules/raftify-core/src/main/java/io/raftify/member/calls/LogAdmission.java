@@ -12,10 +12,12 @@ import io.raftify.member.dedup.ExactlyOnce;
 import io.raftify.member.dedup.RetryWindow;
 import io.raftify.member.peers.ClusterTime;
 import io.raftify.member.wire.Entry;
+import io.raftify.node.Referee;
 import io.raftify.node.Role;
 import io.raftify.node.Standby;
 import io.raftify.node.StateMachine;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Decides on the leader whether an entry may enter the log, and stamps it with the time and format level. */
 final class LogAdmission implements Calls.Leader {
@@ -25,6 +27,7 @@ final class LogAdmission implements Calls.Leader {
     private final DiskRoom room;
     private final Checkpoints checkpoints;
     private final StateMachine stateMachine;
+    private final Referee referee;
     private final ExactlyOnce state;
     private final AppliedIndex applied;
     private final Consensus consensus;
@@ -37,6 +40,7 @@ final class LogAdmission implements Calls.Leader {
         this.room = apply.room();
         this.checkpoints = apply.applier().checkpoints();
         this.stateMachine = apply.applier().state().stateMachine();
+        this.referee = apply.applier().referee();
         this.state = apply.applier().state();
         this.applied = apply.applied();
         this.consensus = consensus;
@@ -51,12 +55,14 @@ final class LogAdmission implements Calls.Leader {
         String tooFewHaveRoom = room.refusalOfAll();
         String shortOfRoom = room.refusal();
         String overlayFull = checkpoints.refusal();
-        boolean chosen = (tooFewHaveRoom != null || shortOfRoom != null)
-                && room.reserve().admits(entry, stateMachine);
         Entry parsed = NoteStamp.parse(entry);
-        String unverified = NoteStamp.refusal(stateMachine.leaderNotes(), consensus.storedTerm(), parsed);
-        String disabled = NoteStamp.rejection(stateMachine.leaderNotes(), parsed);
-        Standby.Objection objection = NoteStamp.review(stateMachine.standby(), parsed);
+        // A snapshot that would free the log can need a seal first.
+        boolean chosen = (tooFewHaveRoom != null || shortOfRoom != null)
+                && (!parsed.getNote().isEmpty() || room.reserve().admits(entry, stateMachine));
+
+        String waiting = refusal(parsed);
+        String disabled = NoteStamp.rejection(referee, parsed);
+        Standby.Objection objection = NoteStamp.review(referee, parsed);
         String usedUp = chosen && tooFewHaveRoom != null ? room.refusalOfReserve() : null;
         if (parked != null) {
             ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, parked));
@@ -70,8 +76,8 @@ final class LogAdmission implements Calls.Leader {
         } else if (consensus.role() != Role.LEADER) {
             // The engine would say so as well, but in the same words as of a command that it has appended.
             ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, "member " + self + " does not lead"));
-        } else if (unverified != null) {
-            ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, unverified));
+        } else if (waiting != null) {
+            ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, waiting));
         } else if (objection instanceof Standby.Unsupported unsupported) {
             ended.accept(Outcome.of(
                     unsupported.brief() ? Outcome.Kind.UNSUPPORTED_FOR_NOW : Outcome.Kind.UNSUPPORTED,
@@ -81,9 +87,9 @@ final class LogAdmission implements Calls.Leader {
             ended.accept(Outcome.of(Outcome.Kind.OVERLOADED, disabled));
         } else if (parsed.hasClient() && !recognizesRetries(parsed)) {
             ended.accept(Outcome.of(Outcome.Kind.KEY_EXPIRED, RetryWindow.EXPIRED));
-        } else if (overlayFull != null && !chosen) {
+        } else if (overlayFull != null && !chosen && parsed.getNote().isEmpty()) {
             ended.accept(Outcome.of(Outcome.Kind.OVERLOADED, overlayFull));
-        } else if (overlayFull != null && !checkpoints.hasSpaceInOverlay()) {
+        } else if (overlayFull != null && parsed.getNote().isEmpty() && !checkpoints.hasSpaceInOverlay()) {
             ended.accept(Outcome.of(
                     Outcome.Kind.DISK_FULL,
                     overlayFull + ". Free or add space, or run 'raftify reserve' again, only for a command that"
@@ -95,12 +101,25 @@ final class LogAdmission implements Calls.Leader {
                     objection instanceof Standby.Amended amended
                             ? NoteStamp.withCommand(entry, amended.command())
                             : entry);
-            if (leveled == null) {
-                ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, "the format level is being determined"));
-            } else {
-                consensus.propose(time.stamp(NoteStamp.add(stateMachine.leaderNotes(), leveled)), ended);
+            String refusal = leveled == null ? "the format level is being determined" : append(leveled, parsed, ended);
+            if (refusal != null) {
+                ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, refusal));
             }
         }
+    }
+
+    /** Entries without a command always pass, because they bring about the comparison that ends a refusal. */
+    private @Nullable String refusal(Entry entry) {
+        return entry.hasCommand() ? referee.refusal(consensus.storedTerm()) : null;
+    }
+
+    /** Asks again and appends in one step, so that no command follows the entry with which the referee has paused commands. */
+    private synchronized @Nullable String append(byte[] entry, Entry parsed, Consumer<Outcome> ended) {
+        String refusal = refusal(parsed);
+        if (refusal == null) {
+            consensus.propose(time.stamp(NoteStamp.add(entry, parsed.getNote(), referee.note())), ended);
+        }
+        return refusal;
     }
 
     private boolean recognizesRetries(Entry entry) {

@@ -5,21 +5,13 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import io.raftify.member.wire.Entry;
-import io.raftify.node.LeaderNotes;
+import io.raftify.node.Referee;
 import io.raftify.node.Standby;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Adds the {@link LeaderNotes} to serialized entries. */
+/** Shows proposed entries to the {@link Referee}, and adds its notes to them. */
 final class NoteStamp {
-
-    /** Well within {@link Calls#ENTRY_OVERHEAD}. */
-    private static final int BYTES_BESIDE_COMMAND = 192;
-
-    /** An entry this short has no command, or one that leaves room in any frame. */
-    private static final int SHORT_ENTRY_BYTES = 256;
-
-    private static final int BYTES_IN_SHORT_ENTRY = 16 << 10;
 
     private NoteStamp() {}
 
@@ -34,15 +26,9 @@ final class NoteStamp {
         }
     }
 
-    /** Entries without a command always pass, because they bring about the comparison that ends a refusal. */
-    static @Nullable String refusal(LeaderNotes notes, long term, Entry entry) {
-        String refusal = notes.refusal(term);
-        return entry.hasCommand() ? refusal : null;
-    }
-
     /** The proposer checks this too, but may not have heard of it yet. */
-    static @Nullable String rejection(LeaderNotes notes, Entry entry) {
-        return notes.hasDisabledCommands() ? notes.rejection(entry.getCommand().toByteArray()) : null;
+    static @Nullable String rejection(Referee referee, Entry entry) {
+        return entry.hasCommand() ? referee.rejection(entry.getCommand().asReadOnlyByteBuffer()) : null;
     }
 
     /** See {@link Standby#review}. */
@@ -64,13 +50,13 @@ final class NoteStamp {
         }
     }
 
-    static byte[] add(LeaderNotes notes, byte[] entry) {
-        byte[] note = notes.next(entry.length <= SHORT_ENTRY_BYTES ? BYTES_IN_SHORT_ENTRY : BYTES_BESIDE_COMMAND);
+    /** @param proposed the entry's own note, to which the leader's is appended */
+    static byte[] add(byte[] entry, ByteString proposed, byte[] note) {
         if (note.length == 0) {
             return entry;
         }
         byte[] field = Entry.newBuilder()
-                .setNote(UnsafeByteOperations.unsafeWrap(note))
+                .setNote(proposed.concat(UnsafeByteOperations.unsafeWrap(note)))
                 .build()
                 .toByteArray();
         return ByteBuffer.allocate(entry.length + field.length)

@@ -95,6 +95,16 @@ public interface Consensus {
         return entry(index);
     }
 
+    /** The last entry that the engine counts as applied, including its own entries, or 0 if that is not known. Does not block. */
+    default long givenIndex() {
+        return 0;
+    }
+
+    /** The term of the entry at {@link #givenIndex()}. */
+    default long termAt(long index) {
+        return storedTerm();
+    }
+
     /** An entry of the log. */
     record Entry(long term, ByteBuffer bytes) {}
 

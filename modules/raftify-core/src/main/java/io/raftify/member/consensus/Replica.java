@@ -4,6 +4,7 @@ import io.raftify.node.TimingListener;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,10 +19,11 @@ public interface Replica {
      * Applies a committed entry.
      *
      * @param entry read through a view of its own, since the engine may have yet to send it
-     * @return what its proposer is told; {@link Outcome.Kind#UNKNOWN} if this member passes the entry over, because it is parked
+     * @param ended gets what the proposer is told, now or later; {@link Outcome.Kind#UNKNOWN} if this member passes the entry over.
+     *     Null if another member has appended the entry
      * @throws MemberFailedException if the entry cannot be applied here; it must not be skipped, and the engine stops
      */
-    Outcome apply(long index, long term, ByteBuffer entry);
+    void apply(long index, long term, ByteBuffer entry, @Nullable Consumer<Outcome> ended);
 
     /** Thrown by a member that has stopped taking part. */
     final class MemberFailedException extends RuntimeException {

@@ -12,6 +12,7 @@ import io.raftify.node.CommittedCommand;
 import io.raftify.node.FormatVersion;
 import io.raftify.node.KeyPolicy;
 import io.raftify.node.PeerTables;
+import io.raftify.node.Referee;
 import io.raftify.node.StateMachine;
 import io.raftify.node.StateSnapshot;
 import io.raftify.node.StateTables;
@@ -83,11 +84,8 @@ public final class ExactlyOnce {
     /** @throws UnsupportedEntryException if this version of the library, or of the application, cannot apply the entry */
     public Outcome apply(long index, long term, ByteBuffer bytes) {
         Entry entry = parse(index, bytes);
-        if (entry.hasCommand()) {
-            stateMachine.standby().beforeCommand(index, entry.getNote().asReadOnlyByteBuffer());
-        }
+        Referee.of(stateMachine).applying(logged(entry, index, term));
         format.apply(index, entry);
-        stateMachine.leaderNotes().received(term, entry.getNote().toByteArray(), entry.getCompare());
         if (keyed instanceof KeyedOutcomes inHeap && FormatFeature.KEYS_ON_DISK.isOn(format.current())) {
             keyed = StoredKeys.takeOver(
                     inHeap, tables, entry.getTablesInHeap() ? KeyPolicy.HEAP_DEFAULT : KeyPolicy.DEFAULT);
@@ -113,6 +111,20 @@ public final class ExactlyOnce {
                 yield outcome;
             }
         };
+    }
+
+    /** What a referee reads of an entry. An entry of the engine has no bytes, and one that cannot be read says as little. */
+    public static Referee.Logged logged(long index, long term, @Nullable ByteBuffer bytes) {
+        try {
+            return logged(bytes == null ? Entry.getDefaultInstance() : parse(index, bytes), index, term);
+        } catch (UnsupportedEntryException unreadable) {
+            return logged(Entry.getDefaultInstance(), index, term);
+        }
+    }
+
+    private static Referee.Logged logged(Entry entry, long index, long term) {
+        return new Referee.Logged(
+                index, term, entry.hasCommand(), entry.getNote().asReadOnlyByteBuffer());
     }
 
     /** The command in a log entry, with the proposer's time instead of the log time; null if the entry holds none. */

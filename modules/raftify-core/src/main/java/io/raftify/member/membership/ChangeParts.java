@@ -4,6 +4,7 @@ import io.raftify.member.calls.CallParts;
 import io.raftify.member.common.MemberContext;
 import io.raftify.member.consensus.Consensus;
 import io.raftify.member.peers.PeerParts;
+import io.raftify.node.Referee;
 import java.util.function.BooleanSupplier;
 
 /** The parts that change the membership and transfer leadership. */
@@ -11,15 +12,21 @@ public record ChangeParts(
         LeadershipTransfer transfer, BusyLeader busyLeader, ChangeCoordinator coordinator, MembershipChanges requests) {
 
     public static ChangeParts create(
-            MemberContext context, Consensus consensus, PeerParts peers, CallParts calls, BooleanSupplier inLongQuery) {
+            MemberContext context,
+            Consensus consensus,
+            PeerParts peers,
+            CallParts calls,
+            Referee referee,
+            BooleanSupplier inLongQuery) {
         LeadershipTransfer transfer = new LeadershipTransfer(
                 context.self(),
                 consensus,
                 peers.watch(),
                 peers.probe(),
+                referee,
                 context.settings().electionTimeout());
         ChangeSteps steps = new ChangeSteps(
-                context, consensus, peers, transfer, calls.commands()::appendNothing, calls.format()::level);
+                context, consensus, peers, transfer, referee, calls.commands()::appendNothing, calls.format()::level);
         ChangeCoordinator coordinator = new ChangeCoordinator(context, consensus, peers, steps);
         return new ChangeParts(
                 transfer,

@@ -18,6 +18,7 @@ import io.raftify.node.ClusterChange;
 import io.raftify.node.ClusterChange.Part;
 import io.raftify.node.ClusterChange.Target;
 import io.raftify.node.PeerAddress;
+import io.raftify.node.Referee;
 import io.raftify.transport.MemberTransport;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,6 +47,7 @@ final class ChangeSteps {
     private final Consensus consensus;
     private final MemberTransport transport;
     private final LeadershipTransfer transfer;
+    private final Referee referee;
     private final Duration electionTimeout;
     private final Runnable appendNothing;
     private final IntSupplier formatLevel;
@@ -57,6 +59,7 @@ final class ChangeSteps {
             Consensus consensus,
             PeerParts peers,
             LeadershipTransfer transfer,
+            Referee referee,
             Runnable appendNothing,
             IntSupplier formatLevel) {
         this.self = context.self();
@@ -66,6 +69,7 @@ final class ChangeSteps {
         this.consensus = consensus;
         this.transport = context.transport();
         this.transfer = transfer;
+        this.referee = referee;
         this.electionTimeout = context.settings().electionTimeout();
         this.appendNothing = appendNothing;
         this.formatLevel = formatLevel;
@@ -238,6 +242,10 @@ final class ChangeSteps {
         if (votes && isNeededForQuorum(now, nodeId)) {
             return answer(Progress.NOT_YET, "too few of the others are caught up to go on without " + nodeId);
         }
+        String needed = votes ? referee.prepareDeparture(nodeId) : null;
+        if (needed != null) {
+            return answer(Progress.NOT_YET, needed);
+        }
         if (nodeId.equals(self)) {
             return answer(
                     Progress.NOT_YET,
@@ -262,11 +270,12 @@ final class ChangeSteps {
         return !quorum.test(replicating) && (nodeId.equals(self) || replicating.contains(nodeId));
     }
 
-    private boolean tryTransfer(@Nullable String to) {
+    private boolean tryTransfer(@Nullable String to) throws InterruptedException {
         long began = System.nanoTime();
         if (began - nextTransfer < 0) {
             return false;
         }
+        referee.prepareHandOver(electionTimeout);
         boolean transferred = transfer.handOver(to, electionTimeout.multipliedBy(2));
         if (!transferred) {
             nextTransfer = System.nanoTime()
@@ -318,6 +327,7 @@ final class ChangeSteps {
         }
         MemberReport report = peers.report(leader);
         String impediment = report == null ? null : PeerProbe.impediment(report);
+        impediment = impediment != null ? impediment : referee.objectionToLeader(leader);
         if (impediment != null) {
             return answer(Progress.REFUSED, leader + " " + impediment + ": choose another member");
         }
@@ -325,7 +335,7 @@ final class ChangeSteps {
         if (lacking != null) {
             return answer(Progress.NOT_YET, lacking);
         }
-        return tryTransfer(leader)
+        return referee.mayTransferTo(leader) && tryTransfer(leader)
                 ? answer(Progress.NOT_YET, leader + " does not lead yet")
                 : answer(Progress.NOT_YET, leader + " cannot take over from " + self);
     }

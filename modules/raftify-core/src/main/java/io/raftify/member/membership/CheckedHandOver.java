@@ -1,36 +1,30 @@
 package io.raftify.member.membership;
 
-import io.raftify.member.calls.Calls;
 import io.raftify.member.consensus.Consensus;
 import io.raftify.member.peers.PeerWatch;
 import io.raftify.member.wire.MemberReport;
-import io.raftify.node.LeaderNotes;
+import io.raftify.node.Referee;
 import io.raftify.node.Role;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /**
  * Hands leadership over so that this member can be stopped next: its last results go into the log first, and it waits while its
  * successor needs this member's state to verify its own.
  */
-public record CheckedHandOver(
-        LeadershipTransfer transfer, Consensus consensus, PeerWatch peers, Calls calls, LeaderNotes notes) {
+public record CheckedHandOver(LeadershipTransfer transfer, Consensus consensus, PeerWatch peers, Referee referee) {
 
-    private static final long LAST_RESULTS_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long POLL_MILLIS = 10;
 
     /** Returns whether this member no longer leads. */
     public boolean run(Duration timeout) {
         long deadline = System.nanoTime() + timeout.toNanos();
-        if (consensus.role() != Role.LEADER || !notes.isActive()) {
+        if (consensus.role() != Role.LEADER || referee.build() == 0) {
             return transfer.handOver(timeout);
         }
         try {
-            if (notes.hasUnsentResults() && !peers.successors().isEmpty()) {
-                await(calls.appendNote(false), Math.min(LAST_RESULTS_NANOS, timeout.toNanos() / 4));
+            if (!peers.successors().isEmpty()) {
+                referee.prepareHandOver(timeout.dividedBy(4));
             }
             // A successor that turns out to differ hands back.
             do {
@@ -47,7 +41,7 @@ public record CheckedHandOver(
 
     private void awaitSuccessor(long deadline) throws InterruptedException {
         while (consensus.role() == Role.FOLLOWER && peers.reachesMajority() && System.nanoTime() - deadline < 0) {
-            // The reports carry the digests in both directions.
+
             peers.ask(true);
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
             String leader = peers.leader();
@@ -58,14 +52,6 @@ public record CheckedHandOver(
                     && report.getParked().isEmpty()) {
                 return;
             }
-        }
-    }
-
-    private static void await(CompletableFuture<?> entry, long nanos) throws InterruptedException {
-        try {
-            entry.get(nanos, TimeUnit.NANOSECONDS);
-        } catch (ExecutionException | TimeoutException notApplied) {
-            // An entry without a command has no result, and a slow one still precedes the transfer in the log.
         }
     }
 }

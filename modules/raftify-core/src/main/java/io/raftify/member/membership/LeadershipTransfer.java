@@ -5,6 +5,7 @@ import io.raftify.member.consensus.Consensus;
 import io.raftify.member.peers.PeerProbe;
 import io.raftify.member.peers.PeerWatch;
 import io.raftify.member.wire.MemberReport;
+import io.raftify.node.Referee;
 import io.raftify.node.Role;
 import java.time.Duration;
 import java.util.List;
@@ -12,7 +13,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,11 +30,18 @@ public final class LeadershipTransfer implements AutoCloseable {
     private final PeerWatch peers;
     private final PeerProbe probe;
     private final Duration patience;
-    private volatile LongSupplier build = () -> 0;
+    private final Referee referee;
     private final ExecutorService unasked;
     private final ReentrantLock oneAtATime = new ReentrantLock();
 
-    LeadershipTransfer(String self, Consensus consensus, PeerWatch peers, PeerProbe probe, Duration electionTimeout) {
+    LeadershipTransfer(
+            String self,
+            Consensus consensus,
+            PeerWatch peers,
+            PeerProbe probe,
+            Referee referee,
+            Duration electionTimeout) {
+        this.referee = referee;
         this.self = self;
         this.consensus = consensus;
         this.peers = peers;
@@ -95,7 +102,7 @@ public final class LeadershipTransfer implements AutoCloseable {
     /** Commands continue while this waits for a peer to catch up. */
     private List<String> successors(long deadline) throws InterruptedException {
         do {
-            List<String> candidates = withOwnBuild(peers.successors());
+            List<String> candidates = ableToDecide(peers.successors());
             if (candidates.isEmpty() || consensus.role() != Role.LEADER) {
                 break;
             }
@@ -111,26 +118,20 @@ public final class LeadershipTransfer implements AutoCloseable {
         return List.of();
     }
 
-    /** Names the build that runs here. A successor with another one would change the rules before a majority has them. */
-    public void prefer(LongSupplier own) {
-        build = own;
-    }
-
-    private List<String> withOwnBuild(List<String> candidates) {
-        if (build.getAsLong() == 0) {
+    /** Prefers the candidates that can take commands at once, and leaves out those that would only hand the leadership back. */
+    private List<String> ableToDecide(List<String> candidates) {
+        if (referee.build() == 0) {
             return candidates;
         }
         // The last report of a member that has just restarted is too old to count, or names its previous build.
         peers.refreshAll()
                 .completeOnTimeout(null, REPORT_MILLIS, TimeUnit.MILLISECONDS)
                 .join();
-        List<String> same = candidates.stream()
-                .filter(peer -> {
-                    MemberReport report = peers.report(peer);
-                    return report != null && peers.isHeard(peer) && report.getBuild() == build.getAsLong();
-                })
+        List<String> able = candidates.stream()
+                .filter(peer -> referee.objectionToLeader(peer) == null)
                 .toList();
-        return same.isEmpty() ? candidates : same;
+        List<String> ready = able.stream().filter(referee::mayTransferTo).toList();
+        return ready.isEmpty() ? able : ready;
     }
 
     private boolean reportedNoBacklog(String peer) {

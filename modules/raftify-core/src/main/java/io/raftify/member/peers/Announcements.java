@@ -6,6 +6,7 @@ import io.raftify.member.wire.Announcement;
 import io.raftify.member.wire.MemberQuery;
 import io.raftify.member.wire.MemberReport;
 import io.raftify.node.RaftNode;
+import io.raftify.node.Referee;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -40,10 +41,16 @@ public final class Announcements {
 
     private final Map<String, ByteString> ownParts = new LinkedHashMap<>();
     private volatile Announcement own = EMPTY;
+    private volatile Referee referee = Referee.NONE;
 
     /** @param changed told who announced something else than before; must not block */
     public Announcements(Consumer<String> changed) {
         this.changed = changed;
+    }
+
+    /** The referee's report changes too often to be a part of the announcement, so every question and answer carries it. */
+    public void exchangeReportsOf(Referee source) {
+        referee = source;
     }
 
     /** @throws IllegalArgumentException if all parts together would be too large */
@@ -90,7 +97,7 @@ public final class Announcements {
     /** Adds what a question to a peer says of announcements. */
     void ask(String peer, MemberQuery.Builder query) {
         Announcement mine = own;
-        query.setKnownAnnouncement(known(peer));
+        query.setKnownAnnouncement(known(peer)).setStanding(ByteString.copyFrom(referee.report()));
         if (confirmed.getOrDefault(peer, 0L) != mine.getRevision()) {
             query.setAnnouncement(split(mine, query::addMoreParts));
         }
@@ -101,7 +108,8 @@ public final class Announcements {
         if (query.hasAnnouncement()) {
             hear(peer, join(query.getAnnouncement(), query.getMorePartsList()));
         }
-        report.setKnownAnnouncement(known(peer));
+        referee.heard(peer, query.getStanding().toByteArray());
+        report.setKnownAnnouncement(known(peer)).setStanding(ByteString.copyFrom(referee.report()));
         Announcement mine = own;
         if (query.getKnownAnnouncement() != mine.getRevision()) {
             report.setAnnouncement(split(mine, report::addMoreParts));
@@ -114,6 +122,7 @@ public final class Announcements {
         if (report.hasAnnouncement()) {
             hear(peer, join(report.getAnnouncement(), report.getMorePartsList()));
         }
+        referee.heard(peer, report.getStanding().toByteArray());
     }
 
     /** Keeps the parts that fit for every release, in the order in which they were first announced, and passes on the rest. */

@@ -74,10 +74,10 @@ public final class Backups {
 
     private void awaitVerification() throws IOException {
         long deadline = System.nanoTime() + VERIFICATION_NANOS;
-        while (applier.isSnapshotInDoubt()) {
+        while (applier.referee().isSnapshotInDoubt()) {
             if (System.nanoTime() - deadline >= 0) {
                 throw new IOException(
-                        "This member's snapshot is not verified, because another build decided its last commands. Back up the leader.");
+                        "This member's snapshot may differ from the state that counts, as during a deployment. Back up the leader.");
             }
             LockSupport.parkNanos(POLL_NANOS);
         }

@@ -106,7 +106,7 @@ public final class SelfRepair {
     /** Starts the member. Damage that can be repaired does not fail the start. */
     public void start() {
         runs.serveTrust(trustCalls);
-        stateMachine.leaderNotes().useRepairs(trust::repairPeers);
+
         try {
             runs.start();
         } catch (NodeStartException rejected) {

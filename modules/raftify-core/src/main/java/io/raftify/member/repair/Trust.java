@@ -72,9 +72,6 @@ final class Trust {
 
     private volatile String step = "";
 
-    /** Whether the request in progress was made without an operator. */
-    private volatile boolean automatic;
-
     Trust(RaftNodeSettings settings, Path dataDir, StateMachine stateMachine, MemberRuns runs) {
         this.settings = settings;
         this.self = settings.nodeId();
@@ -85,16 +82,7 @@ final class Trust {
     }
 
     /** See {@link io.raftify.node.RaftNode#trust}. */
-    CompletableFuture<Boolean> request(Duration timeout) {
-        return request(timeout, false);
-    }
-
-    /** See {@link io.raftify.node.LeaderNotes.Repairs}. */
-    CompletableFuture<Boolean> repairPeers() {
-        return request(SNAPSHOT_TIMEOUT, true);
-    }
-
-    private synchronized CompletableFuture<Boolean> request(Duration timeout, boolean automatic) {
+    synchronized CompletableFuture<Boolean> request(Duration timeout) {
         MemberRuns.Run run = runs.current();
         if (run == null || worker.isShutdown()) {
             return CompletableFuture.failedFuture(new NodeStoppedException(
@@ -102,7 +90,7 @@ final class Trust {
         }
         if (request == null || request.isDone()) {
             step = "is asking the other members";
-            this.automatic = automatic;
+
             request = CompletableFuture.supplyAsync(() -> perform(run), worker);
         }
         return request.copy()
@@ -124,9 +112,7 @@ final class Trust {
             boolean resumed = run.member().divergence() != null;
             try {
                 requireUsable(run);
-                if (resumed && automatic) {
-                    throw new RepairBlockedException(self + " has diverged itself");
-                }
+
                 peers = survey(run, resumed);
                 if (resumed) {
                     requireNoAlternative(run.member(), peers);
@@ -137,8 +123,8 @@ final class Trust {
             } catch (RepairBlockedException blocked) {
                 throw new ProposalRejectedException("Nothing changed: " + blocked.getMessage() + ".");
             }
-            boolean unverified = !automatic && stateMachine.leaderNotes().accept();
-            return repairAll(run, peers) || resumed || unverified;
+            boolean chosen = resumed || run.member().trust();
+            return repairAll(run, peers) || chosen;
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
             throw new OutcomeUnknownException(
@@ -152,7 +138,7 @@ final class Trust {
         if (unusable == null
                 && run.member().divergence() == null
                 && status.parked() != null
-                && (automatic || !stateMachine.standby().canBeTrusted())) {
+                && !stateMachine.standby().canBeTrusted()) {
             unusable = "this member is parked, not diverged: " + status.parked();
         }
         if (unusable == null
@@ -314,7 +300,7 @@ final class Trust {
         int partBytes = Math.min(PART_BYTES, settings.maxFrameSize() / 2);
         try (OpenSnapshot snapshot = OpenSnapshot.newest(snapshots, parts.tables())) {
             long index = TrustCalls.indexOf(snapshot.directory());
-            ByteString begin = TrustCalls.header(index, automatic ? TrustCalls.AUTOMATIC : "");
+            ByteString begin = TrustCalls.header(index, "");
             if (call(run, peer, MemberCall.TRUST_BEGIN, begin, STEP_TIMEOUT) == null) {
                 return false;
             }

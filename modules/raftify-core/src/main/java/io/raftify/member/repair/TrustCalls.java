@@ -32,8 +32,8 @@ final class TrustCalls implements MemberTransport.InboundHandler {
 
     private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(20);
 
-    /** Takes the place of the file in {@link MemberCall#TRUST_BEGIN} if no operator has asked for the transfer. */
-    static final String AUTOMATIC = "automatic";
+    /** Takes the place of the file in {@link MemberCall#TRUST_BEGIN} if a leader of preview 5 repairs its peers by itself. */
+    private static final String AUTOMATIC = "automatic";
 
     /** The answer to {@link MemberCall#TRUST_ASK}, which is sent by name. */
     enum Condition {

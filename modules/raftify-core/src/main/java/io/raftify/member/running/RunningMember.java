@@ -44,13 +44,12 @@ import io.raftify.node.FormatStatus;
 import io.raftify.node.Impairment;
 import io.raftify.node.KeyBudget;
 import io.raftify.node.KeyRetention;
-import io.raftify.node.LeaderNotes;
 import io.raftify.node.NodeStartException;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeSettings;
+import io.raftify.node.Referee;
 import io.raftify.node.Role;
-import io.raftify.node.Standby;
 import io.raftify.node.TableSpace;
 import io.raftify.node.TimingListener;
 import io.raftify.storage.MemberStore;
@@ -71,6 +70,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -110,8 +110,7 @@ public final class RunningMember implements Replica, PeerRules {
     private final CompactionParts compaction;
     private final StatusView view;
     private final PeerCalls peerCalls;
-    private final LeaderNotes notes;
-    private final Standby standby;
+    private final Referee referee;
     private final StandbyHost standbyHost;
 
     private final AtomicBoolean looking = new AtomicBoolean();
@@ -125,7 +124,7 @@ public final class RunningMember implements Replica, PeerRules {
         this.store = store;
         this.failStop = failStop;
         this.listeners = setup.listeners();
-        this.notes = setup.stateMachine().leaderNotes();
+        this.referee = Referee.of(setup.stateMachine());
         this.announcements = setup.announcements();
         // First: it may fail, and what comes after it has threads and files open.
         SnapshotDirectory directory = SnapshotDirectory.of(settings);
@@ -136,7 +135,13 @@ public final class RunningMember implements Replica, PeerRules {
         this.disk = context.disk();
         this.members = new Members(settings, store, transport, this::membersChanged);
         this.apply = ApplyParts.create(
-                context, directory, setup.stateMachine(), members::now, this::peersShortOfRoom, listeners::parked);
+                context,
+                directory,
+                setup.stateMachine(),
+                members::now,
+                this::peersShortOfRoom,
+                listeners::parked,
+                listeners::timed);
         this.applier = apply.applier();
         this.consensus =
                 setup.engines().create(new Consensus.Parts(settings, store, transport, directory.path(), this, this));
@@ -145,18 +150,19 @@ public final class RunningMember implements Replica, PeerRules {
         this.keys = new KeyRetentionWatch(self, applier.state()::keys, peers.time()::millis);
         this.calls = CallParts.create(context, consensus, apply, peers, formatLimit);
         this.keyCleanup = new KeyCleanup(apply.room(), keys, calls.commands());
-        this.changes = ChangeParts.create(context, consensus, peers, calls, applier::isInLongQuery);
+        this.changes = ChangeParts.create(context, consensus, peers, calls, referee, applier::isInLongQuery);
         this.recovery = RecoveryParts.create(context, consensus, apply, snapshots, peers, calls.commands());
         this.compaction = CompactionParts.create(context, consensus, apply, snapshots, peers, calls, keys::retention);
-        this.standby = setup.stateMachine().standby();
-        this.standbyHost = new StandbyHost(context, consensus, apply, snapshots, peers, changes.transfer());
+
+        this.standbyHost =
+                new StandbyHost(context, consensus, apply, snapshots, peers, calls.commands(), changes.transfer());
         this.view = new StatusView(
                 context,
                 consensus,
                 apply,
                 peers,
                 listeners,
-                () -> caughtUp && !peers.backlog().isBehind() && !standby.holdsReadiness());
+                () -> caughtUp && !peers.backlog().isBehind() && !referee.holdsReadiness());
         this.peerCalls = new PeerCalls(
                 consensus, peers, calls, changes, recovery, compaction.local(), standbyHost, this::report);
     }
@@ -178,11 +184,11 @@ public final class RunningMember implements Replica, PeerRules {
             transport.joinFrom(settings.address());
         }
         // Before a peer can hear this member's announcements.
-        standby.attach(standbyHost);
+        referee.start(standbyHost);
+        announcements.exchangeReportsOf(referee);
         transport.start(peerCalls);
         recovery.founder().checkStart(transport, consensus.storedTerm() == 0 && apply.storedIndex(consensus) == 0);
-        applier.attachTables();
-        notes.attach(calls::appendNote);
+        applier.attach(consensus::givenEntry);
 
         try {
             consensus.start();
@@ -228,13 +234,9 @@ public final class RunningMember implements Replica, PeerRules {
         calls.lostMajority().look(leader.get() != null || peers.watch().reachesVotingMajority());
         if (apply.parking().lastingRefusal() != null) {
             changes.transfer().leadNoMore("parked");
-        } else if (divergence() != null && isUnverified()) {
-            // It takes no command, so none would park it.
-            changes.transfer().leadNoMore("diverged");
         }
         peers.time().update();
-        // The reports carry the digests that an unverified leader waits for.
-        peers.watch().ask(everySecond || (self.equals(leader.get()) && isUnverified()));
+        peers.watch().ask(everySecond);
         if (everySecond) {
             peers.identity().look(settings.join());
             peers.clockWarnings().check();
@@ -253,10 +255,6 @@ public final class RunningMember implements Replica, PeerRules {
                 looking.set(false);
             }
         }
-    }
-
-    private boolean isUnverified() {
-        return notes.refusal(consensus.storedTerm()) != null;
     }
 
     /** Nothing leaves a member that has failed, from the first moment on; the rest has time until the clock comes by. */
@@ -348,8 +346,9 @@ public final class RunningMember implements Replica, PeerRules {
     private MemberReport.Builder report(String peer, MemberQuery query) {
         members.queried(peer, query);
         apply.room().reserve().queried(query);
-        MemberReport.Builder report =
-                view.report().setSupportedFormatLevel(calls.format().offered()).setUnverified(isUnverified());
+        MemberReport.Builder report = view.report()
+                .setSupportedFormatLevel(calls.format().offered())
+                .setUnverified(referee.refusal(consensus.storedTerm()) != null);
         announcements.asked(peer, query, report);
         peers.time().describe(report);
         return report;
@@ -375,7 +374,12 @@ public final class RunningMember implements Replica, PeerRules {
 
     /** See {@link Applier#acceptState}. */
     public void acceptState() throws RepairBlockedException {
-        applier.acceptState(consensus::entry);
+        applier.acceptState();
+    }
+
+    /** See {@link Applier#trust}. */
+    public boolean trust() {
+        return applier.trust();
     }
 
     public Map<String, Impairment> impairedMembers() {
@@ -470,7 +474,7 @@ public final class RunningMember implements Replica, PeerRules {
     }
 
     public boolean handOverLeadership(Duration timeout) {
-        return new CheckedHandOver(changes.transfer(), consensus, peers.watch(), calls.commands(), notes).run(timeout);
+        return new CheckedHandOver(changes.transfer(), consensus, peers.watch(), referee).run(timeout);
     }
 
     public MembershipChanges changes() {
@@ -527,10 +531,9 @@ public final class RunningMember implements Replica, PeerRules {
     }
 
     @Override
-    public Outcome apply(long index, long term, ByteBuffer entry) {
-        Outcome outcome = applier.apply(index, term, entry);
+    public void apply(long index, long term, ByteBuffer entry, @Nullable Consumer<Outcome> ended) {
+        applier.apply(index, term, entry, ended);
         snapshots.applied();
-        return outcome;
     }
 
     @Override
@@ -540,7 +543,7 @@ public final class RunningMember implements Replica, PeerRules {
 
     @Override
     public long stoppedAt() {
-        return applier.stoppedAt();
+        return applier.positionOfSnapshot();
     }
 
     @Override
@@ -557,9 +560,7 @@ public final class RunningMember implements Replica, PeerRules {
     public void leaderChanged(long term, @Nullable String leaderId) {
         recovery.founder().leaderChanged(leaderId);
         calls.format().leaderChanged(leaderId);
-        if (self.equals(leaderId)) {
-            notes.leads(term);
-        }
+        standbyHost.betweenEntries(() -> referee.leads(self.equals(leaderId) ? term : 0));
         leader.set(leaderId);
         if (leaderId == null) {
             log.info("Member {}: no leader is known any more, term {}", self, term);

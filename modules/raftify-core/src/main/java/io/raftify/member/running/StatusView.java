@@ -9,6 +9,7 @@ import io.raftify.member.common.FailStop;
 import io.raftify.member.common.KnownLeader;
 import io.raftify.member.common.MemberContext;
 import io.raftify.member.consensus.Consensus;
+import io.raftify.member.consensus.Replica;
 import io.raftify.member.peers.DiskIdentity;
 import io.raftify.member.peers.Members;
 import io.raftify.member.peers.PeerParts;
@@ -93,7 +94,9 @@ final class StatusView {
         // Read after the engine's index: what it passes over counts as applied there only after the member is parked.
         Parking.Parked parked = parking.parked();
         // The engine counts a command some moments after its caller has the result.
-        long appliedIndex = parked == null ? Math.max(log.appliedIndex(), applied.known()) : parked.appliedIndex();
+        long stoppedAt = applier.stoppedAt();
+        long appliedIndex =
+                stoppedAt == Replica.NOT_STOPPED ? Math.max(log.appliedIndex(), applied.known()) : stoppedAt;
         String failure = failStop.reason();
         return new NodeStatus(
                 settings.nodeId(),
@@ -113,7 +116,7 @@ final class StatusView {
                 peers.peers(log.commitIndex()),
                 store.status().withFull(room.refusal()),
                 failure,
-                parked == null || servesAsStandby() ? null : parked.reason());
+                parked == null ? applier.referee().deadlock() : servesAsStandby() ? null : parked.reason());
     }
 
     /** See {@link io.raftify.node.RaftNode#warnings}. */
@@ -187,7 +190,6 @@ final class StatusView {
                                 ? Math.max(
                                         applier.seenIndex(), consensus.state().appliedIndex())
                                 : status.appliedIndex())
-                .setBuild(applier.state().stateMachine().standby().build())
                 .setInstalling(consensus.isInstalling())
                 .setInQuery(applier.state().stateMachine().isBlockedByQuery(Duration.ZERO))
                 .setDiskFull(status.storage().full() != null)

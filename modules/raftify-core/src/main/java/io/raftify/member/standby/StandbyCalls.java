@@ -2,19 +2,21 @@ package io.raftify.member.standby;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.raftify.member.apply.ApplyParts;
+import io.raftify.member.apply.Applier;
 import io.raftify.member.common.MemberThreads;
-import io.raftify.member.consensus.Consensus;
 import io.raftify.member.peers.PeerWatch;
 import io.raftify.member.wire.StandbyRequest;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.transport.MemberTransport;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,11 +29,13 @@ final class StandbyCalls implements AutoCloseable {
     private static final int THREADS = 16;
     private static final int QUEUED = 1_024;
 
-    private final ApplyParts apply;
-    private final Consensus consensus;
+    /** A seal needs a digest, which can take seconds for a large state. */
+    private static final long SEAL_SECONDS = 30;
+
+    private final Applier applier;
     private final PeerWatch peers;
     private final int partBytes;
-    private final Duration catchUp;
+
     private final ExecutorService copies;
     private final ExecutorService queries;
     private final Map<Long, Replies> open = new ConcurrentHashMap<>();
@@ -39,12 +43,11 @@ final class StandbyCalls implements AutoCloseable {
     /** A peer makes one copy at a time, so a new one ends the previous. */
     private final Map<String, Replies> lastCopy = new ConcurrentHashMap<>();
 
-    StandbyCalls(RaftNodeSettings settings, Consensus consensus, ApplyParts apply, PeerWatch peers) {
-        this.apply = apply;
-        this.consensus = consensus;
+    StandbyCalls(RaftNodeSettings settings, Applier applier, PeerWatch peers) {
+        this.applier = applier;
         this.peers = peers;
         this.partBytes = Math.min(PART_BYTES, settings.maxFrameSize() / 2);
-        this.catchUp = settings.electionTimeout();
+
         this.copies = MemberThreads.pool(settings.nodeId() + "-copies", THREADS, THREADS);
         this.queries = MemberThreads.pool(settings.nodeId() + "-queries", THREADS, QUEUED);
     }
@@ -72,23 +75,23 @@ final class StandbyCalls implements AutoCloseable {
         }
         open.put(request.getConversation(), replies);
         try {
-            (request.hasQuery() ? queries : copies).execute(() -> converse(request, replies));
+            (request.hasQuery() ? queries : copies).execute(() -> converse(peer, request, replies));
         } catch (RejectedExecutionException busy) {
             open.remove(request.getConversation());
             replies.end("it is busy or closing");
         }
     }
 
-    private void converse(StandbyRequest first, Replies replies) {
+    private void converse(String peer, StandbyRequest first, Replies replies) {
         String reason = "the conversation has ended";
         try {
             if (first.hasOpen()) {
-                try (StateSource source = fix(first.getOpen())) {
+                try (StateSource source = fix(peer, first.getOpen())) {
                     source.serve(replies);
                 }
             } else {
                 ByteString question = first.hasQuery() ? first.getQuery() : first.getQuestion();
-                replies.write(apply.applier().state().stateMachine().standby().answer(question.toByteArray()));
+                replies.write(applier.referee().answer(question.toByteArray()));
                 replies.endReply();
             }
         } catch (IOException | RuntimeException failed) {
@@ -100,16 +103,30 @@ final class StandbyCalls implements AutoCloseable {
         }
     }
 
-    private StateSource fix(StandbyRequest.Open request) throws IOException {
-        Polling.until(catchUp, "it is behind", () -> {
-            apply.applied().reached(apply.engineApplied(consensus));
-            return apply.applied().known() >= request.getAtLeast()
-                    || apply.parking().parked() != null;
+    /** Waits until the referee lets the state out. */
+    private StateSource fix(String peer, StandbyRequest.Open request) throws IOException {
+        CompletableFuture<StateSource> fixed = new CompletableFuture<>();
+        applier.referee().copyRequested(peer, request.getAtLeast(), allowed -> {
+            try {
+                if (!allowed) {
+                    fixed.completeExceptionally(new IOException("it has no usable state either"));
+                } else if (!fixed.isDone()) {
+                    StateSource source = new StateSource(applier, applier.position(), request.getBase());
+                    if (!fixed.complete(source)) {
+                        source.close();
+                    }
+                }
+            } catch (RuntimeException unwritable) {
+                fixed.completeExceptionally(unwritable);
+            }
         });
-        if (apply.applied().known() < request.getAtLeast()) {
-            throw new IOException("it does not apply the log either");
+        try {
+            return fixed.orTimeout(SEAL_SECONDS, TimeUnit.SECONDS).join();
+        } catch (CompletionException failed) {
+            Throwable cause = Objects.requireNonNull(failed.getCause());
+            throw new IOException(
+                    Objects.requireNonNullElse(cause.getMessage(), "its state was not sealed in time"), cause);
         }
-        return apply.applier().ifFaithful(index -> new StateSource(apply.applier(), index, request.getBase()));
     }
 
     /** Does not interrupt, which would close the files that a thread is reading. */

@@ -5,8 +5,10 @@ import io.raftify.member.apply.Applier;
 import io.raftify.member.apply.ApplyParts;
 import io.raftify.member.apply.Parking;
 import io.raftify.member.apply.Snapshots;
+import io.raftify.member.calls.Calls;
 import io.raftify.member.common.MemberContext;
 import io.raftify.member.consensus.Consensus;
+import io.raftify.member.dedup.ExactlyOnce;
 import io.raftify.member.membership.LeadershipTransfer;
 import io.raftify.member.peers.Members;
 import io.raftify.member.peers.PeerParts;
@@ -15,7 +17,7 @@ import io.raftify.member.peers.PeerWatch;
 import io.raftify.member.wire.CopyHeader;
 import io.raftify.member.wire.StandbyRequest;
 import io.raftify.node.PeerTables;
-import io.raftify.node.Standby;
+import io.raftify.node.Referee;
 import io.raftify.node.StateTables;
 import io.raftify.node.StoredSnapshot;
 import io.raftify.transport.MemberTransport;
@@ -28,12 +30,17 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Does for the state machine what it needs of the member to stand by. */
-public final class StandbyHost implements Standby.Host, AutoCloseable {
+/** Does for the {@link Referee} what it needs of the member. */
+public final class StandbyHost implements Referee.Member, AutoCloseable {
+
+    private static final Logger log = LoggerFactory.getLogger(StandbyHost.class);
 
     /** A peer whose reports have stopped is given up sooner. */
     private static final Duration PART_TIMEOUT = Duration.ofMinutes(1);
@@ -49,8 +56,9 @@ public final class StandbyHost implements Standby.Host, AutoCloseable {
     private final Members members;
     private final PeerProbe probe;
     private final LeadershipTransfer transfer;
-    private final Standby standby;
+    private final Calls commands;
     private final StandbyCalls calls;
+
     private final ReentrantLock working = new ReentrantLock();
     private volatile boolean closed;
 
@@ -60,6 +68,7 @@ public final class StandbyHost implements Standby.Host, AutoCloseable {
             ApplyParts apply,
             Snapshots snapshots,
             PeerParts parts,
+            Calls commands,
             LeadershipTransfer transfer) {
         this.context = context;
         this.consensus = consensus;
@@ -70,9 +79,8 @@ public final class StandbyHost implements Standby.Host, AutoCloseable {
         this.members = parts.members();
         this.probe = parts.probe();
         this.transfer = transfer;
-        this.standby = applier.state().stateMachine().standby();
-        this.calls = new StandbyCalls(context.settings(), consensus, apply, peers);
-        transfer.prefer(standby::build);
+        this.commands = commands;
+        this.calls = new StandbyCalls(context.settings(), applier, peers);
     }
 
     /** Does not block. */
@@ -81,27 +89,33 @@ public final class StandbyHost implements Standby.Host, AutoCloseable {
     }
 
     @Override
+    public void betweenEntries(Runnable action) {
+        applier.betweenEntries(consensus.givenIndex(), consensus::termAt, action);
+    }
+
+    @Override
     public void copyFrom(String peer, String reason) throws IOException {
         begin();
         try {
-            if (applier.checkpoints().tables().isFull() && standby.isFaithful()) {
-                // Otherwise the snapshot that would empty the overlay needs this copy, as after a change of members.
-                applier.checkpoints().check();
-                if (applier.checkpoints().tables().isMerging() || applier.snapshotFailure() != null) {
-                    throw new IOException("this member has yet to write the rows of its last copy");
-                }
+            Parking.Parked stopped = apply.parking().parked();
+            if (stopped == null) {
+                throw new IOException("this member has received a snapshot meanwhile");
             }
-            copy(peer, applier.stop(reason));
-            apply.parking().whileResuming(() -> applier.resume(consensus::givenEntry));
+            copy(peer, stopped);
         } finally {
             end();
         }
     }
 
     private void copy(String peer, Parking.Parked stopped) throws IOException {
-        long base = Math.min(stopped.appliedIndex(), standby.faithfulThrough());
-        StandbyRequest.Open.Builder open =
-                StandbyRequest.Open.newBuilder().setAtLeast(seenIndex()).setBase(base);
+        if (seenIndex() <= applier.snapshotIndex()) {
+            // The copy has to be stored, and the engine writes no second snapshot at the same index.
+            commands.appendNothing();
+        }
+        long base = Math.min(stopped.appliedIndex(), applier.referee().faithfulThrough());
+        StandbyRequest.Open.Builder open = StandbyRequest.Open.newBuilder()
+                .setAtLeast(Math.max(seenIndex(), applier.snapshotIndex() + 1))
+                .setBase(base);
         Path heap = applier.checkpoints().tables().createTemporaryFile();
         try (Conversation conversation = converse(peer, PART_TIMEOUT);
                 InputStream reply =
@@ -115,7 +129,7 @@ public final class StandbyHost implements Standby.Host, AutoCloseable {
             Polling.until(
                     STEP_TIMEOUT,
                     "this member's log is behind",
-                    () -> closed || consensus.state().appliedIndex() >= header.getIndex());
+                    () -> closed || consensus.givenIndex() >= header.getIndex());
             requireRunning();
             applier.adopt(
                     stopped,
@@ -137,13 +151,44 @@ public final class StandbyHost implements Standby.Host, AutoCloseable {
     }
 
     @Override
-    public void resume() throws IOException {
-        begin();
-        try {
-            applier.resume(consensus::givenEntry);
-        } finally {
-            end();
-        }
+    public void resume() {
+        betweenEntries(applier::resume);
+    }
+
+    @Override
+    public CompletableFuture<?> append(byte[] note) {
+        return commands.appendNote(note);
+    }
+
+    @Override
+    public Referee.@Nullable Logged committed(long index) {
+        Consensus.Entry entry = consensus.givenEntry(index);
+        return entry == null ? null : ExactlyOnce.logged(index, entry.term(), entry.bytes());
+    }
+
+    @Override
+    public long commitIndex() {
+        return consensus.latestCommitIndex();
+    }
+
+    @Override
+    public long storedIndex() {
+        return apply.storedIndex(consensus);
+    }
+
+    @Override
+    public CompletableFuture<Long> snapshot() {
+        return snapshots.now();
+    }
+
+    @Override
+    public boolean isConnected(String peer) {
+        return context.transport().connected(peer);
+    }
+
+    @Override
+    public Duration electionTimeout() {
+        return context.settings().electionTimeout();
     }
 
     private void begin() throws IOException {
@@ -197,7 +242,7 @@ public final class StandbyHost implements Standby.Host, AutoCloseable {
 
     @Override
     public boolean hasUnsavedCopy() {
-        return applier.hasUnsavedCopy();
+        return applier.referee().isSnapshotInDoubt();
     }
 
     @Override
@@ -268,15 +313,19 @@ public final class StandbyHost implements Standby.Host, AutoCloseable {
         return context.self();
     }
 
-    /** Waits for the copy in progress, which must not outlast the tables or the log. */
+    /** Waits for the work in progress, which must not outlast the tables or the log. */
     @Override
     public void close() {
         closed = true;
+        applier.close();
         calls.close();
         try {
+            Polling.until(STEP_TIMEOUT, "a command is still running", () -> !applier.isWorking());
             if (working.tryLock(STEP_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
                 working.unlock();
             }
+        } catch (IOException stuck) {
+            log.debug("Member {} closes while it applies an entry", self(), stuck);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }

@@ -81,7 +81,8 @@ class FailedSnapshotTest {
                 new FailStop(),
                 new Parking("n1", Duration.ofSeconds(1)),
                 room,
-                schedule);
+                schedule,
+                (step, nanos) -> {});
         List<Consumer<String>> tries = new ArrayList<>();
         Snapshots snapshots =
                 new Snapshots(takingSnapshots(tries), applier, room, Runnable::run, MemberThreads.clock("n1"));

@@ -26,20 +26,6 @@ class StandbyParkingTests {
             reported::add);
 
     @Test
-    void standbyKeepsServingWhileItAppliesTheEntriesAfterItsLastCopy() {
-        parking.park(7, "another build decides");
-
-        parking.whileResuming(() -> {
-            mode = Standby.Mode.OFF;
-            parking.look(true);
-            assertThat(parking.lastingRefusal()).isNull();
-            parking.lift();
-        });
-
-        assertThat(reported).isEmpty();
-    }
-
-    @Test
     void standbyWithoutASourceIsReportedAsParked() {
         parking.park(7, "another build decides");
 

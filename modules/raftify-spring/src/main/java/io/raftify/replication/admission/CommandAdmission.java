@@ -140,7 +140,7 @@ public final class CommandAdmission implements RaftNodeListener {
 
     /** Whether this leader has yet to take over from another build, or to hand back to it. */
     public boolean awaitsSwitch(long term) {
-        return isDeploying() && deployments.test(deployment -> deployment.refusal(term) != null);
+        return deployments.test(deployment -> deployment.refusal(term) != null);
     }
 
     /** Whether another build runs beside this one, or has just done so. */
@@ -150,7 +150,7 @@ public final class CommandAdmission implements RaftNodeListener {
 
     /** Whether this member runs no commands of the deciding build. */
     public boolean standsBy() {
-        return deployments.test(Deployment::skipsCommands);
+        return deployments.test(Deployment::standsBy);
     }
 
     public RejectedEntryCheck rejectedEntries() {

@@ -4,11 +4,13 @@ import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.atomic.CommandAnalysis;
 import io.raftify.replication.atomic.CommandReach;
 import io.raftify.replication.bytecode.UnknownReachException;
-import io.raftify.replication.divergence.LeaderRepair;
+import io.raftify.replication.deploy.Distrust;
+import io.raftify.replication.deploy.Mismatches;
 import io.raftify.replication.model.BeanCatalog;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.timers.TimerTable;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
@@ -19,26 +21,29 @@ import org.slf4j.LoggerFactory;
  * Blames a divergence on the application's commands that can reach a field which differs. Of those, it prefers the ones with a finding
  * of the determinism check, and then the ones whose outcome differed. Thread-safe.
  */
-public final class LikelyCulprits implements LeaderRepair.Culprits {
+public final class LikelyCulprits implements Mismatches.Culprits {
 
     private static final Logger log = LoggerFactory.getLogger(LikelyCulprits.class);
 
     private final BeanCatalog catalog;
     private final Supplier<CommandAnalysis> analysis;
+    private final Map<String, Distrust> distrusted;
 
-    public LikelyCulprits(BeanCatalog catalog, Supplier<CommandAnalysis> analysis) {
+    public LikelyCulprits(BeanCatalog catalog, Supplier<CommandAnalysis> analysis, Map<String, Distrust> distrusted) {
+        this.distrusted = distrusted;
         this.analysis = analysis;
         this.catalog = catalog;
     }
 
     @Override
-    public Set<String> among(Set<String> ran, Set<String> otherOutcome, Set<String> fields) {
+    public Set<String> among(Set<Integer> ran, Set<Integer> otherOutcome, Set<String> fields, boolean onlyRandom) {
         Set<String> reaching = new TreeSet<>();
         Set<String> doubtful = new TreeSet<>();
         CommandAnalysis application = analysis.get();
         for (ReplicatedBean bean : application.beans()) {
             List<ReplicatedMethod> commands = bean.commands().values().stream()
-                    .filter(command -> ran.contains(command.command()))
+                    .filter(command -> ran.contains(command.command().hashCode()))
+                    .filter(command -> !onlyRandom || distrusted.get(command.command()) == Distrust.ALWAYS)
                     .filter(command -> mayReach(application, bean, command, fields))
                     .toList();
             for (ReplicatedMethod command : commands) {
@@ -49,8 +54,8 @@ public final class LikelyCulprits implements LeaderRepair.Culprits {
             }
         }
         Set<String> likely = doubtful.isEmpty() ? reaching : doubtful;
-        if (likely.stream().anyMatch(otherOutcome::contains)) {
-            likely.retainAll(otherOutcome);
+        if (likely.stream().map(String::hashCode).anyMatch(otherOutcome::contains)) {
+            likely.removeIf(command -> !otherOutcome.contains(command.hashCode()));
         }
         return likely;
     }

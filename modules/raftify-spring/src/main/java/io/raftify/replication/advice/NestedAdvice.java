@@ -124,7 +124,7 @@ public final class NestedAdvice {
             case TRANSACTION, RETRY -> skipping(advice, type, skipped);
             case CACHE ->
                 caches.unlessInDoubt(
-                        gate.verification()::hasForeignDoubt,
+                        () -> !gate.exposure().mayRead(false),
                         (CacheInterceptor) advice,
                         type,
                         new CacheUpdates((CacheInterceptor) advice, type));

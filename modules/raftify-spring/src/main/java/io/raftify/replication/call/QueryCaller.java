@@ -43,7 +43,7 @@ public final class QueryCaller {
     private static final Duration LEAST = Duration.ofMillis(1);
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** In place of a query's result, if the state has to be verified first. */
+    /** In place of a query's result, if the state has to be confirmed first. */
     private static final Object IN_DOUBT = new Object();
 
     private static final CompletableFuture<Long> AS_IT_STANDS = CompletableFuture.completedFuture(0L);
@@ -261,11 +261,7 @@ public final class QueryCaller {
         @Nullable Object run(Reading<Throwable> query) throws Throwable {
             return finish(() -> {
                 try {
-                    try {
-                        return runInGate(remote == null ? query : remote.counted(query));
-                    } finally {
-                        awaitConfirmation();
-                    }
+                    return runInGate(remote == null ? query : remote.counted(query));
                 } catch (ReadUnavailableException unavailable) {
                     return askLeaderInsteadOf(unavailable).run();
                 }
@@ -281,21 +277,6 @@ public final class QueryCaller {
             }
             observed.end(Outcome.VALUE, null);
             return value;
-        }
-
-        /** An exception of the query is an answer too. */
-        private void awaitConfirmation() throws Throwable {
-            boolean current = wanted.consistency() == ReadConsistency.LINEARIZABLE
-                    || wanted.consistency() == ReadConsistency.LEADER_LEASE;
-            if (current
-                    && gate.verification().holdsQueries()
-                    && observed.isAnswered()
-                    && !deployments.test(Deployment::isInDoubt)) {
-                Waiting.blocking(() -> {
-                    gate.verification().awaitConfirmation(left(), gate::broken);
-                    return null;
-                });
-            }
         }
 
         Throwable failed(Throwable why) {
@@ -318,15 +299,10 @@ public final class QueryCaller {
         }
 
         private @Nullable Object locked(Reading<Throwable> work) throws Throwable {
-            Object value = isInDoubt() ? IN_DOUBT : unlessInDoubt(work, () -> {});
+            Object value = unlessInDoubt(work, () -> {});
             while (IN_DOUBT.equals(value)) {
                 value = Waiting.blocking(() -> {
-                    if (left().equals(LEAST)) {
-                        throw new ReadUnavailableException(
-                                "The query was not answered: this member runs another build than the leader, and did not verify its state in time. Retry, or ask the leader.");
-                    }
-                    Runnable started =
-                            Objects.requireNonNull(deployments.current()).awaitVerification(left());
+                    Runnable started = gate.exposure().awaitReading(isCurrent(), left().minus(LEAST));
                     try {
                         return unlessInDoubt(work, started);
                     } finally {
@@ -337,13 +313,14 @@ public final class QueryCaller {
             return value;
         }
 
-        private boolean isInDoubt() {
-            return !ofLibrary && deployments.test(Deployment::isInDoubt);
+        private boolean isCurrent() {
+            return wanted.consistency() == ReadConsistency.LINEARIZABLE
+                    || wanted.consistency() == ReadConsistency.LEADER_LEASE;
         }
 
         private @Nullable Object unlessInDoubt(Reading<Throwable> work, Runnable started) throws Throwable {
             return gate.query(wanted, left(), () -> {
-                if (isInDoubt()) {
+                if (!ofLibrary && !gate.exposure().mayRead(isCurrent())) {
                     return IN_DOUBT;
                 }
                 started.run();

@@ -3,338 +3,498 @@ package io.raftify.replication.deploy;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftify.node.DeploymentStatus;
 import io.raftify.node.RaftNode;
-import io.raftify.node.ReadUnavailableException;
-import io.raftify.node.Standby;
-import io.raftify.replication.divergence.Answers;
-import io.raftify.replication.divergence.Checkpoints;
-import io.raftify.replication.divergence.PeerVersions;
-import io.raftify.replication.divergence.Rollout;
-import io.raftify.replication.divergence.Verification;
-import io.raftify.replication.wire.BuildReport;
+import io.raftify.node.Referee;
+import io.raftify.replication.agreement.Agreement;
+import io.raftify.replication.agreement.Entry;
+import io.raftify.replication.agreement.Event;
+import io.raftify.replication.agreement.Standing;
+import io.raftify.replication.agreement.Wait;
+import io.raftify.replication.deploy.Exposure.Gate;
+import io.raftify.replication.deploy.StateCopier.Cause;
+import io.raftify.replication.divergence.DisabledCommands;
+import io.raftify.replication.divergence.Divergence;
 import io.raftify.replication.wire.CommandEnvelope;
 import io.raftify.replication.wire.CommandOutcome;
+import io.raftify.replication.wire.LeaderNote;
 import io.raftify.replication.wire.PeerQuestion;
+import io.raftify.replication.wire.StandingReport;
+import io.raftify.replication.wire.StoredSummary;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Connects the parts of a deployment to the member and to the calls of the application. Thread-safe. */
-public final class Deployment implements Standby, Rollout, AutoCloseable {
+/** Connects the {@link Shell} to the member, to the state machine and to the calls of the application. */
+public final class Deployment implements Referee, AutoCloseable {
 
-    private static final long SOON_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-    private static final int LONGEST_OBSTACLE = 1_000;
-    private static final String UNFIT = "it is parked, because its build cannot hold the state. Deploy the deciding"
-            + " build on it, or declare the schema change that its log names.";
+    private static final Logger log = LoggerFactory.getLogger(Deployment.class);
+    private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private final Verification verification;
+    private record Run(Shell shell, Watch watch, RunningCommand command, Departures departures) {}
+
     private final LocalState state;
-    private final BooleanSupplier releaseEvents;
-    private final Builds builds;
-    private final StateCopier copier;
-    private final Confirmation confirmation;
-    private final BuildSwitch buildSwitch;
-    private final CopySnapshots snapshots;
-    private final Progress progress;
+    private final Exposure exposure;
+    private final Divergence divergence;
+    private final DisabledCommands disabled;
+    private final Mismatches mismatches;
+    private final Map<String, Distrust> distrusted;
+    private final boolean mayStandBy;
+    private final long acceptThrough;
+    private final Loop watching = new Loop("raftify-referee", this::look);
     private final Loop copying = new Loop("raftify-standby", this::copy);
-    private final Loop switching = new Loop("raftify-switch", this::advance);
+    private final Loop handingOver = new Loop("raftify-switch", this::handOver);
+    private final Loop reporting = new Loop("raftify-mismatches", this::reportMismatches);
 
-    /** Stays null behind a state machine that wraps the beans' and does not pass this object on. That member cannot stand by. */
-    private volatile Standby.@Nullable Host host;
+    /** Null until the member starts. A repair starts it again. */
+    private volatile @Nullable Run run;
 
+    private volatile Shell.@Nullable Restored restored;
+    private volatile @Nullable String successor;
     private volatile boolean caughtUp;
-    private volatile boolean closing;
-    private volatile boolean snapshotRefused;
-    private volatile boolean triedOtherBuild;
-    private volatile boolean quiet;
-    private volatile boolean wasOn;
+    private volatile boolean wasReady;
+
+    // Used by the watching thread.
+
+    private long resynced;
+    private long polledAt = System.nanoTime();
 
     /**
-     * To be called before the member starts.
+     * Call before the member starts.
      *
-     * @param releaseEvents delivers the events of verified commands, and returns whether others still wait
+     * @param acceptThrough the value of {@code raftify.replay.accept-through}
      */
     public Deployment(
-            RaftNode member,
-            Verification verification,
-            Answers answers,
-            Checkpoints checkpoints,
-            PeerVersions versions,
             LocalState state,
-            BooleanSupplier releaseEvents) {
-        this.verification = verification;
+            Exposure exposure,
+            Divergence divergence,
+            DisabledCommands disabled,
+            Mismatches mismatches,
+            Map<String, Distrust> distrusted,
+            boolean mayStandBy,
+            long acceptThrough) {
         this.state = state;
-        this.releaseEvents = releaseEvents;
-        this.builds = new Builds(member, this::host, answers::build);
-        this.copier = new StateCopier(member, this::host, builds, verification, answers, state);
-        this.confirmation = new Confirmation(this::host, verification, checkpoints, versions, state);
-        this.buildSwitch = new BuildSwitch(member, this::host, builds, verification, answers, confirmation, copier);
-        this.snapshots = new CopySnapshots(member, this::host, builds, verification, copier);
-        this.progress = new Progress(this::host, builds);
-        member.addNotice(DeploymentStatus.WARNING, () -> status().waitingFor());
-        member.addWarning(DeploymentStatus.WARNING, () -> host == null ? null : progress.obstacle());
+        this.exposure = exposure;
+        this.divergence = divergence;
+        this.disabled = disabled;
+        this.mismatches = mismatches;
+        this.distrusted = distrusted;
+        this.mayStandBy = mayStandBy;
+        this.acceptThrough = acceptThrough;
     }
 
-    private Standby.Host host() {
-        return Objects.requireNonNull(host, "The member has not started");
-    }
-
-    @Override
-    public void attach(Standby.Host attached) {
-        host = attached;
-        builds.publish();
-        wasOn = isOn();
-    }
-
-    /** As {@link #isOn}, but cheap, and a tenth of a second behind. */
-    public boolean wasOn() {
-        return wasOn;
+    public void addWarningsTo(RaftNode node) {
+        node.addNotice(DeploymentStatus.WARNING, () -> status().waitingFor());
+        node.addWarning(
+                DeploymentStatus.WARNING,
+                () -> hasStarted() ? Progress.of(shell()).obstacle() : null);
+        node.addWarning("statesDiffer", () -> isUndecided() ? Wait.VOTES.message() : mismatches.warning());
+        node.addWarning("replayUnchecked", () -> hasStarted() ? shell().takenOver() : null);
+        node.addWarning("leaderUnverified", () -> {
+            boolean refuses = hasStarted() && shell().ledTerm() != 0 && !shell().takesCommands();
+            return refuses && watch().waitsLong()
+                    ? "This leader takes no commands. " + shell().waitsFor().message()
+                    : null;
+        });
     }
 
     @Override
-    public boolean isOn() {
-        return host != null && builds.allCanStandBy();
+    public void start(Member member) {
+        Shell shell = new Shell(member, state, exposure, mismatches, mayStandBy, watching::wake, voter -> {
+            successor = voter;
+            handingOver.wake();
+        });
+        Watch watch = new Watch(shell, state, exposure);
+        run = new Run(
+                shell,
+                watch,
+                new RunningCommand(shell, watch, state, exposure, divergence, distrusted),
+                new Departures(shell, watch, state, !distrusted.isEmpty(), watching::wake));
+        exposure.connect(watching::wake, this::obstacle, () -> {
+            String obstacle = obstacle();
+            return obstacle != null
+                    ? "The cause: " + obstacle
+                    : shell.waitsFor() == Wait.NOTHING
+                            ? "Retry, or ask the leader."
+                            : shell.waitsFor().message();
+        });
+        trustReplay(shell, 0);
+        watching.wake();
     }
 
-    /** Whether the peer runs another build, and stands by instead of parking at what it cannot apply. */
-    public boolean canStandBy(String peer) {
-        return isOn() && builds.runsOtherBuild(peer);
-    }
-
-    public boolean skipsCommands() {
-        return copier.standsBy() && !builds.leaderRunsOwn();
-    }
-
-    /** Whether the leader, or a majority of the voters, passes the test. This member passes it. */
-    public boolean mayDecide(Predicate<String> peerTest) {
-        Predicate<String> test = id -> id.equals(host().self()) || peerTest.test(id);
-        String leader = host().leader();
-        return (leader != null && test.test(leader))
-                || host().voters().stream().filter(test).count() >= builds.quorum();
-    }
-
-    /** Whether another build is involved. Cheap, but a tenth of a second behind. */
-    public boolean isUnderWay() {
-        return !quiet && host != null;
-    }
-
-    @Override
-    public void check() {
-        if (host == null) {
-            return;
+    /** The property names the last command, and the seals after that command are in the log too. */
+    private void trustReplay(Shell shell, long snapshotIndex) {
+        if (acceptThrough > snapshotIndex && !caughtUp && !shell.isStopped()) {
+            shell.step(new Event.Trusted(Math.max(acceptThrough, shell.member.storedIndex())));
+        } else if (acceptThrough > 0 && !shell.isStopped()) {
+            shell.step(new Event.Trusted(0));
         }
-        if (snapshotRefused
-                && host().isStopped()
-                && isOn()
-                && !host().self().equals(host().leader())
-                && builds.of(host().leader()).getBuild() != 0) {
-            boolean fits = builds.leaderRunsOwn();
-            if (fits || !triedOtherBuild) {
-                snapshotRefused = !fits;
-                triedOtherBuild = true;
-                copier.replaceUnreadableSnapshot(fits);
+    }
+
+    boolean hasStarted() {
+        return run != null;
+    }
+
+    private Run run() {
+        return Objects.requireNonNull(run, "The member has not started");
+    }
+
+    private Shell shell() {
+        return run().shell;
+    }
+
+    private Watch watch() {
+        return run().watch;
+    }
+
+    public RunningCommand command() {
+        return run().command;
+    }
+
+    private @Nullable String obstacle() {
+        String refusal = state.refusal();
+        String cause = refusal != null ? refusal : shell().copier.obstacle();
+        return cause != null ? cause : deadlock();
+    }
+
+    // The threads
+
+    private long look() {
+        if (!hasStarted()) {
+            // The shell wakes this thread while it is being created.
+            return TICK_NANOS;
+        }
+        Shell shell = shell();
+        Watch watch = watch();
+        shell.member.betweenEntries(() -> {
+            if (shell.company().earlierRelease()) {
+                command().stopIfDoubted();
             }
+            String diverged = divergence.reason();
+            // A repair starts the member with an empty log, and the verdict stays until a snapshot replaces the old
+            // state.
+            if (diverged != null && !shell.isStopped() && shell.rules().report().index() > 0) {
+                shell.fail(Cause.DIVERGED, diverged);
+            }
+            watch.look();
+            if (shell.rules().standing() == Standing.CONFIRMED && shell.rules().deciding() == build()) {
+                shell.copier.decides();
+            }
+        });
+        if (watch.hasNews() || (shell.ledTerm() != 0 && shell.waitsFor() != Wait.NOTHING && isPollDue())) {
+            shell.member.refreshPeers();
         }
-        if (copier.hasWork()) {
+        if (shell.copier.look()) {
             copying.wake();
         }
-        wasOn = isOn();
-        boolean eventsWait = releaseEvents.getAsBoolean();
-        if (caughtUp && (eventsWait || !verification.wasMatched())) {
-            confirmation.requestIfCheap();
+        if (mode() == Mode.FORWARDING && resynced != shell.member.seenIndex()) {
+            resynced = shell.member.seenIndex();
+            state.resync();
         }
-        if (caughtUp
-                && wasOn
-                && !verification.hasForeignDoubt()
-                && verification.awaitsForeignResults()
-                && !host().isStopped()) {
-            var unused = verification.request(false);
+        if (mismatches.announced().hasMismatch()
+                || shell.peers.reports().values().stream().anyMatch(StandingReport::hasMismatch)) {
+            reporting.wake();
         }
-        announce();
-        quiet = !builds.isMixed() && !verification.hasForeignDoubt() && !copier.needsCopy() && !host().hasUnsavedCopy();
-        if (!quiet) {
-            switching.wake();
-        }
+        return TICK_NANOS;
     }
 
-    @Override
-    public void wake() {
-        if (host == null) {
-            return;
-        }
-        copying.wake();
-        switching.wake();
-    }
-
-    @Override
-    public boolean comparesCheaply() {
-        return wasOn && !state.isLarge();
-    }
-
-    @Override
-    public void refreshPeers() {
-        if (host != null) {
-            host().refreshPeers();
-        }
+    /** Every answer wakes the watching thread, which must not ask again at once. */
+    private boolean isPollDue() {
+        boolean due = System.nanoTime() - polledAt >= TICK_NANOS;
+        polledAt = due ? System.nanoTime() : polledAt;
+        return due;
     }
 
     private long copy() {
-        if (!copier.hasWork()) {
-            return Loop.DONE;
+        shell().copier.run();
+        return Loop.DONE;
+    }
+
+    private long handOver() {
+        Shell shell = shell();
+        String voter = successor;
+        if (voter != null && shell.ledTerm() != 0) {
+            log.info("This leader hands over to {}, which can continue with the state that counts", voter);
+            if (!shell.member.handOverTo(voter)) {
+                shell.peers.couldNotLead(voter);
+                shell.post(() -> shell.step(new Event.TimedOut()));
+            }
         }
-        long pause = copier.run();
-        switching.wake();
-        return pause;
+        return Loop.DONE;
     }
 
-    private long advance() {
-        boolean commandsWait = isOn() && buildSwitch.run();
-        snapshots.run();
-        announce();
-        return commandsWait && copier.obstacle() == null ? SOON_NANOS : Loop.DONE;
+    private long reportMismatches() {
+        mismatches.check(Progress.of(shell()).reports(), shell().ledTerm() != 0);
+        return Loop.DONE;
     }
 
-    /** Whether this member can read neither its own snapshot nor a copy from the deciding build. */
-    private boolean isUnfit() {
-        return snapshotRefused
-                && triedOtherBuild
-                && !copier.standsBy()
-                && host().isStopped()
-                && builds.isMixed()
-                && !builds.leaderRunsOwn();
+    // Following the log
+
+    @Override
+    public Next next() {
+        return shell().next();
     }
 
-    private synchronized void announce() {
-        String obstacle = Objects.requireNonNullElse(copier.obstacle(), isUnfit() ? UNFIT : "");
-        boolean comparable = !verification.hasForeignDoubt() || verification.wasMatched();
-        boolean ownLeader = builds.leaderRunsOwn();
-        builds.announce(BuildReport.newBuilder()
-                .setStandby(copier.standsBy())
-                .setLeaving(closing)
-                .setPrepared(caughtUp
-                        && !closing
-                        && (copier.standsBy() ? copier.isCurrent() && !snapshots.delaysSwitch() : comparable))
-                .setSettled(
-                        ownLeader && !verification.hasForeignDoubt() && !host().isStopped() && !host().hasUnsavedCopy())
-                .setObstacle(obstacle.substring(0, Math.min(obstacle.length(), LONGEST_OBSTACLE)))
-                .setDecidedTerm(buildSwitch.decidedTerm()));
+    @Override
+    public String reason() {
+        return shell().copier.reason();
+    }
+
+    @Override
+    public @Nullable String deadlock() {
+        Shell shell = shell();
+        boolean lasts = isStranded() && watch().waitsLong() && shell.ask(Agreement::standing) == Standing.UNCONFIRMED;
+        return lasts ? "its state is not confirmed. " + withoutPeriod(shell.waitsFor()) : null;
+    }
+
+    private boolean isStranded() {
+        return shell().waitsFor() == Wait.DECIDING_BUILD || shell().waitsFor() == Wait.STATE;
+    }
+
+    private static String withoutPeriod(Wait wait) {
+        return wait.message().substring(0, wait.message().length() - 1);
+    }
+
+    @Override
+    public void applying(Logged entry) {
+        shell().reader.begin(entry);
+    }
+
+    @Override
+    public void applied() {
+        Shell shell = shell();
+        Event.Applied applied = shell.reader.end(!caughtUp);
+        if (applied.entry().content() instanceof Entry.Mark) {
+            watch().comparisonDue(false);
+        }
+        shell.read(applied.entry(), applied);
+        shell.runPosted();
+    }
+
+    @Override
+    public void failed(String reason) {
+        Shell shell = shell();
+        Cause cause = Cause.UNKNOWN_ENTRY;
+        if (divergence.reason() != null) {
+            cause = Cause.DIVERGED;
+        } else if (shell.digests.hasOtherCommands() || state.refusal() != null) {
+            // A replay that contradicts its record has other inputs than before, just like another build.
+            cause = isOn() || state.refusal() != null ? Cause.OTHER_BUILD : cause;
+        }
+        shell.fail(cause, reason);
+    }
+
+    @Override
+    public void skipped(Logged logged) {
+        Shell shell = shell();
+        Entry entry = shell.reader.skipped(logged);
+        shell.read(entry, shell.isStopped() ? new Event.PassedOver(entry) : new Event.Foreseen(entry));
+    }
+
+    @Override
+    public boolean trust(long through) {
+        Shell shell = shell();
+        boolean needed = shell.isStopped()
+                ? state.refusal() == null && !shell.copier.isStateWhole() && (mode() == Mode.OFF)
+                : shell.rules().standing() == Standing.UNCONFIRMED && isStranded();
+        if (needed) {
+            shell.step(new Event.Trusted(through));
+        }
+        return needed;
+    }
+
+    @Override
+    public boolean canBeTrusted() {
+        return hasStarted() && (shell().copier.isStranded() || deadlock() != null) && state.refusal() == null;
+    }
+
+    // Snapshots and copies
+
+    /** What a snapshot or a copy of the current state carries; null beside a member of an earlier release. */
+    public @Nullable Supplier<StoredSummary> describe() {
+        Shell shell = shell();
+        return shell.company().earlierRelease() ? null : shell.digests.describe(shell.ask(Agreement::summary));
+    }
+
+    /** The state is about to be replaced. */
+    public void restoring() {
+        exposure.set(new Gate(-1, false, false));
+    }
+
+    /**
+     * The state machine has replaced its state. The member says {@link #loaded} when it continues with it.
+     *
+     * @param stored null if an earlier release has written the snapshot
+     * @param doubted whether that release had not verified the state
+     */
+    public void restored(@Nullable StoredSummary stored, long lastCommand, boolean copy, boolean doubted) {
+        StoredSummary summary = stored != null ? stored : Messages.unknown(lastCommand, lastCommand);
+        restored = new Shell.Restored(summary, shell().digests.restored(summary, copy), copy, doubted);
+    }
+
+    @Override
+    public void loaded(long index, @Nullable String refusal) {
+        Shell shell = shell();
+        Shell.Restored found = restored;
+        restored = null;
+        if (refusal != null || found == null) {
+            shell.refuseSnapshot(
+                    index, Objects.requireNonNullElse(refusal, "its state machine has not restored the snapshot"));
+        } else {
+            shell.load(found);
+            trustReplay(shell, index);
+        }
+    }
+
+    @Override
+    public long lastCommand() {
+        return exposure.lastCommand();
+    }
+
+    @Override
+    public boolean mayExpose(long command) {
+        return exposure.mayExpose(command);
+    }
+
+    @Override
+    public boolean maySnapshot() {
+        return !shell().isDoubted() && (isBesideEarlierRelease() || shell().ask(Agreement::mayStore));
+    }
+
+    @Override
+    public void snapshotDue() {
+        watch().snapshotDue();
+        watching.wake();
+    }
+
+    @Override
+    public Runnable snapshotting() {
+        return shell().snapshotting();
+    }
+
+    @Override
+    public boolean isSnapshotInDoubt() {
+        return shell().isSnapshotInDoubt();
+    }
+
+    @Override
+    public void copyRequested(String peer, long atLeast, Consumer<Boolean> answer) {
+        Shell shell = shell();
+        shell.post(() -> {
+            if (shell.company().earlierRelease() || state.refusal() != null) {
+                answer.accept(false);
+            } else {
+                shell.copyRequested(peer, atLeast, answer);
+            }
+        });
+    }
+
+    @Override
+    public long faithfulThrough() {
+        return shell().digests.equalThrough();
+    }
+
+    @Override
+    public Mode mode() {
+        return hasStarted() ? shell().copier.mode() : Mode.OFF;
+    }
+
+    @Override
+    public void awaited() {
+        watching.wake();
+    }
+
+    /** Asks for a routine comparison. Returns false if the members do not compare by marks now. */
+    public boolean requestMark() {
+        Peers.Company company = shell().company();
+        boolean marks = !company.alone() && !company.earlierRelease();
+        if (marks) {
+            watch().comparisonDue(true);
+            watching.wake();
+        }
+        return marks;
+    }
+
+    /** Whether the members vote on announced digests, because one of them runs an earlier release. */
+    public boolean isBesideEarlierRelease() {
+        return shell().company().earlierRelease();
+    }
+
+    /** See {@link Watch#isUndecided}. */
+    public boolean isUndecided() {
+        return hasStarted() && watch().isUndecided();
+    }
+
+    // Leading
+
+    @Override
+    public void leads(long term) {
+        watch().leads(term);
     }
 
     @Override
     public @Nullable String refusal(long term) {
-        if (host == null) {
+        Shell shell = shell();
+        if ((shell.company().earlierRelease() && !shell.isDoubted())
+                || (shell.takesCommands() && shell.ledTerm() == term)) {
             return null;
         }
-        if (closing && isOn()) {
-            return "it has begun its shutdown snapshot";
-        }
-        if (host().hasUnsavedCopy()) {
-            return "it is writing a snapshot of its predecessor's state";
-        }
-        return buildSwitch.decides(term) || !builds.isMixed()
-                ? null
-                : "it hands over to a member of the deciding build";
-    }
-
-    /** Reports whether this build could read the latest snapshot. */
-    public void snapshotRefused(boolean refused) {
-        snapshotRefused = refused;
-    }
-
-    /** A command after the shutdown snapshot would be replayed by the next build, which may give another result. */
-    public void decideNoMore() {
-        closing = true;
+        Wait wait = shell.takesCommands() || shell.ledTerm() == 0 ? Wait.LEADER : shell.waitsFor();
+        return "it takes no commands now. " + withoutPeriod(wait);
     }
 
     @Override
-    public void atComparison() {
-        if (host != null) {
-            var unused = releaseEvents.getAsBoolean();
-            confirmation.atComparison();
-            if (verification.isAwaited() && !verification.isSuspect() && comparesCheaply() && builds.leaderRunsOwn()) {
-                confirmation.compareWithLeader();
-            }
-        }
-    }
-
-    /** Whether a query has to {@link #awaitVerification}. */
-    public boolean isInDoubt() {
-        return verification.hasForeignDoubt() && (isOn() || copier.standsBy());
-    }
-
-    /**
-     * Waits until the state has no unverified effect of another build's commands.
-     *
-     * @return to be run once the query holds the state lock, or has given up
-     * @throws ReadUnavailableException if that takes too long
-     */
-    public Runnable awaitVerification(Duration timeout) {
-        long deadline = System.nanoTime() + timeout.toNanos();
-        Runnable started = confirmation.enter();
-        String reason =
-                "this member runs another build than the one that decided the last commands, and its state is not verified yet. Retry, or ask the leader.";
+    public @Nullable String rejection(ByteBuffer command) {
         try {
-            while (System.nanoTime() - deadline < 0 && copier.obstacle() == null) {
-                if (!verification.hasForeignDoubt()) {
-                    return started;
-                }
-                if (copier.hasWork()) {
-                    copying.wake();
-                } else {
-                    confirmation.request();
-                }
-                verification.awaitChange();
-            }
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            reason = "the caller was interrupted.";
+            return disabled.isEmpty()
+                    ? null
+                    : disabled.rejection(CommandEnvelope.parseFrom(command).getCommand());
+        } catch (InvalidProtocolBufferException unreadable) {
+            return null;
         }
-        started.run();
-        throw new ReadUnavailableException(
-                "The query was not answered: " + Objects.requireNonNullElse(copier.obstacle(), reason));
-    }
-
-    /** Whether the leader should answer queries, because this member cannot, or would need a digest or copy of a large heap for each. */
-    public boolean prefersLeader(boolean toleratesStaleState) {
-        if (copier.mode() == Standby.Mode.FORWARDING
-                || (copier.isOverdue() && !toleratesStaleState && !host().self().equals(host().leader()))) {
-            return true;
-        }
-        boolean costly = isInDoubt() || (copier.standsBy() && !toleratesStaleState);
-        return costly && state.isLarge() && !builds.leaderRunsOwn();
-    }
-
-    /** See {@link LocalState#query}. */
-    public CommandOutcome askLeader(CommandEnvelope query, Duration timeout) throws IOException {
-        String leader = host().leader();
-        if (leader == null || leader.equals(host().self())) {
-            throw new IOException("no other member leads");
-        }
-        return CommandOutcome.parseFrom(host().query(
-                        leader,
-                        PeerQuestion.newBuilder().setQuery(query).build().toByteArray(),
-                        timeout));
     }
 
     @Override
-    public byte[] answer(byte[] bytes) throws IOException {
-        PeerQuestion question = PeerQuestion.parseFrom(bytes);
-        return switch (question.getQuestionCase()) {
-            case DIGESTS_AT ->
-                confirmation.verifiedDigestsAt(question.getDigestsAt()).toByteArray();
-            case POSITION -> buildSwitch.position().toByteArray();
-            case QUERY -> state.query(question.getQuery()).toByteArray();
-            case QUESTION_NOT_SET -> throw new IOException("its release does not know the question");
-        };
+    public boolean enableCommands() {
+        return disabled.enableAll();
     }
 
     @Override
-    public Standby.@Nullable Objection review(String proposer, ByteBuffer command) {
-        if (quiet && proposer.equals(host().self())) {
+    public byte[] note() {
+        Shell shell = shell();
+        Peers.Company company = shell.company();
+        if (company.earlierRelease()) {
+            return new byte[0];
+        }
+        // Without standbys, another build may throw other exceptions and publish other events.
+        LeaderNote.Builder note = LeaderNote.newBuilder()
+                .setBuild(build())
+                .setTerm(shell.ledTerm())
+                .setHashesException(company.standbys())
+                .setHashesEvents(company.standbys() && company.otherBuild());
+        Entry.Note outcomes = shell.ask(Agreement::note);
+        if (outcomes != null) {
+            note.setCommand(outcomes.command()).setOutcomes(outcomes.outcomes());
+        }
+        return note.build().toByteArray();
+    }
+
+    @Override
+    public void prepareHandOver(Duration timeout) throws InterruptedException {
+        run().departures.prepareHandOver(timeout);
+    }
+
+    @Override
+    public @Nullable Objection review(String proposer, ByteBuffer command) {
+        if (!isUnderWay() && proposer.equals(shell().member.self())) {
             return null;
         }
         String problem;
@@ -342,74 +502,143 @@ public final class Deployment implements Standby, Rollout, AutoCloseable {
             CommandEnvelope envelope = CommandEnvelope.parseFrom(command);
             problem = state.problemWith(envelope);
             CommandEnvelope amended = problem == null ? state.withOwnRollback(envelope) : null;
-            if (amended != null && isOn() && builds.of(proposer).getBuild() != build()) {
-                return new Standby.Amended(ByteBuffer.wrap(amended.toByteArray()));
+            if (amended != null
+                    && isOn()
+                    && !proposer.equals(shell().member.self())
+                    && shell().peers.of(proposer).getBuild() != build()) {
+                return new Amended(ByteBuffer.wrap(amended.toByteArray()));
             }
         } catch (InvalidProtocolBufferException unreadable) {
             problem = "it is not a command of a replicated bean";
         }
         return problem == null || !isOn()
                 ? null
-                : new Standby.Unsupported(
-                        "build " + Builds.name(build()) + " decides commands, and " + problem
+                : new Unsupported(
+                        "build " + Progress.name(build()) + " decides commands, and " + problem
                                 + ". The call works once a majority of the voters runs a build that accepts it",
-                        buildSwitch.isImminent());
+                        Progress.of(shell()).isSwitchImminent());
     }
+
+    // Peers
 
     @Override
     public long build() {
-        return builds.own();
+        return state.build();
     }
 
     @Override
-    public Standby.Mode mode() {
-        return copier.mode();
+    public byte[] report() {
+        return shell().report().toByteArray();
     }
 
     @Override
-    public boolean isFaithful() {
-        return !verification.isSuspect() && state.refusal() == null;
+    public void heard(String peer, byte[] report) {
+        shell().peers.heard(peer, report);
+        watching.wake();
     }
 
     @Override
-    public long faithfulThrough() {
-        return verification.verifiedThrough();
+    public boolean mayTransferTo(String peer) {
+        return run().departures.mayTransferTo(peer);
     }
 
     @Override
-    public void beforeCommand(long index, ByteBuffer note) {
-        copier.beforeCommand(index, note);
+    public @Nullable String objectionToLeader(String peer) {
+        return run().departures.objectionToLeader(peer);
     }
 
     @Override
-    public void awaited() {
-        copying.wake();
+    public @Nullable String prepareDeparture(String member) {
+        return run().departures.prepareDeparture(member);
     }
 
+    /** See {@link Departures#leave}. */
+    public void leave() {
+        run().departures.leave();
+    }
+
+    /** An orchestrator must not stop the last member of the previous build before the switch. A member that was ready stays so. */
     @Override
     public boolean holdsReadiness() {
         caughtUp = true;
-        return progress.holdsReadiness();
-    }
-
-    @Override
-    public boolean canBeTrusted() {
-        return copier.canBeTrusted();
-    }
-
-    @Override
-    public boolean trust() {
-        return copier.trust();
+        if (!wasReady && (isBesideEarlierRelease() || shell().ask(Agreement::isReady))) {
+            wasReady = true;
+        }
+        return !wasReady;
     }
 
     @Override
     public DeploymentStatus status() {
-        return host == null ? DeploymentStatus.UNKNOWN : progress.status();
+        return hasStarted() ? Progress.of(shell()).status() : DeploymentStatus.UNKNOWN;
+    }
+
+    // The calls of the application
+
+    /** Whether all members stand by, instead of stopping, where they differ from another build. */
+    public boolean isOn() {
+        return shell().company().standbys();
+    }
+
+    /** Whether the peer runs another build, and stands by instead of parking at what it cannot apply. */
+    public boolean canStandBy(String peer) {
+        StandingReport report = shell().peers.of(peer);
+        return isOn() && report.getMayStandBy() && report.getBuild() != build();
+    }
+
+    public boolean standsBy() {
+        return shell().copier.standsBy();
+    }
+
+    /** Whether the leader, or a majority of the voters, passes the test. This member passes it. */
+    public boolean mayDecide(Predicate<String> peerTest) {
+        Member member = shell().member;
+        Predicate<String> test = id -> id.equals(member.self()) || peerTest.test(id);
+        String leader = member.leader();
+        return (leader != null && test.test(leader))
+                || 2 * member.voters().stream().filter(test).count()
+                        > member.voters().size();
+    }
+
+    /** Whether another build is involved. */
+    public boolean isUnderWay() {
+        return shell().company().otherBuild() || standsBy();
+    }
+
+    /** Whether the leader should answer queries, because this member cannot, or would need a digest or copy of a large heap for each. */
+    public boolean prefersLeader(boolean toleratesStaleState) {
+        Shell shell = shell();
+        if (shell.ledTerm() != 0 || (exposure.mayRead(true) && !isUnderWay())) {
+            return false;
+        }
+        if (mode() == Mode.FORWARDING || (shell.copier.isOverdue() && !toleratesStaleState)) {
+            return true;
+        }
+        boolean costly = !exposure.mayRead(false) || (standsBy() && !toleratesStaleState);
+        return costly && isOn() && state.isLarge() && shell.ask(Agreement::deciding) != build();
+    }
+
+    /** See {@link LocalState#query}. */
+    public CommandOutcome askLeader(CommandEnvelope query, Duration timeout) throws IOException {
+        Member member = shell().member;
+        String leader = member.leader();
+        if (leader == null || leader.equals(member.self())) {
+            throw new IOException("no other member leads");
+        }
+        return CommandOutcome.parseFrom(member.query(
+                leader, PeerQuestion.newBuilder().setQuery(query).build().toByteArray(), timeout));
+    }
+
+    @Override
+    public byte[] answer(byte[] bytes) throws IOException {
+        PeerQuestion question = PeerQuestion.parseFrom(bytes);
+        if (!question.hasQuery()) {
+            throw new IOException("its release does not know the question");
+        }
+        return state.query(question.getQuery()).toByteArray();
     }
 
     @Override
     public void close() {
-        copying.close();
-        switching.close();
+        List.of(watching, copying, handingOver, reporting).forEach(Loop::close);
     }
 }

@@ -10,16 +10,24 @@ import org.springframework.core.env.Environment;
 public final class Deployments {
 
     private final boolean enabled;
+    private final boolean copiesWithinBuild;
     private final String revision;
     private volatile @Nullable Deployment current;
 
     public Deployments(Environment environment) {
         this.enabled = environment.getProperty("raftify.deployment.standby", Boolean.class, true);
+        this.copiesWithinBuild = environment.getProperty("raftify.repair.from-leader", Boolean.class, true);
         this.revision = environment.getProperty("raftify.deployment.revision", "");
     }
 
+    /** Whether this member stands by if it differs from another build. Otherwise it stops. */
     public boolean isEnabled() {
         return enabled;
+    }
+
+    /** Whether this member copies if it differs from its own build. Otherwise it stops. */
+    boolean copiesWithinBuild() {
+        return copiesWithinBuild;
     }
 
     public String revision() {
@@ -30,18 +38,24 @@ public final class Deployments {
         current = deployment;
     }
 
-    /** Null without a member, or if it does not stand by. */
+    /** Null until a member has started with it. A state machine that wraps the beans' can keep that from happening. */
     public @Nullable Deployment current() {
+        Deployment deployment = current;
+        return deployment != null && deployment.hasStarted() ? deployment : null;
+    }
+
+    /** As {@link #current}, but also before the member starts. */
+    public @Nullable Deployment prepared() {
         return current;
     }
 
     /** False if there is none. */
     public boolean test(Predicate<Deployment> test) {
-        Deployment deployment = current;
+        Deployment deployment = current();
         return deployment != null && test.test(deployment);
     }
 
     public void ifPresent(Consumer<Deployment> action) {
-        Optional.ofNullable(current).ifPresent(action);
+        Optional.ofNullable(current()).ifPresent(action);
     }
 }

@@ -2,13 +2,17 @@ package io.raftify.replication.deploy;
 
 import io.raftify.replication.wire.CommandEnvelope;
 import io.raftify.replication.wire.CommandOutcome;
+import io.raftify.replication.wire.FieldPart;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** What a deployment needs of this member's replicated beans. Implementations are thread-safe. */
 public interface LocalState {
 
-    /** The log index of the last command in the state. */
-    long lastCommand();
+    /** Identifies the code and the settings that run here. It can change until the first command is applied. */
+    long build();
 
     /** Why the state must not be served, as a clause; null if it may. */
     @Nullable String refusal();
@@ -16,8 +20,27 @@ public interface LocalState {
     /** Whether a digest or a copy of the heap state is too slow to make one for each query. */
     boolean isLarge();
 
-    /** Starts a digest of the current state, unless a command is running or a digest is under way. */
-    void takeDigest();
+    /**
+     * Captures the state between two entries. The result computes the digests once, on any thread.
+     *
+     * @param confirmed whether the replay record may keep the digests
+     */
+    Supplier<List<FieldPart>> capture(boolean confirmed);
+
+    /** Runs a task that computes digests. */
+    void hash(Runnable task);
+
+    /** Whether the replay record is checking the whole state, or has confirmed it as it is. */
+    boolean isCheckedByRecord();
+
+    /** Whether this member may drop data when it loads a state. Otherwise a load only converts it. */
+    boolean discards();
+
+    /** The fields whose digests some peer of another build cannot compare. */
+    Set<String> uncompared();
+
+    /** Delivers the events that may leave the member, and returns whether others still wait. */
+    boolean releaseEvents();
 
     /** Tells listeners and waiters that the cluster's state has changed in a way that this member has not seen. */
     void resync();

@@ -1,81 +1,84 @@
 package io.raftify.replication.deploy;
 
 import io.raftify.node.DeploymentStatus;
-import io.raftify.node.Standby;
-import io.raftify.replication.wire.BuildReport;
+import io.raftify.replication.agreement.Agreement;
+import io.raftify.replication.agreement.Wait;
+import io.raftify.replication.wire.StandingReport;
+import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.springframework.util.function.SingletonSupplier;
 
-/** Tells operators and orchestrators how far a deployment has come. Thread-safe. */
-final class Progress {
+/**
+ * How far a deployment has come, at one moment.
+ *
+ * @param reports by member, including this one. A member that is down counts with its last report
+ * @param deciding 0 if that is not known
+ */
+record Progress(SortedMap<String, StandingReport> reports, Set<String> voters, long deciding, Wait waitsFor) {
 
-    /** How long a member that has just started waits to hear whether it completes a majority. */
-    private static final long UNHEARD_NANOS = TimeUnit.SECONDS.toNanos(3);
-
-    private final Supplier<Standby.Host> host;
-    private final Builds builds;
-    private final Supplier<Long> caughtUpAt = SingletonSupplier.of(System::nanoTime);
-    private volatile boolean wasReady;
-
-    Progress(Supplier<Standby.Host> host, Builds builds) {
-        this.host = host;
-        this.builds = builds;
+    static Progress of(Shell shell) {
+        SortedMap<String, StandingReport> reports = shell.peers.reports();
+        reports.put(shell.member.self(), shell.report());
+        reports.values().removeIf(report -> report.getBuild() == 0);
+        long deciding = shell.ask(Agreement::deciding);
+        String leader = shell.member.leader();
+        if (deciding == Agreement.NONE && leader != null) {
+            deciding = reports.getOrDefault(leader, StandingReport.getDefaultInstance())
+                    .getBuild();
+        }
+        return new Progress(reports, shell.member.voters(), deciding, shell.waitsFor());
     }
 
-    /** An orchestrator must not stop the last member of the previous build before the switch. A member that was ready stays so. */
-    boolean holdsReadiness() {
-        if (!wasReady && !awaitsSwitch()) {
-            wasReady = true;
-        }
-        return !wasReady;
+    static String name(long build) {
+        return HexFormat.of().toHexDigits((int) build);
     }
 
-    private boolean awaitsSwitch() {
-        boolean early = System.nanoTime() - caughtUpAt.get() < UNHEARD_NANOS;
-        if (!builds.allCanStandBy() || !builds.isMixed()) {
-            return false;
-        }
-        BuildReport own = builds.of(host.get().self());
-        if (!own.getPrepared()) {
-            return true;
-        }
-        if (builds.ofMajority() != builds.own()) {
-            return early && !builds.votersOf(0).isEmpty();
-        }
-        return !builds.leaderRunsOwn()
-                || !own.getSettled()
-                || builds.votersOf(builds.own()).stream()
-                                .filter(id -> builds.of(id).getSettled())
-                                .count()
-                        < builds.quorum();
+    int quorum() {
+        return voters.size() / 2 + 1;
+    }
+
+    List<String> votersOf(long build) {
+        return matching(report -> report.getBuild() == build).stream()
+                .filter(voters::contains)
+                .toList();
+    }
+
+    /** The build of a majority of the voters; 0 if there is none. */
+    long ofMajority() {
+        return reports.values().stream()
+                .mapToLong(StandingReport::getBuild)
+                .filter(build -> votersOf(build).size() >= quorum())
+                .findFirst()
+                .orElse(0);
+    }
+
+    /** Whether a majority runs another build than the deciding one, and nothing is known to keep it from taking over. */
+    boolean isSwitchImminent() {
+        long majority = ofMajority();
+        return majority != 0
+                && majority != deciding
+                && matching(report -> report.getBuild() == majority
+                                && !report.getObstacle().isEmpty())
+                        .isEmpty();
     }
 
     DeploymentStatus status() {
-        Map<String, BuildReport> reports = builds.all();
-        BuildReport leader = builds.of(host.get().leader());
         Map<String, String> names = new TreeMap<>();
-        reports.forEach((id, report) -> names.put(id, Builds.name(report.getBuild())));
-        Set<String> standbys = matching(
-                reports,
-                report -> report.getStandby() && !(report.getSettled() && report.getBuild() == leader.getBuild()));
+        reports.forEach((member, report) -> names.put(member, name(report.getBuild())));
         return new DeploymentStatus(
-                names,
-                leader.getSettled() ? Builds.name(leader.getBuild()) : null,
-                standbys,
-                waitingFor(reports, leader));
+                names, deciding == 0 ? null : name(deciding), matching(StandingReport::getStandsBy), waitingFor());
     }
 
     /** What keeps a member from following the deployment; null if nothing does. */
     @Nullable String obstacle() {
-        for (Map.Entry<String, BuildReport> report : builds.all().entrySet()) {
+        for (Map.Entry<String, StandingReport> report : reports.entrySet()) {
             if (!report.getValue().getObstacle().isEmpty()) {
                 return "The deployment waits for " + report.getKey() + ": "
                         + report.getValue().getObstacle();
@@ -84,30 +87,37 @@ final class Progress {
         return null;
     }
 
-    private @Nullable String waitingFor(Map<String, BuildReport> reports, BuildReport leader) {
+    private @Nullable String waitingFor() {
         String obstacle = obstacle();
-        if (obstacle != null || !builds.isMixed()) {
+        Set<String> others = matching(report -> report.getBuild() != deciding);
+        if (obstacle != null || others.isEmpty()) {
             return obstacle;
         }
-        if (!leader.getSettled()) {
-            return "The deployment waits for a leader that has the state of the previous one.";
+        if (deciding == 0) {
+            return reports.values().stream()
+                                    .map(StandingReport::getBuild)
+                                    .distinct()
+                                    .count()
+                            > 1
+                    ? Wait.LEADER.message()
+                    : null;
         }
-        String deciding = Builds.name(leader.getBuild());
-        long majority = builds.ofMajority();
-        if (majority != 0 && majority != leader.getBuild()) {
-            return "The switch from build " + deciding + " to " + Builds.name(majority) + " waits until "
-                    + builds.quorum() + " of " + builds.votersOf(majority)
-                    + " are running and have the leader's state.";
+        if (waitsFor == Wait.DECIDING_BUILD || waitsFor == Wait.STATE) {
+            return "Build " + name(deciding) + " decides. " + waitsFor.message();
         }
-        return "Build " + deciding + " decides until " + builds.quorum() + " voters run another. Deploy " + deciding
-                + " on "
-                + matching(reports, report -> report.getBuild() != leader.getBuild())
-                + ", or deploy the other build on "
-                + matching(reports, report -> report.getBuild() == leader.getBuild())
+        long majority = ofMajority();
+        if (majority != 0 && majority != deciding) {
+            return "The switch from build " + name(deciding) + " to " + name(majority) + " waits until " + quorum()
+                    + " of " + votersOf(majority) + " are running and have the leader's state.";
+        }
+        return "Build " + name(deciding) + " decides until " + quorum() + " voters run another. Deploy "
+                + name(deciding)
+                + " on " + others + ", or deploy the other build on "
+                + matching(report -> report.getBuild() == deciding)
                 + ". Until then, fewer members can continue its state.";
     }
 
-    private static Set<String> matching(Map<String, BuildReport> reports, Predicate<BuildReport> test) {
+    private Set<String> matching(Predicate<StandingReport> test) {
         return reports.entrySet().stream()
                 .filter(entry -> test.test(entry.getValue()))
                 .map(Map.Entry::getKey)

@@ -1,4 +1,7 @@
-/** Lets one build of the application decide commands while others run beside it, and switches to the build of the majority. */
+/**
+ * Connects the {@linkplain io.raftify.replication.agreement.Agreement rules for whose state counts} to a member. It passes them what
+ * happens, and performs their actions. It decides nothing itself.
+ */
 @NullMarked
 package io.raftify.replication.deploy;
 

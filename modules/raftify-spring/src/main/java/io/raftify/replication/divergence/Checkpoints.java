@@ -18,9 +18,9 @@ import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Takes a digest of each field at the same entries as every other member: after the first one in each thousand of the log that
@@ -50,6 +50,12 @@ public final class Checkpoints implements LibraryState {
     private volatile boolean sampling;
     private volatile Supplier<Set<String>> bySize = Set::of;
 
+    /** Asks for a mark instead of a checkpoint, and returns whether the members compare by marks. */
+    private volatile BooleanSupplier marks = () -> false;
+
+    /** The number of values at the last capture. */
+    private volatile long size;
+
     /** How often the state was replaced by another one. Guarded by this. */
     private long replaced;
 
@@ -71,6 +77,25 @@ public final class Checkpoints implements LibraryState {
         bySize = versions::uncompared;
     }
 
+    public void preferMarks(BooleanSupplier request) {
+        marks = request;
+    }
+
+    boolean requestMark() {
+        return marks.getAsBoolean();
+    }
+
+    /** Captures the state, and remembers its size. */
+    StateDigests.Captured capture() {
+        StateDigests.Captured state = digests.capture();
+        size = state.size();
+        return state;
+    }
+
+    long size() {
+        return size;
+    }
+
     /** An entry was applied. */
     public void applied(long index) {
         applied(index, (at, fields) -> {});
@@ -79,7 +104,7 @@ public final class Checkpoints implements LibraryState {
     /** An entry was replayed, and the state is not verified yet: keeps the schedule, but announces nothing. */
     public void skip(long index) {
         if (index >= next) {
-            next = following(index, digests.capture().size());
+            next = following(index, capture().size());
         }
     }
 
@@ -88,7 +113,11 @@ public final class Checkpoints implements LibraryState {
         if (index < next) {
             return;
         }
-        StateDigests.Captured state = digests.capture();
+        if (requestMark()) {
+            next = following(index, size);
+            return;
+        }
+        StateDigests.Captured state = capture();
         next = following(index, state.size());
         long of = replacements();
         Map<String, Long> sizes = digests.sizes(bySize.get());
@@ -104,24 +133,6 @@ public final class Checkpoints implements LibraryState {
                 }
             });
         }
-    }
-
-    /** Whether a digest at this index is announced. */
-    boolean has(long index) {
-        return at(index) != null;
-    }
-
-    /** The announced digests of the state after that command; null if there are none. */
-    public @Nullable Checkpoint at(long index) {
-        return divergence.digests().getCheckpointsList().stream()
-                .filter(each -> each.getIndex() == index)
-                .findFirst()
-                .orElse(null);
-    }
-
-    /** Whether digests have been captured that are not announced yet. */
-    public boolean isHashing() {
-        return sampling || underWay.get();
     }
 
     boolean isSampling() {

@@ -3,18 +3,30 @@ package io.raftify.replication.divergence;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.time.Duration;
+import java.util.function.Supplier;
 
-/** A token bucket that limits optional work to half a percent of one core, after a burst. Thread-safe. */
+/** A token bucket that limits optional work to a share of one core, after a burst. Thread-safe. */
 public final class CpuBudget {
 
     private static final long BURST_NANOS = Duration.ofMillis(250).toNanos();
-    private static final int ELAPSED_PER_SPENT = 200;
+
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
-    private volatile long availableAt = full();
+    private final int elapsedPerSpent;
+    private volatile long availableAt;
 
-    private static long full() {
-        return System.nanoTime() - BURST_NANOS * ELAPSED_PER_SPENT;
+    /** Allows half a percent. */
+    public CpuBudget() {
+        this(200);
+    }
+
+    public CpuBudget(int elapsedPerSpent) {
+        this.elapsedPerSpent = elapsedPerSpent;
+        this.availableAt = full();
+    }
+
+    private long full() {
+        return System.nanoTime() - BURST_NANOS * elapsedPerSpent;
     }
 
     public boolean isAvailable() {
@@ -28,19 +40,27 @@ public final class CpuBudget {
 
     /** Runs the work and charges its processor time, so that a pause of the process costs nothing. */
     public void spend(Runnable work) {
+        measure(() -> {
+            work.run();
+            return true;
+        });
+    }
+
+    /** As {@link #spend}, for work with a result. */
+    public <T> T measure(Supplier<T> work) {
         long start = cpuTime();
         try {
-            work.run();
+            return work.get();
         } finally {
             charge(cpuTime() - start);
         }
     }
 
-    private synchronized void charge(long nanos) {
-        availableAt = Math.max(availableAt, full()) + nanos * ELAPSED_PER_SPENT;
+    synchronized void charge(long nanos) {
+        availableAt = Math.max(availableAt, full()) + nanos * elapsedPerSpent;
     }
 
-    private static long cpuTime() {
+    static long cpuTime() {
         long nanos = THREADS.isCurrentThreadCpuTimeSupported() ? THREADS.getCurrentThreadCpuTime() : -1;
         return nanos >= 0 ? nanos : System.nanoTime();
     }

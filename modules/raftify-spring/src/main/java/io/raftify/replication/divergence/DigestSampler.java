@@ -4,6 +4,7 @@ import io.raftify.replication.state.StateDigests;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -16,15 +17,14 @@ public final class DigestSampler {
     private static final long TINY_VALUES = 2_000;
     private static final long SMALL_VALUES = 16_000;
 
-    private final StateDigests digests;
     private final Checkpoints checkpoints;
     private final UnaryOperator<Map<String, byte[]>> filter;
     private final BiConsumer<Long, Map<String, byte[]>> recorder;
     private final CpuBudget inline = new CpuBudget();
     private final CpuBudget background = new CpuBudget();
 
-    /** The number of values at the last capture. */
-    private volatile long size;
+    /** What the last digest at a mark has cost, in nanoseconds of processor time. */
+    private volatile long markCost;
 
     private long second;
     private long announcedIndex;
@@ -36,11 +36,10 @@ public final class DigestSampler {
      * @param recorder receives every digest with its log index, on any thread
      */
     public DigestSampler(
-            StateDigests digests,
             Checkpoints checkpoints,
             UnaryOperator<Map<String, byte[]>> filter,
             BiConsumer<Long, Map<String, byte[]>> recorder) {
-        this.digests = digests;
+
         this.checkpoints = checkpoints;
         this.filter = filter;
         this.recorder = recorder;
@@ -48,40 +47,50 @@ public final class DigestSampler {
 
     /** A command was applied, and its caller has no answer yet. */
     public void applied(long index, long logTimeMillis) {
-        if (size <= TINY_VALUES && inline.isAvailable()) {
+        if (size() <= TINY_VALUES && inline.isAvailable()) {
             inline.spend(() -> {
-                StateDigests.Captured state = capture();
-                if (size <= TINY_VALUES) {
+                StateDigests.Captured state = checkpoints.capture();
+                if (size() <= TINY_VALUES) {
                     recorder.accept(index, state.digests());
                 }
             });
         }
         if (logTimeMillis / 1_000 != second) {
             second = logTimeMillis / 1_000;
-            if (size <= SMALL_VALUES) {
+            if (size() <= SMALL_VALUES) {
                 announce(index);
             }
         }
     }
 
-    /** Takes and announces a digest of the current state, unless that is done or has to wait. */
+    /** Has the current state compared, unless that is done or has to wait. */
     public void announce(long index) {
         if (index != announcedIndex && background.isAvailable() && !checkpoints.isSampling()) {
-            take(index);
+            announcedIndex = index;
+            if (checkpoints.requestMark()) {
+                background.charge(markCost);
+            } else {
+                take(index);
+            }
         }
     }
 
-    /** As {@link #announce}, regardless of the budget, because commands or queries wait for it. */
-    public void announceNow(long index) {
-        if (!checkpoints.has(index) && !checkpoints.isSampling()) {
-            take(index);
-        }
+    /** Captures the state for the rules. The result computes the digests once, on any thread. */
+    public Supplier<Map<String, byte[]>> captureForRules() {
+        long start = CpuBudget.cpuTime();
+        StateDigests.Captured state = checkpoints.capture();
+        long captured = CpuBudget.cpuTime() - start;
+        return () -> {
+            long hashing = CpuBudget.cpuTime();
+            Map<String, byte[]> fields = state.digests();
+            markCost = captured + CpuBudget.cpuTime() - hashing;
+            return fields;
+        };
     }
 
     private void take(long index) {
-        announcedIndex = index;
         background.spend(() -> {
-            StateDigests.Captured state = capture();
+            StateDigests.Captured state = checkpoints.capture();
             checkpoints.sample(index, () -> {
                 Map<String, byte[]> fields = new LinkedHashMap<>();
                 background.spend(() -> fields.putAll(state.digests()));
@@ -93,18 +102,18 @@ public final class DigestSampler {
 
     /** Records a last digest of a small state, regardless of the budget. */
     public void closing(long index) {
-        if (size <= SMALL_VALUES) {
-            recorder.accept(index, capture().digests());
+        if (size() <= SMALL_VALUES) {
+            recorder.accept(index, checkpoints.capture().digests());
         }
     }
 
     public long size() {
-        return size;
+        return checkpoints.size();
     }
 
     /** Whether the state was small at the last capture. */
     public boolean isSmall() {
-        return size <= SMALL_VALUES;
+        return size() <= SMALL_VALUES;
     }
 
     /** The state was replaced, and its announced digests withdrawn. */
@@ -115,11 +124,5 @@ public final class DigestSampler {
     /** The next commands may be the backlog of a switch, which a burst of digests would delay. */
     public void copied() {
         inline.drain();
-    }
-
-    private StateDigests.Captured capture() {
-        StateDigests.Captured state = digests.capture();
-        size = state.size();
-        return state;
     }
 }

@@ -3,7 +3,6 @@ package io.raftify.replication.divergence;
 import com.google.protobuf.ByteString;
 import io.raftify.replication.wire.Checkpoint;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,13 +18,8 @@ import java.util.stream.Collectors;
  * @param odd members that do not agree with a majority
  * @param undecided whether members differ, and those that are not heard yet may say who is right
  * @param fields in which members differ
- * @param answered if the vote does not follow a majority, the members whose state callers have seen; otherwise empty
  */
-record DigestVote(Set<String> odd, boolean undecided, Set<String> fields, Set<String> answered) {
-
-    DigestVote(Set<String> odd, boolean undecided, Set<String> fields) {
-        this(odd, undecided, fields, Set.of());
-    }
+record DigestVote(Set<String> odd, boolean undecided, Set<String> fields) {
 
     /**
      * Judges.
@@ -60,31 +54,6 @@ record DigestVote(Set<String> odd, boolean undecided, Set<String> fields, Set<St
             return new DigestVote(new TreeSet<>(taken.keySet()), false, fields);
         }
         return new DigestVote(Set.of(), camps.size() > 1, fields);
-    }
-
-    /**
-     * Lets the members whose state is verified furthest overrule the others, if they agree among themselves.
-     *
-     * @param verified by member, the entry up to which its state is verified
-     * @param mixed whether the members run different code; if not, the lack of a majority points to a command that is not
-     *     deterministic, and a replay would not reproduce even the leader's state
-     */
-    DigestVote forAnswers(Map<String, Checkpoint> taken, Map<String, Long> verified, boolean mixed) {
-        boolean hasMajority = !undecided && odd.size() < taken.size();
-        if (agreed() || !(hasMajority || mixed)) {
-            return this;
-        }
-        long furthest = Collections.max(verified.values());
-        Map<String, List<ByteString>> states = new TreeMap<>();
-        taken.forEach((member, checkpoint) ->
-                states.put(member, fields.stream().map(digests(checkpoint)::get).toList()));
-        Set<String> best = new TreeSet<>(verified.keySet());
-        best.removeIf(member -> verified.getOrDefault(member, 0L) < furthest);
-        Set<List<ByteString>> bestStates = best.stream().map(states::get).collect(Collectors.toSet());
-        states.values().removeAll(bestStates);
-        return bestStates.size() > 1 || states.keySet().equals(odd)
-                ? this
-                : new DigestVote(new TreeSet<>(states.keySet()), false, fields, best);
     }
 
     /**

@@ -54,14 +54,11 @@ public final class DisabledCommands {
      *
      * @param directory null if nothing is stored
      */
-    synchronized void start(RaftNode member, long build, @Nullable Path directory, boolean repairsFromLeader) {
+    synchronized void start(RaftNode member, long build, @Nullable Path directory) {
         this.member = member;
         file = directory == null ? null : directory.resolve(DataLayout.DISABLED_COMMANDS);
-        own = DisabledReport.newBuilder()
-                .setBuild(build)
-                .setRepairsFromLeader(repairsFromLeader && directory != null)
-                .setList(load())
-                .build();
+        own = DisabledReport.newBuilder().setBuild(build).setList(load()).build();
+
         inEffect = own.getList().getBuild() == build ? own.getList().getCommandsMap() : Map.of();
         member.addWarning("commandsDisabled", this::warning);
         announce();
@@ -103,12 +100,6 @@ public final class DisabledCommands {
         }
     }
 
-    /** Whether every member runs this build, and has agreed to be repaired from the leader. */
-    synchronized boolean allRepairFromLeader(List<PeerStatus> peers) {
-        return reports(peers).stream()
-                .allMatch(report -> report.getRepairsFromLeader() && report.getBuild() == own.getBuild());
-    }
-
     private List<DisabledReport> reports(List<PeerStatus> peers) {
         List<DisabledReport> reports = new ArrayList<>(List.of(own));
         for (PeerStatus peer : peers) {
@@ -122,14 +113,14 @@ public final class DisabledCommands {
         return reports;
     }
 
-    synchronized void disable(Collection<String> commands, Set<String> fields) {
+    public synchronized void disable(Collection<String> commands, Set<String> fields) {
         Map<String, String> all = new TreeMap<>(inEffect);
         commands.forEach(command -> all.put(command, fields.toString()));
         change(all);
     }
 
     /** Returns whether any command was disabled. */
-    synchronized boolean enableAll() {
+    public synchronized boolean enableAll() {
         if (inEffect.isEmpty()) {
             return false;
         }
@@ -192,7 +183,7 @@ public final class DisabledCommands {
         }
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return inEffect.isEmpty();
     }
 

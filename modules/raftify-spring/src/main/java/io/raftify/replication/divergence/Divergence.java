@@ -25,12 +25,17 @@ public final class Divergence {
     static final String NOTE = DataLayout.DIVERGENCE_NOTE;
 
     /** Phrases of a reason, which is all that a restart remembers, that rule out an automatic repair. */
-    static final String DIFFERENT_CODE = "the members run different code";
+    public static final String DIFFERENT_CODE = "the members run different code";
 
     static final String NO_MAJORITY = "every majority of the members";
 
     /** The phrase of a reason whose member may be one of a majority, which no ordinary repair can replace. */
-    static final String ANSWERED = "whose results the callers have received";
+    public static final String ANSWERED = "whose results the callers have received";
+
+    /** Why members of one build can differ. */
+    public static final String LIKELY_CAUSES =
+            "the state was changed outside a command, a command is not deterministic or was edited"
+                    + " without a new version or raftify.deployment.revision, or a class in the state got a field with an initializer";
 
     private static final Logger log = LoggerFactory.getLogger(Divergence.class);
 
@@ -94,6 +99,12 @@ public final class Divergence {
         if (!digests.getCheckpointsList().contains(judged)) {
             return false;
         }
+        found(why);
+        return true;
+    }
+
+    /** From now on this member must not serve. */
+    public synchronized void found(String why) {
         refuse(why);
         if (note != null) {
             try {
@@ -114,7 +125,6 @@ public final class Divergence {
                         notKept);
             }
         }
-        return true;
     }
 
     private static void syncDirectory(Path directory) throws IOException {
@@ -136,14 +146,14 @@ public final class Divergence {
     }
 
     /** The result of the latest comparison with the other members. */
-    public StateAgreement agreement() {
+    public StateAgreement agreement(boolean votesAreMissing) {
         String why = reason;
         if (why != null) {
             boolean doubtful = why.contains(DIFFERENT_CODE) || why.contains(NO_MAJORITY);
             return new StateAgreement(
                     doubtful ? StateAgreement.Kind.NEEDS_OPERATOR : StateAgreement.Kind.DIVERGED, why);
         }
-        return undecided
+        return undecided || votesAreMissing
                 ? new StateAgreement(
                         StateAgreement.Kind.UNDECIDED,
                         "its state differs from another member's, and no majority has decided")
@@ -154,10 +164,10 @@ public final class Divergence {
         // A restart would rebuild the state that is to be chosen, so that fix is deployed afterwards.
         String withAction = why
                 + (why.contains(NO_MAJORITY)
-                        ? ". Unless the leader repairs it, choose the member whose state counts, run 'raftify trust' on it, then fix the cause"
+                        ? ". Choose the member whose state counts, run 'raftify trust' on it, then fix the cause"
                         : why.contains(ANSWERED)
-                                ? ". Unless the leader repairs it, stop the calls that differ, then run 'raftify trust' on the leader"
-                                : ". Fix the cause, then run 'raftify repair' on that member");
+                                ? ". Stop the calls that differ, then run 'raftify trust' on the leader"
+                                : ". Fix the cause, then run 'raftify repair' on that member. If most members have stopped, run 'raftify trust' on the leader");
         reason = withAction;
         condemn.accept(withAction);
     }

@@ -22,7 +22,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,12 +47,10 @@ public final class PeerVersions {
     private final Announced<Optional<CodeVersion>> looseLayouts =
             new Announced<>(LOOSE_PART, LOOSE_PART, PeerVersions::parse);
     private volatile @Nullable Own own;
-    private volatile BooleanSupplier standsBy = () -> false;
+    private volatile Predicate<String> standsBy = peer -> false;
 
     /** By peer, the fields that both have and whose digests are not comparable. */
     private final Map<String, Set<String>> uncompared = new ConcurrentHashMap<>();
-
-    private final Set<String> otherBuilds = ConcurrentHashMap.newKeySet();
 
     PeerVersions(RaftNode member) {
         this.member = member;
@@ -92,20 +90,15 @@ public final class PeerVersions {
     }
 
     private void hear(String peer) {
-        if (otherBuild(peer) == 0) {
-            otherBuilds.remove(peer);
-        } else {
-            otherBuilds.add(peer);
-        }
         Set<String> fields = uncomparedWith(peer);
         if (fields.isEmpty()) {
             uncompared.remove(peer);
-        } else if (!fields.equals(uncompared.put(peer, fields)) && !standsBy(peer)) {
+        } else if (!fields.equals(uncompared.put(peer, fields)) && !standsBy.test(peer)) {
             log.warn("{}", describe(Map.of(peer, fields)));
         }
     }
 
-    Set<String> uncomparedWith(String peer) {
+    private Set<String> uncomparedWith(String peer) {
         Own mine = own;
         CodeVersion theirs = of(peer, versions);
         Set<String> fields = new TreeSet<>();
@@ -120,22 +113,13 @@ public final class PeerVersions {
         return fields;
     }
 
-    /** The fields in which two states after the same command are not known to be equal; null if the peer's version is unknown. */
-    public @Nullable Set<String> differences(Checkpoint here, String peer, Checkpoint there) {
-        Own mine = own;
-        CodeVersion theirs = of(peer, versions);
-        return mine == null || theirs == null
-                ? null
-                : new WholeState(mine.version, here).differencesFrom(new WholeState(theirs, there));
-    }
-
-    /** No difference goes unnoticed while this holds, because a member that cannot compare its state stands by. */
-    void silenceWhile(BooleanSupplier standsBy) {
+    /** No difference from such a peer goes unnoticed, because a member that cannot compare its state stands by. */
+    public void silenceFor(Predicate<String> standsBy) {
         this.standsBy = standsBy;
     }
 
     /** The fields whose digests some peer cannot compare. */
-    Set<String> uncompared() {
+    public Set<String> uncompared() {
         Set<String> fields = new HashSet<>();
         uncompared.values().forEach(fields::addAll);
         return fields;
@@ -149,12 +133,8 @@ public final class PeerVersions {
                             .map(PeerStatus::nodeId)
                             .toList());
         }
-        current.keySet().removeIf(this::standsBy);
+        current.keySet().removeIf(standsBy);
         return current.isEmpty() ? null : describe(current);
-    }
-
-    private boolean standsBy(String peer) {
-        return standsBy.getAsBoolean() && otherBuild(peer) != 0;
     }
 
     private static String describe(Map<String, Set<String>> byPeer) {
@@ -163,18 +143,6 @@ public final class PeerVersions {
         return "Divergence from " + String.join(", ", byPeer.keySet()) + " in " + fields
                 + " may go unnoticed: the version there has other types or code for this state, so"
                 + " at most the number of entries is compared. Finish the deployment, or roll it back.";
-    }
-
-    /** The fingerprint of a peer's code if it is known and differs from this member's; otherwise 0. */
-    long otherBuild(String peer) {
-        Own mine = own;
-        CodeVersion theirs = of(peer, versions);
-        return mine == null || theirs == null || theirs.hasSameCodeAs(mine.version) ? 0 : theirs.identity();
-    }
-
-    /** Cheap, but may lag behind the announcements. */
-    boolean anyOtherBuild() {
-        return !otherBuilds.isEmpty();
     }
 
     boolean runsOtherCode(String peer) {

@@ -1,6 +1,5 @@
 package io.raftify.replication.events;
 
-import io.raftify.replication.divergence.Answers;
 import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.encoding.ValueChecksum;
 import java.util.HashMap;
@@ -15,18 +14,19 @@ final class EventHashes {
     private final Supplier<CborFormat> format = SingletonSupplier.of(CborFormat::new);
     private final Map<Class<?>, Boolean> values = new HashMap<>();
 
+    /** Returns 0 if the events cannot be compared. */
     int of(List<Object> events) {
         long hash = 0;
         try {
             for (Object event : events) {
                 if (!values.computeIfAbsent(event.getClass(), this::isValue)) {
-                    return Answers.UNKNOWN_EVENTS;
+                    return 0;
                 }
                 hash = ValueChecksum.appendExactly(
                         hash, List.of(event.getClass().getName(), event));
             }
         } catch (RuntimeException unreadable) {
-            return Answers.UNKNOWN_EVENTS;
+            return 0;
         }
         return Long.hashCode(hash) | 1;
     }

@@ -1,28 +1,28 @@
 package io.raftify.replication.events;
 
-import io.raftify.replication.divergence.Verification;
+import io.raftify.replication.deploy.Exposure;
+import io.raftify.replication.deploy.RunningCommand;
 import io.raftify.replication.isolation.StateExits;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 
-/** Keeps the events of a command that another build decided from the listeners until they and its effect are verified. Thread-safe. */
+/** Keeps the events of a command from the listeners until they may leave the member. Thread-safe. */
 public final class HeldEvents {
 
     private record Held(long index, List<Object> events) {}
 
     private final AfterApply target;
     private final StateExits exits;
-    private final Verification verification;
+    private final Exposure exposure;
     private final Deque<Held> held = new ArrayDeque<>();
     private final EventHashes hashes = new EventHashes();
     private int events;
-    private long resyncedThrough;
 
-    public HeldEvents(AfterApply target, StateExits exits, Verification verification) {
+    public HeldEvents(AfterApply target, StateExits exits, Exposure exposure) {
         this.target = target;
         this.exits = exits;
-        this.verification = verification;
+        this.exposure = exposure;
     }
 
     public int hash(List<Object> published) {
@@ -30,11 +30,12 @@ public final class HeldEvents {
     }
 
     /** Called on the apply thread, before the next command. */
-    public synchronized void applied(long index, List<Object> published, boolean inDoubt) {
+    public synchronized void applied(long index, List<Object> published, RunningCommand.Events fate) {
         release();
-        if (!inDoubt && held.isEmpty()) {
+        if (fate == RunningCommand.Events.DELIVER && held.isEmpty()) {
             target.applied(index, published);
-        } else if (events + published.size() > EventQueue.CAPACITY) {
+        } else if ((fate == RunningCommand.Events.DROP && !published.isEmpty())
+                || events + published.size() > EventQueue.CAPACITY) {
             skipped();
         } else {
             if (!held.isEmpty() && held.getLast().events.isEmpty()) {
@@ -46,18 +47,9 @@ public final class HeldEvents {
         }
     }
 
-    /** Passes on what has been verified. Returns whether events still wait. */
+    /** Passes on what may leave the member. Returns whether events still wait. */
     public synchronized boolean release() {
-        // In this order, because a difference is recorded before its entry counts as compared.
-        long confirmed = held.isEmpty() ? 0 : verification.eventsComparedThrough();
-        long differing = verification.lastOtherEvents();
-        if (differing > resyncedThrough && !held.isEmpty()) {
-            held.clear();
-            events = 0;
-            target.skipped();
-        }
-        resyncedThrough = differing;
-        while (!held.isEmpty() && held.element().index <= confirmed) {
+        while (!held.isEmpty() && exposure.mayExpose(held.element().index)) {
             Held next = held.remove();
             events -= next.events.size();
             target.applied(next.index, next.events);
@@ -65,7 +57,7 @@ public final class HeldEvents {
         return events > 0;
     }
 
-    /** The state is about to be replaced, which ends the doubt without verifying anything. */
+    /** The state is about to be replaced, so nothing will confirm the events that wait. */
     public synchronized void discard() {
         release();
         held.clear();

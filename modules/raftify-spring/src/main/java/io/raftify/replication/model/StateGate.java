@@ -3,7 +3,7 @@ package io.raftify.replication.model;
 import io.raftify.annotation.CommandContext;
 import io.raftify.annotation.ReadConsistency;
 import io.raftify.node.ReadUnavailableException;
-import io.raftify.replication.divergence.Verification;
+import io.raftify.replication.deploy.Exposure;
 import io.raftify.replication.stored.StateAccess;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
@@ -40,7 +40,7 @@ public final class StateGate implements StateAccess {
     /** Closed while a replay is being verified. */
     private volatile CountDownLatch verified = new CountDownLatch(0);
 
-    private final Verification verification = new Verification();
+    private final Exposure exposure = new Exposure();
     private final LongSupplier clock;
     private final CommandTurn turn;
 
@@ -54,9 +54,9 @@ public final class StateGate implements StateAccess {
         this.turn = new CommandTurn(clock);
     }
 
-    /** Whether the state is known to be the one from which callers were answered. */
-    public Verification verification() {
-        return verification;
+    /** What may leave this member, because it is known to be the state that counts. */
+    public Exposure exposure() {
+        return exposure;
     }
 
     public Inside inside() {

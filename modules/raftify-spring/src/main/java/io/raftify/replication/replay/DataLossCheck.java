@@ -29,11 +29,6 @@ public final class DataLossCheck {
                                 data.kind() != UnclaimedData.Kind.STREAM || appliedCommands.snapshotUses(data.name())));
     }
 
-    /** Whether a snapshot that has passed the check may have lost data, also in stored maps. */
-    public boolean mayDrop(StateImage.Replacement state) {
-        return !state.unclaimed().isEmpty() || !settings.get().discard().isEmpty();
-    }
-
     /** Checks only the values in an image, for one whose bean fields are rebuilt by the replay. */
     public void values(String source, StateImage.Replacement state) {
         require(source, state.unclaimed().stream().filter(data -> data.kind() == UnclaimedData.Kind.VALUE_FIELD));

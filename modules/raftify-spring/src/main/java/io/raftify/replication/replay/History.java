@@ -7,7 +7,8 @@ import io.raftify.replication.HistorySettings;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.admission.KeyOrderCheck;
 import io.raftify.replication.bytecode.CodeFingerprint;
-import io.raftify.replication.divergence.Answers;
+import io.raftify.replication.deploy.Deployment;
+import io.raftify.replication.deploy.Deployments;
 import io.raftify.replication.divergence.Checkpoints;
 import io.raftify.replication.divergence.CpuBudget;
 import io.raftify.replication.divergence.DigestSampler;
@@ -20,15 +21,17 @@ import io.raftify.replication.state.CodeVersion;
 import io.raftify.replication.state.FieldForm;
 import io.raftify.replication.state.StateDigests;
 import io.raftify.replication.wire.CommandOutcome;
+import io.raftify.replication.wire.FieldPart;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongFunction;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,8 +51,9 @@ public final class History {
     private final HistorySettings settings;
     private final StateDigests digests;
     private final Checkpoints checkpoints;
-    private final Answers answers;
+    private final Deployments deployments;
     private final CodeVersion code;
+    private final FieldParts parts;
     private final SharedSettings shared;
 
     /** The commands of raftify's own library beans. Only a format level changes their effect. */
@@ -70,6 +74,12 @@ public final class History {
 
     private volatile @Nullable String unconfirmedReplay;
 
+    /** Whether the record has confirmed the whole state, and no command has run since. */
+    private volatile boolean confirmedByRecord;
+
+    /** Whether the last command may be what callers were told. The record keeps nothing of any other state. */
+    private boolean counts = true;
+
     public History(
             Collection<ReplicatedBean> beans,
             ApplicationState state,
@@ -79,10 +89,9 @@ public final class History {
             HistorySettings settings,
             StateDigests digests,
             Checkpoints checkpoints,
-            Answers answers,
+            Deployments deployments,
             LongFunction<SharedSettings> identity) {
-        answers.acceptResultsThrough(settings.acceptThrough());
-        this.answers = answers;
+        this.deployments = deployments;
         this.state = state;
         this.gate = gate;
         this.keyOrders = keyOrders;
@@ -93,6 +102,7 @@ public final class History {
         long fingerprint = CodeFingerprint.of(
                 beans.stream().<Class<?>>map(ReplicatedBean::type).toList());
         this.code = new CodeVersion(fingerprint, digests.forms());
+        this.parts = new FieldParts(state, digests);
         this.shared = identity.apply(fingerprint);
         this.ownCommands = beans.stream()
                 .filter(bean -> ReplicatedBean.isLibrary(bean.type()))
@@ -100,11 +110,16 @@ public final class History {
                 .map(ReplicatedMethod::command)
                 .filter(command -> command.startsWith("raftify."))
                 .collect(Collectors.toUnmodifiableSet());
-        this.sampler = new DigestSampler(digests, checkpoints, this::withoutUnusedNewFields, this::recordDigests);
+        this.sampler = new DigestSampler(checkpoints, this::withoutUnusedNewFields, this::recordDigests);
     }
 
     public CodeVersion version() {
         return new CodeVersion(code.fingerprint(), code.fields(), shared.build());
+    }
+
+    /** See {@link SharedSettings#build()}. Callable from any thread. */
+    public long build() {
+        return shared.build();
     }
 
     public void addWarningsTo(RaftNode node) {
@@ -115,9 +130,10 @@ public final class History {
     }
 
     /** Lets members of other versions compare their state with this one's. */
-    public void announce(DivergenceWatch watch, LongSupplier lastCommand) {
-        watch.runs(this::version, shared, digests.looseForms(), keyOrders.all(), lastCommand);
+    public void announce(DivergenceWatch watch) {
+        watch.runs(this::version, shared, digests.looseForms(), keyOrders.all());
         checkpoints.compareSizesFor(watch.versions());
+        checkpoints.preferMarks(() -> deployments.test(Deployment::requestMark));
     }
 
     /** Whether the state may still turn out to be wrong. Callable from any thread. */
@@ -137,7 +153,7 @@ public final class History {
         if (record == null && directory != null) {
             open(directory, command);
         }
-        answers.applying(command.index());
+        confirmedByRecord = false;
     }
 
     private void open(Path directory, CommittedCommand first) {
@@ -170,15 +186,10 @@ public final class History {
     /**
      * Checks or records a command that was applied.
      *
+     * @return whether the record of the build that decided the command has the same outcome
      * @throws UnsupportedEntryException if it produced something else before; the state is not served any more
      */
-    public void applied(CommittedCommand command, CommandOutcome outcome) {
-        if (!outcome.getCodec().equals(ReplayCheck.SKIPPED)) {
-            answers.applied(
-                    command.index(),
-                    outcome.getCommand(),
-                    OutcomeHash.of(command, outcome).result());
-        }
+    public boolean applied(CommittedCommand command, CommandOutcome outcome) {
         ReplayCheck replay = check;
         if (replay != null) {
             try {
@@ -187,28 +198,32 @@ public final class History {
                 gate.condemn(String.valueOf(rejected.getMessage()));
                 throw rejected;
             }
-            answers.matchedRecord(command.index(), replay.recordedBy(command.index()), replay.isConfirmed());
+            long recordedBy = replay.recordedBy(command.index());
             if (command.index() >= replay.lastIndex()) {
+                confirmedByRecord = recordedBy != 0 && replay.isConfirmed();
                 unconfirmedReplay = replay.finish(ownCommands);
                 endReplay();
             }
             if (command.index() <= replay.lastIndex()) {
                 checkpoints.skip(command.index());
-                return;
+                return recordedBy != 0
+                        && deployments.test(deployment -> deployment.command().decider() == recordedBy);
             }
         }
-        ReplayRecord open = record;
+        counts = !deployments.test(deployment -> !deployment.command().counts());
+        ReplayRecord open = counts ? record : null;
         if (open != null) {
             open.add(command, outcome);
         }
         checkpoints.applied(command.index(), this::recordDigests);
         // At a high rate, batches fill and checkpoints follow each other within moments.
-        if (!rate.isHighAt(command.time())) {
+        if (!rate.isHighAt(command.time()) && counts) {
             sampler.applied(command.index(), command.time());
             if (open != null) {
                 open.flushWithinBudget();
             }
         }
+        return false;
     }
 
     private void verify(ReplayCheck replay, CommittedCommand command, CommandOutcome outcome) {
@@ -248,8 +263,7 @@ public final class History {
     /** The record of a build that did not decide the entry shows nothing that was acknowledged. */
     private boolean isOverruled(ReplayCheck replay) {
         return replay.isOfOtherCode()
-                && answers.isOwnDecision()
-                && answers.rollout().isOn();
+                && deployments.test(deployment -> deployment.command().isOwnDecision() && deployment.isOn());
     }
 
     /** The number of values in the heap state at its last digest. Callable from any thread. */
@@ -267,6 +281,8 @@ public final class History {
     public void restored(boolean copied) {
         record().ifPresent(ReplayRecord::close);
         record = null;
+        counts = true;
+        confirmedByRecord = false;
         endReplay();
         sampler.restored();
         if (copied) {
@@ -276,7 +292,7 @@ public final class History {
 
     /** No command has followed the one at this index for a moment. */
     public void idle(long index) {
-        if (check == null) {
+        if (check == null && counts) {
             sampler.announce(index);
             if (index != copiedIndex && copying.isAvailable()) {
                 copying.spend(() -> copy(index));
@@ -284,16 +300,44 @@ public final class History {
         }
     }
 
-    /** A leader or a query waits for a digest of the state after the command at this index. */
-    public void compare(long index) {
-        if (check == null) {
-            sampler.announceNow(index);
+    /** See {@link io.raftify.replication.deploy.LocalState#capture}. */
+    public Supplier<List<FieldPart>> capture(long lastCommand, boolean confirmed) {
+        boolean keeps = confirmed && check == null;
+        Set<String> newFields = parts.newFields();
+        Supplier<Map<String, byte[]>> captured = orElse(sampler::captureForRules, Map::of);
+        return () -> {
+            Map<String, byte[]> fields = orElse(captured, Map.of());
+            if (keeps && !fields.isEmpty()) {
+                recordDigests(lastCommand, fields);
+            }
+            return parts.of(fields, newFields);
+        };
+    }
+
+    /** The member waits for the digest of a mark, so a failure counts as fields without a digest. */
+    private static <T> T orElse(Supplier<T> work, T instead) {
+        try {
+            return work.get();
+        } catch (RuntimeException | OutOfMemoryError | StackOverflowError failure) {
+            log.warn(
+                    "A digest of the replicated state failed, so this comparison with the other members is skipped",
+                    failure);
+            return instead;
         }
+    }
+
+    /** See {@link io.raftify.replication.deploy.LocalState#isCheckedByRecord}. The record's copy cannot show what was discarded. */
+    public boolean isCheckedByRecord() {
+        return (check != null || confirmedByRecord) && !discards();
+    }
+
+    public boolean discards() {
+        return !settings.discard().isEmpty();
     }
 
     /** The record ends with the command at this index. */
     public void closing(long index) {
-        if (check == null && record != null) {
+        if (check == null && record != null && counts) {
             sampler.closing(index);
             copy(index);
         }

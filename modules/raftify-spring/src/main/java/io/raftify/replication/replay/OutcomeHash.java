@@ -23,11 +23,6 @@ record OutcomeHash(long index, int entry, int form, int value) {
                 : new OutcomeHash(command.index(), entry, Long.hashCode(outcome.getResultForm()) | 1, hash(outcome));
     }
 
-    /** Form and value in one number, which is 0 for an exception. */
-    long result() {
-        return ((long) form << Integer.SIZE) | Integer.toUnsignedLong(value);
-    }
-
     boolean threw() {
         return form == THREW;
     }

@@ -1,68 +1,62 @@
 package io.raftify.replication.replay;
 
-import io.raftify.replication.divergence.Answers;
-import io.raftify.replication.divergence.Verification;
+import io.raftify.node.StateSnapshot;
+import io.raftify.replication.deploy.Deployment;
+import io.raftify.replication.deploy.Deployments;
 import io.raftify.replication.state.LibraryState;
+import io.raftify.replication.wire.StoredSummary;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The last command in the state, who answered it, and the code that wrote the snapshot it came from. Stored after another library section,
- * because earlier releases ignore trailing bytes there but reject an unknown section.
+ * The last command in the state, the code that wrote the snapshot it came from, and what the log has said about it. Stored after another
+ * library section, because earlier releases ignore trailing bytes there but reject an unknown section.
  */
 public final class StateOrigin implements LibraryState {
 
+    /**
+     * Preview 5 has stored its doubts here: the last verified entry, three entries that it doubted if they are higher, whether data was
+     * dropped, and since when the state had answered. Zeros mean no doubt.
+     */
+    private static final int DOUBT_BYTES = 5 * Long.BYTES + 1;
+
     private final LibraryState host;
-    private final Verification verification;
-    private final Answers answers;
+    private final Deployments deployments;
     private volatile long lastCommand;
     private volatile long ownCode;
     private volatile long snapshotCode;
 
-    /** Whether a build has dropped data of this state, and has decided no command since. The deciding build still has that data. */
-    private boolean incomplete;
+    // What the last restore has found.
 
-    /** How many entries before the last command the restored state began to answer callers; 0 if it did not, or that is unknown. */
-    private long answeredEntries;
+    private @Nullable StoredSummary summary;
+    private boolean doubted;
 
-    public StateOrigin(LibraryState host, Verification verification, Answers answers) {
+    public StateOrigin(LibraryState host, Deployments deployments) {
         this.host = host;
-        this.answers = answers;
-        this.verification = verification;
+        this.deployments = deployments;
     }
 
     public void runs(long fingerprint) {
         ownCode = fingerprint;
     }
 
-    public void applied(long index, boolean ownDecision) {
+    public void applied(long index) {
         lastCommand = index;
-        incomplete &= !ownDecision;
     }
 
-    /** Makes a snapshot wait for a comparison with the leader, if the build that wrote it had dropped data. */
-    public void doubtIfIncomplete() {
-        if (incomplete && isSnapshotOfOtherCode() && lastCommand > 0) {
-            verification.foreign(lastCommand);
-        }
-    }
-
-    /** This build may have dropped data of the state that it has just restored. */
-    public void droppedData() {
-        incomplete |= isSnapshotOfOtherCode();
+    /** Passes on what the snapshot or copy that was just restored has carried. */
+    public void restored(boolean copy) {
+        deployments.ifPresent(deployment -> deployment.restored(summary, lastCommand, copy, doubted));
     }
 
     /** The log index of the last command in the state; 0 if there is none or it is unknown. */
     public long lastCommand() {
         return lastCommand;
-    }
-
-    /** Right after a restore, the last command whose caller was not answered from that state. */
-    public long lastFollowed() {
-        return lastCommand - answeredEntries;
     }
 
     public boolean isSnapshotOfOtherCode() {
@@ -79,27 +73,37 @@ public final class StateOrigin implements LibraryState {
         host.write(out);
         out.writeLong(lastCommand);
         out.writeLong(ownCode);
-        long answered = answers.isActive() ? Math.max(0, lastCommand - answers.lastFollowed()) : 0;
-        boolean continued = incomplete || answered > 0;
-        verification.write(out, continued);
-        if (continued) {
-            out.writeBoolean(incomplete);
-            out.writeLong(answered);
-        }
+    }
+
+    @Override
+    public StateSnapshot trailer() {
+        Deployment deployment = deployments.current();
+        Supplier<StoredSummary> described = deployment == null ? null : deployment.describe();
+        return out -> {
+            if (described != null) {
+                out.write(new byte[DOUBT_BYTES]);
+                described.get().writeDelimitedTo(out);
+            }
+        };
     }
 
     @Override
     public Runnable read(DataInputStream in) throws IOException {
         Runnable restoreHost = host.read(in);
-        int size = 3 * Long.BYTES + Verification.STORED_BYTES + 1;
+        int size = 2 * Long.BYTES + DOUBT_BYTES;
         ByteBuffer trailer = ByteBuffer.wrap(Arrays.copyOf(in.readNBytes(size), size));
+        StoredSummary stored = StoredSummary.parseDelimitedFrom(in);
         return () -> {
             restoreHost.run();
-            lastCommand = trailer.getLong(0);
-            snapshotCode = trailer.getLong(Long.BYTES);
-            verification.restore(trailer.position(2 * Long.BYTES));
-            incomplete = trailer.get() != 0;
-            answeredEntries = trailer.getLong();
+            lastCommand = trailer.rewind().getLong();
+            snapshotCode = trailer.getLong();
+            long verified = trailer.getLong();
+            long lastDoubt = Math.max(trailer.getLong(), trailer.getLong());
+            // The third doubt is one within a build, which the next seal settles anyway.
+            trailer.getLong();
+            boolean dropped = trailer.get() != 0;
+            doubted = lastDoubt > verified || (dropped && isSnapshotOfOtherCode());
+            summary = stored;
         };
     }
 }

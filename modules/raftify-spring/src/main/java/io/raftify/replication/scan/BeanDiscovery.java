@@ -12,7 +12,7 @@ import io.raftify.replication.bytecode.ApplicationAnalysis;
 import io.raftify.replication.bytecode.ClassFiles;
 import io.raftify.replication.bytecode.Finding;
 import io.raftify.replication.codec.Codecs;
-import io.raftify.replication.divergence.Answers;
+import io.raftify.replication.deploy.Distrust;
 import io.raftify.replication.model.BeanCatalog;
 import io.raftify.replication.model.CheckedBean;
 import io.raftify.replication.model.ReplicatedBean;
@@ -63,7 +63,7 @@ public final class BeanDiscovery {
     private final NestedAdvice advice;
     private final Class<? extends StateMachine> stateMachineType;
     private Set<Method> doubtfulCommands = Set.of();
-    private final Map<String, Answers.Distrust> distrusted = new TreeMap<>();
+    private final Map<String, Distrust> distrusted = new TreeMap<>();
     private Map<String, String> settingValues = Map.of();
     private @Nullable Set<Field> fieldsOfOtherCode;
 
@@ -173,8 +173,8 @@ public final class BeanDiscovery {
             Collection<ReplicatedBean> beans,
             ApplicationAnalysis analysis) {
         doubtfulCommands = analysis.doubtfulCommands();
-        distrust(beans, analysis.erraticCommands(), Answers.Distrust.UNTIL_TRIED);
-        distrust(beans, analysis.randomCommands(), Answers.Distrust.ALWAYS);
+        distrust(beans, analysis.erraticCommands(), Distrust.UNTIL_TRIED);
+        distrust(beans, analysis.randomCommands(), Distrust.ALWAYS);
         settingValues = analysis.settingValues();
         fieldsOfOtherCode = analysis.fieldsOfOtherCode();
         List<Finding> findings = new ArrayList<>(analysis.findings());
@@ -198,7 +198,7 @@ public final class BeanDiscovery {
         });
     }
 
-    private void distrust(Collection<ReplicatedBean> beans, Set<Method> methods, Answers.Distrust how) {
+    private void distrust(Collection<ReplicatedBean> beans, Set<Method> methods, Distrust how) {
         beans.stream()
                 .flatMap(bean -> bean.commands().values().stream())
                 .filter(command -> methods.contains(command.method()))
@@ -211,7 +211,7 @@ public final class BeanDiscovery {
     }
 
     /** By name, the commands whose effect on a follower may not be the leader's. Known after {@link #discover()}. */
-    public Map<String, Answers.Distrust> distrustedCommands() {
+    public Map<String, Distrust> distrustedCommands() {
         return Map.copyOf(distrusted);
     }
 

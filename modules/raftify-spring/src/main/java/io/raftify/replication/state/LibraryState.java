@@ -1,5 +1,6 @@
 package io.raftify.replication.state;
 
+import io.raftify.node.StateSnapshot;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -19,6 +20,11 @@ public interface LibraryState {
     /** As {@link #write(DataOutputStream)}, for a part that names beans. */
     default void write(DataOutputStream out, BeanNames names) throws IOException {
         write(out);
+    }
+
+    /** What follows the bytes of {@link #write}. It is fixed now, and written later on any thread. */
+    default StateSnapshot trailer() {
+        return out -> {};
     }
 
     /**

@@ -118,10 +118,13 @@ public final class StateImage {
             }
         }
         for (LibraryState part : own) {
-            sections.add(new Section(
-                    new Entry(SectionType.LIBRARY, part.name(), ""),
-                    inMemory(out -> part.write(new DataOutputStream(out), new BeanNames(state.beans(), Map.of())))
-                            ::writeTo));
+            FastByteArrayOutputStream written =
+                    inMemory(out -> part.write(new DataOutputStream(out), new BeanNames(state.beans(), Map.of())));
+            StateSnapshot trailer = part.trailer();
+            sections.add(new Section(new Entry(SectionType.LIBRARY, part.name(), ""), out -> {
+                written.writeTo(out);
+                trailer.writeTo(out);
+            }));
         }
         return sections;
     }

@@ -1,6 +1,7 @@
 package io.raftify.replication.timers;
 
 import io.raftify.annotation.Attempt;
+import io.raftify.replication.deploy.Exposure;
 import io.raftify.replication.wire.TaskChange;
 import java.time.Duration;
 import java.util.HashSet;
@@ -25,6 +26,7 @@ final class EffectLane {
     private static final int OUTAGE_FAILURES = 100;
 
     private static final long OUTAGE_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final Duration SEAL_WAIT = Duration.ofMillis(500);
 
     /** The multiple of its timeout after which a retry is interrupted, if the method hides whether an interrupt stopped its work. */
     private static final int PATIENCE = 10;
@@ -35,6 +37,7 @@ final class EffectLane {
     private final Effect effect;
     private final RunnerContext context;
     private final EffectExecutor executor;
+    private final Exposure exposure;
     private final Set<String> busy = new HashSet<>();
     private final TaskLog failureLog = new TaskLog();
     private final TaskLog deadLetterLog = new TaskLog();
@@ -44,7 +47,8 @@ final class EffectLane {
     private long pausedUntil = System.nanoTime();
     private boolean catchesInterrupts;
 
-    EffectLane(Effect effect, RunnerContext context, EffectExecutor executor) {
+    EffectLane(Effect effect, RunnerContext context, EffectExecutor executor, Exposure exposure) {
+        this.exposure = exposure;
         this.effect = effect;
         this.context = context;
         this.executor = executor;
@@ -87,7 +91,7 @@ final class EffectLane {
             return;
         }
         int slots = effect.concurrency() - slotsOfOthers;
-        while (busy.size() < slots) {
+        while (busy.size() < slots && System.nanoTime() - pausedUntil >= 0) {
             List<TimerRow> rows = context.table().take(List.of(task()), now, slots - busy.size());
             if (rows.isEmpty()) {
                 return;
@@ -142,6 +146,12 @@ final class EffectLane {
         }
 
         void start(long term, boolean onDisk) {
+            // During a deployment, the command that has scheduled this effect may still wait for a seal.
+            if (!exposure.awaitCommandsSoFar(System.nanoTime() - pausedUntil < 0 ? Duration.ZERO : SEAL_WAIT)) {
+                pausedUntil = System.nanoTime() + OUTAGE_PAUSE_NANOS;
+                releaseAfter(CompletableFuture.completedFuture(null), row.key());
+                return;
+            }
             String id = row.id().toString();
             // Rows in the heap have no position that follows their order, and a wrong one would make a receiver drop
             // effects.

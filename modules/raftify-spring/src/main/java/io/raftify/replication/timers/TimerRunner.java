@@ -107,7 +107,9 @@ final class TimerRunner implements AutoCloseable {
         RunnerContext context = new RunnerContext(tasks, proposer, updates, counts, thread, this::readTime, this::wake);
         this.timers = new TimerLane(context);
         if (runsEffects) {
-            tasks.effects().forEach(effect -> effects.put(effect.task(), new EffectLane(effect, context, executor)));
+            tasks.effects()
+                    .forEach(effect ->
+                            effects.put(effect.task(), new EffectLane(effect, context, executor, gate.exposure())));
         }
         this.sharingSlots = effects.values().stream()
                 .filter(lane -> compatibility.isPreview3() && lane.hasDefaultConcurrency())
@@ -226,7 +228,7 @@ final class TimerRunner implements AutoCloseable {
             touchedAt = 0;
             return 0;
         }
-        if (gate.verification().isSuspect() || proposer.awaitsSwitch(term)) {
+        if (proposer.awaitsSwitch(term)) {
             return TICK_MILLIS;
         }
         if (table.size() > 0 && FormatFeature.TIMERS_ON_DISK.isOn(node.formatLevel())) {

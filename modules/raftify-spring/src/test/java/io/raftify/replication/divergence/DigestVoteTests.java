@@ -13,33 +13,8 @@ import org.junit.jupiter.api.Test;
 class DigestVoteTests {
 
     @Test
-    void theMemberThatIsVerifiedFurthestOverrulesAMajority() {
-        Map<String, Checkpoint> taken =
-                Map.of("n1", checkpoint("a", "b"), "n2", checkpoint("y", "b"), "n3", checkpoint("y", "b"));
-        DigestVote byMajority = DigestVote.of(taken, 3);
-
-        DigestVote vote = byMajority.forAnswers(taken, Map.of("n1", 9L, "n2", 8L, "n3", 2L), false);
-
-        assertThat(vote.odd()).containsExactly("n2", "n3");
-        assertThat(vote.answered()).containsExactly("n1");
-        assertThat(byMajority.forAnswers(taken, Map.of("n1", 9L, "n2", 9L, "n3", 2L), true))
-                .as("equally verified members differ")
-                .isEqualTo(byMajority);
-    }
-
-    @Test
-    void withoutAMajorityTheVerifiedMemberWinsOnlyBesideOtherCode() {
-        Map<String, Checkpoint> taken = Map.of("n1", checkpoint("a", "b"), "n2", checkpoint("y", "b"));
-        Map<String, Long> verified = Map.of("n1", 9L, "n2", 8L);
-        DigestVote undecided = DigestVote.of(taken, 3);
-
-        assertThat(undecided.forAnswers(taken, verified, true).odd()).containsExactly("n2");
-        assertThat(undecided.forAnswers(taken, verified, false)).isEqualTo(undecided);
-    }
-
-    @Test
     void voteClearsItsWinnerWhileOnlyTheStoppedMembersOpposeIt() {
-        DigestVote vote = new DigestVote(Set.of("n2", "n3"), false, Set.of("shop.stock"), Set.of("n1"));
+        DigestVote vote = new DigestVote(Set.of("n2", "n3"), false, Set.of("shop.stock"));
         Set<String> reporting = Set.of("n1", "n3");
 
         assertThat(vote.stillClears("n1", reporting, Set.of("n2", "n3"))).isTrue();

@@ -25,6 +25,6 @@ class DivergenceTests {
         Files.writeString(directory.resolve(Divergence.NOTE), "the state of member n1 differs from that of " + note);
         Divergence divergence = new Divergence(reason -> {}, () -> {});
         divergence.keepIn(directory);
-        assertThat(divergence.agreement().kind()).isEqualTo(kind);
+        assertThat(divergence.agreement(false).kind()).isEqualTo(kind);
     }
 }

@@ -23,7 +23,7 @@ class OutcomeHashTests {
     }
 
     /** Each call has other identity hash codes. */
-    private static long hashOfAStar(int weight) throws NoSuchMethodException {
+    private static int hashOfAStar(int weight) throws NoSuchMethodException {
         Node center = new Node();
         for (int i = 0; i < 20; i++) {
             Node leaf = new Node();
@@ -47,7 +47,7 @@ class OutcomeHashTests {
                         new CborCommandCodec(new CborFormat()), method, center, CommandOutcome.newBuilder())
                 .build();
         return OutcomeHash.of(new CommittedCommand(1, 1, 0, "id", "n1", new byte[0]), outcome)
-                .result();
+                .value();
     }
 
     @Test

@@ -50,6 +50,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -294,11 +295,13 @@ final class SimulatedEngine implements Consensus {
                 return null;
             }
             try {
-                Outcome outcome = entry.length == 0
-                        ? null
-                        : parts.replica().apply(index, node.getTerm().getTerm(), ByteBuffer.wrap(entry));
+                // Without a referee, a replica has the outcome at once.
+                AtomicReference<@Nullable Outcome> outcome = new AtomicReference<>();
+                if (entry.length > 0) {
+                    parts.replica().apply(index, node.getTerm().getTerm(), ByteBuffer.wrap(entry), outcome::set);
+                }
                 applied = index;
-                return outcome;
+                return outcome.get();
             } catch (RuntimeException memberHasFailed) {
                 failed = true;
                 throw memberHasFailed;

@@ -30,6 +30,10 @@ class AgreementMutationTests {
     @ParameterizedTest
     @MethodSource("io.raftify.replication.agreement.simulation.Mutation#all")
     void simulationFailsWithoutTheRule(Mutation mutation, @TempDir Path directory) throws Exception {
+        if (mutation.script() != null) {
+            assertThat(mutation.runScript(directory)).isNotNull().isNotInstanceOf(LinkageError.class);
+            return;
+        }
         Map.Entry<Long, String> failure = mutation.simulate(directory, SEED, MAX_RUNS);
         if (failure == null) {
             throw new AssertionError("All " + MAX_RUNS + " runs pass without the rule.");

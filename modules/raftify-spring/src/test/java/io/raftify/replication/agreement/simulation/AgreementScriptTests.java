@@ -2,9 +2,18 @@ package io.raftify.replication.agreement.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftify.replication.agreement.Action;
+import io.raftify.replication.agreement.Agreement;
+import io.raftify.replication.agreement.Digest;
+import io.raftify.replication.agreement.Entry;
+import io.raftify.replication.agreement.Event;
+import io.raftify.replication.agreement.Report;
 import io.raftify.replication.agreement.Standing;
+import io.raftify.replication.agreement.Summary;
 import io.raftify.replication.agreement.Wait;
 import io.raftify.replication.agreement.simulation.Step.Kind;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Sequences of ordinary events in which answers were once taken back, or in which a healthy cluster stopped. */
@@ -197,6 +206,7 @@ class AgreementScriptTests {
     @Test
     void replacedBuildDoesNotDecideAgainWhenAThirdRollsOut() {
         Script cluster = new Script(3, 0, X, Y, Z);
+        cluster.call(Call.PLAIN);
         cluster.redeploy(1, Y);
         cluster.redeploy(2, Y);
         assertThat(cluster.deciding()).isEqualTo(Y);
@@ -254,6 +264,7 @@ class AgreementScriptTests {
     @Test
     void transferToACanaryIsRefusedWithoutAnElection() {
         Script cluster = new Script(3, 0, X, Y);
+        cluster.call(Call.PLAIN);
         cluster.redeploy(1, Y);
         long term = cluster.term();
         cluster.perform(Kind.TRANSFER, 1);
@@ -354,7 +365,7 @@ class AgreementScriptTests {
 
         assertThat(cluster.resolve(1, cluster.call(Call.RESULT))).isEqualTo(80);
 
-        cluster.perform(Kind.COMPARE, 0);
+        cluster.perform(Kind.TRY_AGAIN, 0);
         cluster.settle();
 
         assertThat(cluster.resolve(1, cluster.call(Call.RESULT))).isEqualTo(88);
@@ -417,5 +428,262 @@ class AgreementScriptTests {
 
         assertThat(cluster.member(2).rules().isReady()).isTrue();
         assertThat(cluster.deciding()).isEqualTo(Y);
+    }
+
+    @Test
+    void firstCommandDecidesTheBuildAlthoughItOvertakesASeal() {
+        Script cluster = new Script(3, 0, X, Y);
+        cluster.perform(Kind.COMPARE, 0);
+        cluster.perform(Kind.REPLICATE, 1, 1);
+        cluster.perform(Kind.APPLY, 0, 1);
+        cluster.perform(Kind.APPLY, 1, 1);
+        cluster.perform(Kind.HASH, 1);
+        cluster.perform(Kind.ANNOUNCE, 1);
+        cluster.perform(Kind.HEAR, 0, 1);
+        cluster.commit(Call.RESULT);
+        cluster.perform(Kind.HASH, 0);
+        cluster.settle();
+
+        assertThat(cluster.member(1).rules().lastSeal().mark()).isPositive();
+        assertThat(cluster.member(1).rules().deciding()).isEqualTo(X.id());
+    }
+
+    @Test
+    void memberThatContradictsANoteAsksForASealWithoutAQuery() {
+        Script cluster = new Script(3, 0, X);
+        cluster.perform(Kind.COMPARE, 0);
+        cluster.settle();
+        cluster.perform(Kind.CHANGE_INPUT, 1, 7);
+        int command = cluster.call(Call.INPUT_RESULT);
+
+        assertThat(cluster.resolve(1, command)).isZero();
+    }
+
+    @Test
+    void followerComparesAnErraticCommandBeforeItAnswersAQuery() {
+        Script cluster = new Script(3, 0, true, X);
+        cluster.perform(Kind.CHANGE_INPUT, 1, 7);
+        cluster.call(Call.INPUT_VOID);
+
+        assertThat(cluster.value(1)).isNotNull().isEqualTo(cluster.value(0));
+    }
+
+    @Test
+    void voteOnAnErraticCommandDoesNotWaitForAStoppedVoter() {
+        Script cluster = new Script(3, 0, true, X);
+        cluster.crash(2);
+        cluster.perform(Kind.CHANGE_INPUT, 1, 7);
+        cluster.call(Call.INPUT_VOID);
+
+        assertThat(cluster.value(1)).isNotNull().isEqualTo(cluster.value(0));
+    }
+
+    @Test
+    void transferToAVoterWithAnotherDigestIsRefused() {
+        Script cluster = new Script(3, 0, X);
+        cluster.crash(2);
+        cluster.perform(Kind.TAMPER, 1, 1);
+        assertThat(cluster.member(0).rules().mayTransferTo("n1")).isTrue();
+        cluster.perform(Kind.COMPARE, 0);
+        cluster.settle();
+
+        assertThat(cluster.member(0).rules().mayTransferTo("n1")).isFalse();
+    }
+
+    @Test
+    void transferToACanaryIsRefusedWhileTheFirstCommandIsOnItsWay() {
+        Script cluster = new Script(3, 0, X, Y);
+        cluster.redeploy(1, Y);
+        cluster.commit(Call.RESULT);
+
+        assertThat(cluster.member(0).rules().mayTransferTo("n1")).isFalse();
+        assertThat(cluster.member(0).rules().mayTransferTo("n2")).isTrue();
+    }
+
+    @Test
+    void transferToAVoterThatLeavesIsRefused() {
+        Script cluster = new Script(3, 0, X);
+        cluster.member(1).step(new Event.Leaving(true));
+        cluster.settle();
+
+        assertThat(cluster.member(0).rules().mayTransferTo("n1")).isFalse();
+        assertThat(cluster.member(0).rules().mayTransferTo("n2")).isTrue();
+    }
+
+    @Test
+    void successorOfTheLastOldVoterDoesNotHandBackWhileThatLeaves() {
+        Script cluster = new Script(2, 0, X, Y);
+        cluster.call(Call.RESULT);
+        cluster.redeploy(1, Y);
+        cluster.member(0).step(new Event.Leaving(true));
+        cluster.settle();
+        long term = cluster.term();
+        cluster.perform(Kind.ELECT, 1);
+        cluster.settle();
+
+        assertThat(cluster.term()).isEqualTo(term + 1);
+        assertThat(cluster.waitsFor(1)).isEqualTo(Wait.DEPARTURE);
+
+        cluster.member(0).step(new Event.Leaving(false));
+        cluster.settle();
+
+        assertThat(cluster.resolve(0, cluster.call(Call.RESULT))).isEqualTo(80);
+    }
+
+    @Test
+    void memberThatCannotReadItsSnapshotDoesNotRelyOnAReplacedBuild() {
+        Agreement rules = new Agreement("n1", Z.id());
+        rules.step(new Event.Loaded(Summary.INITIAL, State.INITIAL.digest(), null, false));
+        rules.step(new Event.Voters(List.of("n0", "n1", "n2")));
+        rules.step(new Event.Heard(new Report(
+                "n2",
+                X.id(),
+                Standing.CONFIRMED,
+                9,
+                2,
+                7,
+                5,
+                true,
+                true,
+                null,
+                false,
+                Report.Claim.NONE,
+                false,
+                Wait.DECIDING_BUILD)));
+
+        assertThat(rules.canContinueWithout(List.of("n1"))).isFalse();
+    }
+
+    @Test
+    void leaderThatCannotHoldAnswersAtOnce() {
+        Script cluster = new Script(3, 0, X, Y);
+        cluster.member(0).step(new Event.Runs(X.id(), false));
+        cluster.call(Call.PLAIN);
+        cluster.redeploy(1, Y);
+        cluster.stop(2);
+        int pay = cluster.commit(Call.RESULT);
+        cluster.perform(Kind.APPLY, 0, 1);
+
+        assertThat(cluster.resolve(0, pay)).isEqualTo(80);
+    }
+
+    @Test
+    void gateDoesNotStayOpenForAHeldCommandOrForAnotherBuild() {
+        Script cluster = new Script(3, 0, X, Y);
+        Entry.Command command = new Entry.Command(X.id());
+        cluster.call(Call.PLAIN);
+        cluster.redeploy(1, Y);
+        assertThat(cluster.member(0).rules().staysOpenAfter(command)).isTrue();
+        assertThat(cluster.member(1).rules().staysOpenAfter(command)).isFalse();
+        cluster.stop(2);
+
+        assertThat(cluster.member(0).rules().staysOpenAfter(command)).isFalse();
+    }
+
+    @Test
+    void singleMemberKeepsWhatItAnsweredAfterATakeoverWhenItIsRolledBack() {
+        Script cluster = new Script(1, 0, X, Y);
+        cluster.call(Call.PLAIN);
+        int pay = cluster.commit(Call.RESULT);
+        cluster.crash(0);
+        cluster.start(0, Y);
+        cluster.settle();
+        assertThat(cluster.resolve(0, pay)).isEqualTo(88);
+        cluster.crash(0);
+        cluster.start(0, X);
+        cluster.settle();
+
+        assertThat(cluster.resolve(0, pay)).isEqualTo(88);
+    }
+
+    @Test
+    void memberLearnsItsBuildBeforeTheFirstCommand() {
+        Agreement rules = started();
+        rules.step(new Event.Runs(Y.id(), true));
+        rules.step(applied(1, Y.id(), null));
+
+        assertThat(rules.mayExpose(1)).isTrue();
+        assertThat(rules.report().build()).isEqualTo(Y.id());
+    }
+
+    @Test
+    void commandOfAnEarlierReleaseConfirmsEveryBuild() {
+        Agreement rules = started();
+        rules.step(applied(1, Y.id(), null));
+        assertThat(rules.mayExpose(1)).isFalse();
+        rules.step(applied(5, Agreement.NONE, null));
+
+        assertThat(rules.mayExpose(5)).isTrue();
+        assertThat(rules.deciding()).isEqualTo(Agreement.NONE);
+    }
+
+    @Test
+    void doubtedSnapshotOfAnEarlierReleaseStaysBehindTheGate() {
+        Agreement rules = started();
+        rules.step(new Event.Doubted());
+
+        assertThat(rules.mayExposeState()).isFalse();
+    }
+
+    @Test
+    void stateOfAnEarlierReleaseThatLacksDataNeedsASealBeforeCommands() {
+        Agreement rules = new Agreement("n1", X.id());
+        rules.step(
+                new Event.Loaded(Summary.INITIAL, State.INITIAL.tamper(0, 1).digest(), State.INITIAL.digest(), false));
+        rules.step(new Event.Voters(List.of("n1")));
+        rules.step(new Event.Elected(1));
+
+        assertThat(rules.step(new Event.Applied(new Entry(1, 1, new Entry.Blank(), null), 0, false, false)))
+                .contains(new Action.Append(new Entry.Mark(false)));
+        assertThat(rules.mayTakeCommands()).isFalse();
+        assertThat(rules.mayTransferTo("n1")).isFalse();
+    }
+
+    @Test
+    void sealEndsADoubtThatBeganAtItsMark() {
+        Agreement rules = started();
+        Digest digest = State.INITIAL.digest();
+        rules.step(new Event.Applied(new Entry(1, 1, new Entry.Mark(false), null), 0, false, false));
+        rules.step(new Event.Doubted());
+        rules.step(new Event.Captured(1, digest));
+        rules.step(new Event.Applied(new Entry(2, 1, new Entry.Seal(1, digest, X.id()), null), 0, false, false));
+
+        assertThat(rules.standing()).isEqualTo(Standing.CONFIRMED);
+    }
+
+    @Test
+    void leaderSealsForAPeerThatDoesNotKnowTheLastSeal() {
+        Script cluster = new Script(1, 1, X);
+        cluster.perform(Kind.COMPARE, 0);
+        cluster.settle();
+        Agreement leader = cluster.member(0).rules();
+        Agreement peer = started();
+        peer.step(new Event.Doubted());
+        peer.step(new Event.Applied(new Entry(leader.report().index(), 1, new Entry.Blank(), null), 0, false, false));
+
+        assertThat(leader.step(new Event.Heard(peer.report()))).contains(new Action.Append(new Entry.Mark(false)));
+    }
+
+    @Test
+    void onlyAnOnlyVoterGoesByItsReplayRecordAgainstANote() {
+        Agreement rules = started();
+        rules.step(applied(1, X.id(), null));
+        rules.step(applied(2, X.id(), new Entry.Note(1, -1)));
+        rules.step(new Event.Voters(List.of("n0", "n1")));
+        assertThat(rules.report().claim()).isEqualTo(Report.Claim.NONE);
+        rules.step(new Event.Voters(List.of("n1")));
+
+        assertThat(rules.report().claim()).isEqualTo(Report.Claim.ANSWERED);
+    }
+
+    /** The rules of a member with build X and the initial state, without a cluster around them. */
+    private static Agreement started() {
+        Agreement rules = new Agreement("n1", X.id());
+        rules.step(new Event.Loaded(Summary.INITIAL, State.INITIAL.digest(), State.INITIAL.digest(), false));
+        return rules;
+    }
+
+    private static Event applied(long index, long build, Entry.@Nullable Note note) {
+        return new Event.Applied(new Entry(index, 1, new Entry.Command(build), note), index, true, false);
     }
 }

@@ -28,7 +28,7 @@ class AgreementSimulationTests {
     void failingRunShrinksToTheStepsThatCauseIt() {
         Build original = new Build(1, 1, Build.ALL_FIELDS, false);
         Build editedUnderTheSameId = new Build(1, 2, Build.ALL_FIELDS, false);
-        Setup setup = new Setup(3, 0, List.of(original, editedUnderTheSameId), Setup.Ending.RECOVER, -1);
+        Setup setup = new Setup(3, 0, List.of(original, editedUnderTheSameId), Setup.Ending.RECOVER, -1, false);
         Step cause = new Step(Step.Kind.RESTART, 1, 1);
         List<Step> steps = new ArrayList<>(Collections.nCopies(40, new Step(Step.Kind.ROUND, 0, Cluster.EVERYONE)));
         assertThat(Simulation.replay(setup, steps, null)).isNull();

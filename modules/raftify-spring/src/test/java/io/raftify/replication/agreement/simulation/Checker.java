@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>A hidden input or a change outside a command has made two states differ. Even then, no member shows a state that contradicts a
  *       note or a seal which it has read, and no note or seal contradicts an earlier one.
- *   <li>The member that answered last has taken over with another build, and has warned of it. Only states since the last seal may
+ *   <li>A member whose replay record has the last command has taken over with another build, and has warned of it. Only states since the last seal may
  *       differ, and no outcome.
+ *   <li>An only voter has taken over although its replay record lacks a command since the last seal, and has warned of it.
  *   <li>An operator has trusted a member.
  * </ul>
  */
@@ -28,10 +29,11 @@ final class Checker {
     private static final class Observed {
         /** The ids of the builds that it has run since the last election, as bits. */
         int builds;
-        /** The last command that it has answered as a leader, in any term. */
-        int answered;
-        /** The same in the current term. */
+        /** The last command that it has answered as the leader of the current term. */
         int answeredInTerm;
+
+        /** The last command that a crash has removed from its replay record. */
+        int lostRecord;
 
         boolean trusted;
         boolean warned;
@@ -41,8 +43,6 @@ final class Checker {
         boolean original;
         /** A mark at which it has heard that the leader has another digest, or 0. */
         long disputedMark;
-        /** The first command since the last seal that has contradicted its replay record, or 0. */
-        int contradicted;
 
         @Nullable State shown;
     }
@@ -116,7 +116,6 @@ final class Checker {
         }
         known.original = member.delivered() == 0;
         known.disputedMark = 0;
-        known.contradicted = 0;
         known.shown = null;
     }
 
@@ -139,8 +138,14 @@ final class Checker {
         wiped |= member.bit();
     }
 
-    void contradictsRecord(Member member) {
-        of(member).contradicted = of(member).contradicted == 0 ? member.delivered() : of(member).contradicted;
+    void losesRecord(Member member, int command) {
+        of(member).lostRecord = Math.max(of(member).lostRecord, command);
+    }
+
+    /** A leader that cannot apply a command is as good as lost, so it writes no further note. */
+    void fails(Member member) {
+        of(member).answeredInTerm = 0;
+        of(member).original = false;
     }
 
     void hasCopied(Member member, Summary summary) {
@@ -160,7 +165,6 @@ final class Checker {
     void readsSeal(Member member, Logged seal) {
         if (seal.index() > of(member).seal) {
             of(member).seal = seal.index();
-            of(member).contradicted = of(member).contradicted < seal.sealedMark() ? 0 : of(member).contradicted;
             of(member).disputedMark = 0;
         }
     }
@@ -188,10 +192,6 @@ final class Checker {
     // What leaves a member
 
     void exposesOutcome(Member member, State state, boolean asLeader) {
-        int contradicted = of(member).contradicted;
-        Violation.unless(
-                contradicted == 0 || state.command() < contradicted,
-                "A member contradicts what it has answered before its restart.");
         Logged read = cluster.raft().get(member.delivered());
         if (state.command() > read.sealedMark()
                 || member.state().at(read.sealedMark()).outcomes()
@@ -200,7 +200,6 @@ final class Checker {
         }
         if (asLeader) {
             cluster.count(Reached.RESULT);
-            of(member).answered = state.command();
             of(member).answeredInTerm = isOwnInThisTerm(member, state.command()) ? state.command() : 0;
         }
         tellOutcome(state);
@@ -293,7 +292,8 @@ final class Checker {
         int last = cluster.raft().last().lastCommand();
         boolean tookLast = isOwnInThisTerm(leader, last);
         Violation.unless(
-                disturbed || !tookLast || last <= evidence, "A leader hands over while its commands are on their way.");
+                disturbed || leader.hasFailed() || !tookLast || last <= evidence,
+                "A leader hands over while its commands are on their way.");
     }
 
     private boolean isOwnInThisTerm(Member member, int command) {
@@ -326,7 +326,8 @@ final class Checker {
                 .get(Math.max(leader.delivered(), of(leader).seal))
                 .deciding();
         Violation.unless(
-                report == null || report.build() == deciding, "A transfer goes to a member that cannot decide.");
+                report == null || deciding == 0 || report.build() == deciding,
+                "A transfer goes to a member that cannot decide.");
     }
 
     /** Another voter must be able to decide, by the builds that the member which has asked the question has heard of. */
@@ -353,7 +354,9 @@ final class Checker {
         State state = leader.state();
         State noted = last.noted();
         if (call != null) {
-            Violation.unless(leader.build().id() == last.deciding(), "A build that does not decide takes a command.");
+            Violation.unless(
+                    last.deciding() == 0 || leader.build().id() == last.deciding(),
+                    "A build that does not decide takes a command.");
             Violation.unless(last.allows(state), "A leader takes a command with a state that contradicts the log.");
         }
         if (entry.note() != null) {
@@ -370,7 +373,7 @@ final class Checker {
                     call,
                     voters,
                     call != null ? index : last.lastCommand(),
-                    last.deciding(),
+                    call != null ? leader.build().id() : last.deciding(),
                     last.replaced(),
                     noted,
                     last.sealed(),
@@ -379,12 +382,15 @@ final class Checker {
                     last.guess());
         }
         int mark = (int) seal.mark();
-        int build = (int) seal.build();
-        boolean ordered = of(leader).trusted && of(leader).warned;
+        int build = seal.build() == 0 ? last.deciding() : (int) seal.build();
+        boolean forgot = Integer.bitCount(cluster.raft().get(leader.delivered()).voters()) == 1
+                && (of(leader).lostRecord > last.sealedMark()
+                        || (cluster.setup().members() == 1 && !leader.remembersLastCommand()));
+        boolean ordered = (of(leader).trusted || forgot) && of(leader).warned;
         boolean guessed = false;
         cluster.countIf(last.lastCommand() > mark, Reached.SEAL_AFTER_LATER_COMMANDS);
         if (ordered) {
-            cluster.count(Reached.TAKE_OVER_BY_TRUST);
+            cluster.count(of(leader).trusted ? Reached.TAKE_OVER_BY_TRUST : Reached.GAP_OF_AN_ONLY_VOTER);
         } else {
             Violation.unless(last.allows(state), "A seal contradicts the log.");
             checkVote(leader, last, mark);
@@ -453,7 +459,8 @@ final class Checker {
         }
         cluster.count(Reached.TAKE_OVER_BY_WHO_ANSWERED);
         Violation.unless(
-                of(leader).answered == last.lastCommand(), "A member guesses although it did not answer last.");
+                leader.state().command() == last.lastCommand() && leader.remembersLastCommand(),
+                "A member guesses although its replay record lacks the last command.");
         for (State state = leader.state();
                 state != null && state.command() > last.sealedMark();
                 state = state.previous()) {
@@ -466,6 +473,7 @@ final class Checker {
             boolean able =
                     voter.isIn(steady & cluster.raft().get(leader.delivered()).voters())
                             && voter.build().id() == last.deciding()
+                            && !voter.hasFailed()
                             && state.command() == last.lastCommand()
                             && last.allows(state);
             boolean simple = !disturbed && last.guess() == 0 && last.amnesty() == 0 && !hasLostData(state);

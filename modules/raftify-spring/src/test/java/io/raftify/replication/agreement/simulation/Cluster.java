@@ -2,8 +2,11 @@ package io.raftify.replication.agreement.simulation;
 
 import io.raftify.replication.agreement.Entry;
 import io.raftify.replication.agreement.Event;
+import io.raftify.replication.agreement.Report;
+import io.raftify.replication.agreement.Standing;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The members of one run, and what each kind of step does to them. A run is a function of its setup and its steps. */
@@ -140,6 +143,8 @@ final class Cluster {
             case QUERY -> member.query();
             case RETRY -> member.resolve(member.delivered() - argument);
             case SNAPSHOT -> member.step(new Event.SnapshotDue());
+            case CHECKPOINT -> member.checkpoint();
+            case TRY_AGAIN -> member.step(new Event.RetryDue());
             case COMPACT -> member.compact();
             case COMPARE -> member.step(new Event.ComparisonDue());
             case TIME_OUT -> member.step(new Event.TimedOut());
@@ -154,6 +159,8 @@ final class Cluster {
             }
             case ELECT -> raft.elect(member);
             case FAIL_COPY -> member.failCopy();
+            case FAIL_WRITE -> member.failNextWrite(true);
+            case FAIL_COMMAND -> member.failNextCommand(true);
             case TAMPER -> {
                 checker.disturbed();
                 member.tamper(argument);
@@ -222,7 +229,11 @@ final class Cluster {
     private void command(Call call) {
         Member leader = raft.leader();
         if (leader != null && leader.rules().mayTakeCommands()) {
-            raft.append(leader, new Entry.Command(), call, raft.last().voters());
+            raft.append(
+                    leader,
+                    new Entry.Command(leader.build().id()),
+                    call,
+                    raft.last().voters());
         }
     }
 
@@ -301,10 +312,62 @@ final class Cluster {
         if (departure == null
                 && !raft.isChangingVoters()
                 && (!changesVoters || (raft.isVoter(member) && raft.voterCount() > 1))) {
+            if (!changesVoters && transferBeforeStop(member)) {
+                stop(step, member);
+                return;
+            }
             departure = step;
             departureAppended = false;
             member.step(new Event.Leaving(true));
         }
+    }
+
+    /** A leader that has a successor needs no seal. It appends its last note and transfers. */
+    private boolean transferBeforeStop(Member member) {
+        for (Member successor : members) {
+            if (raft.isLeader(member)
+                    && !successor.equals(member)
+                    && member.rules().mayTransferTo(successor.name())) {
+                checker.transfers(member, successor);
+                if (member.rules().note() != null) {
+                    raft.append(member, new Entry.Blank(), null, raft.last().voters());
+                }
+                Report report = Objects.requireNonNull(member.heardFrom(successor));
+                if (transfer(member, successor)) {
+                    count(Reached.TRANSFER_BEFORE_STOP);
+                    // The successor may have restarted with another build since its report.
+                    faulted |= report.build() != successor.build().id();
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private void stop(Step step, Member member) {
+        member.shutDown();
+        if (step.kind() == Step.Kind.REDEPLOY) {
+            start(member, setup.builds().get(step.argument()));
+        }
+    }
+
+    /** The last voter of the deciding build leaves its own removal to a confirmed voter of another build. */
+    private boolean transferBeforeRemoval(Member leader) {
+        Member successor = null;
+        for (Member voter : members) {
+            Report report = raft.isVoter(voter) ? leader.heardFrom(voter) : null;
+            if (report != null && report.build() == leader.rules().deciding()) {
+                return false;
+            }
+            successor = report != null && report.standing() == Standing.CONFIRMED ? voter : successor;
+        }
+        if (successor == null || leader.build().id() != leader.rules().deciding()) {
+            return false;
+        }
+        leader.announce();
+        boolean transferred = transfer(leader, successor);
+        countIf(transferred, Reached.TRANSFER_BEFORE_REMOVAL);
+        return transferred;
     }
 
     void cancelDeparture() {
@@ -337,10 +400,7 @@ final class Cluster {
                 return false;
             }
             departure = null;
-            member.shutDown();
-            if (step.kind() == Step.Kind.REDEPLOY) {
-                start(member, setup.builds().get(step.argument()));
-            }
+            stop(step, member);
             return true;
         }
         Member leader = raft.leader();
@@ -348,6 +408,10 @@ final class Cluster {
             departureAppended = leader != null && leader.rules().canContinueWithout(names);
             if (departureAppended && leader != null) {
                 checker.letsGo(leader, member);
+                if (step.kind() == Step.Kind.REMOVE && leader.equals(member) && transferBeforeRemoval(leader)) {
+                    departureAppended = false;
+                    return true;
+                }
                 raft.append(leader, new Entry.Blank(), null, raft.last().voters() & ~member.bit());
             }
             return departureAppended;

@@ -44,6 +44,8 @@ final class Healing {
         cluster.cancelDeparture();
         for (Member member : members) {
             member.changeInput(0);
+            member.failNextCommand(false);
+            member.failNextWrite(false);
             if (!member.isUp()) {
                 member.start(member.build());
             }
@@ -140,6 +142,9 @@ final class Healing {
         cluster.trace("An election timeout passes.");
         for (Member member : members) {
             if (member.isUp()) {
+                if (compare) {
+                    member.step(new Event.RetryDue());
+                }
                 member.step(compare ? new Event.ComparisonDue() : new Event.TimedOut());
                 member.failCopy();
             }
@@ -153,11 +158,12 @@ final class Healing {
         Violation.unless(
                 wait == Wait.DECIDING_BUILD || wait == Wait.STATE || wait == Wait.SWITCH,
                 "A stopped cluster names no remedy.");
-        Build deciding = cluster.setup().builds().get((int) leader.rules().deciding() - 1);
+        Build deciding =
+                cluster.setup().builds().get(Math.max(0, raft.committed().deciding() - 1));
         for (Member member : members) {
-            boolean able = raft.isVoter(member) && member.build().equals(deciding) && canRecompute(member, deciding);
+            boolean able = member.build().equals(deciding) && canRecompute(member, deciding, true);
             Violation.unless(
-                    !able || cluster.checker().wasDisturbed(),
+                    !able || member.hasFailed() || cluster.checker().wasDisturbed(),
                     "The cluster waits although a running voter can continue.");
             Violation.unless(
                     !mayGuess(member), "The cluster waits although the member that answered last can continue.");
@@ -165,8 +171,10 @@ final class Healing {
 
         cluster.trace("All members restart with the deciding build.");
         cluster.restartAll(deciding);
-        boolean recomputable =
-                members.stream().anyMatch(member -> raft.isVoter(member) && canRecompute(member, deciding));
+        boolean recomputable = members.stream().anyMatch(member -> canRecompute(member, deciding, true));
+        // A replay record also has held outcomes, so it can contradict the state of a member that has taken over.
+        boolean onlyRecordsObject = cluster.times(Reached.TAKE_OVER_OF_HELD_ANSWERS) > 0
+                && members.stream().anyMatch(member -> canRecompute(member, deciding, false));
         if (serves()) {
             cluster.count(Reached.HEALED_WITH_DECIDING_BUILD);
             return;
@@ -180,6 +188,7 @@ final class Healing {
                 cluster.checker().wasDisturbed()
                         || dropsData()
                         || (tookOver && lostMember)
+                        || onlyRecordsObject
                         || raft.committed().amnesty() > 0,
                 "The state is lost, although members have differed only by their builds.");
 
@@ -194,9 +203,10 @@ final class Healing {
 
     private boolean mayGuess(Member member) {
         boolean oneBuild = members.stream().allMatch(other -> other.build().equals(member.build()));
-        boolean contradictsNothing = raft.committed().allows(member.state()) && !member.hasReplayedDifferently();
+        boolean contradictsNothing =
+                raft.committed().allows(member.state()) && !member.hasReplayedDifferently() && !member.hasFailed();
         boolean answeredLast =
-                member.state().command() == raft.committed().lastCommand() && member.remembersAnswering();
+                member.state().command() == raft.committed().lastCommand() && member.remembersLastCommand();
         boolean simple = !dropsData() && !cluster.checker().wasDisturbed();
         return raft.isVoter(member) && oneBuild && answeredLast && contradictsNothing && simple;
     }
@@ -205,11 +215,13 @@ final class Healing {
         return cluster.setup().builds().stream().anyMatch(build -> build.fields() != Build.ALL_FIELDS);
     }
 
-    /** Whether that build computes the state that counts from this member's disk, with no doubt along the way. */
-    private boolean canRecompute(Member member, Build build) {
+    /** Whether that build computes the state that counts from the disk of this voter, with no doubt along the way. */
+    private boolean canRecompute(Member member, Build build, boolean withRecord) {
         Member.Image snapshot = member.snapshot();
         State state = snapshot.state();
-        if (snapshot.summary().loss() != null || !state.digest().equals(digestOf(state.loadWith(build, 0)))) {
+        if (!raft.isVoter(member)
+                || snapshot.summary().loss() != null
+                || !state.digest().equals(digestOf(state.loadWith(build, 0)))) {
             return false;
         }
         boolean remembersOther = false;
@@ -218,7 +230,7 @@ final class Healing {
             Call call = logged.call();
             if (call != null) {
                 state = state.run(index, call, build, 0, logged.deciding() == build.id());
-                remembersOther |= member.remembersOtherThan(state);
+                remembersOther |= withRecord && member.remembersOtherThan(state);
             }
             boolean seals = logged.sealedMark() != raft.get(index - 1).sealedMark();
             if (!logged.allows(state)
@@ -239,8 +251,8 @@ final class Healing {
     /** A rolling deployment under load, in which each member waits for the one question and the next waits for its readiness. */
     private void deploy(Build build) {
         cluster.trace("A rolling deployment begins.");
-        // A switch that was given up during the faults waits for a routine comparison.
-        Objects.requireNonNull(raft.leader()).step(new Event.ComparisonDue());
+        // A switch that was given up during the faults waits for a retry.
+        Objects.requireNonNull(raft.leader()).step(new Event.RetryDue());
         // The last member of the deciding build cannot stop while no other member could continue, so it comes last.
         int deciding = raft.committed().deciding();
         Comparator<Member> order = Comparator.comparing(member -> member.build().id() == deciding);

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param replaced the ids of the replaced builds, as bits
  * @param noted the leader's state at the command of the last note
  * @param sealed the leader's state at the mark of the last seal
- * @param amnesty the last seal that an operator has ordered
+ * @param amnesty the last seal that an operator has ordered, or that an only voter has appended with an incomplete replay record
  * @param guess the last switch to a state that only the member which answered last could vouch for
  */
 record Logged(

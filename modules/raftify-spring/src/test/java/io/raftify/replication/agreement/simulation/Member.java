@@ -12,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +36,13 @@ final class Member {
     }
 
     /** An entry of the replay record. Only some have a digest. */
-    private record Recorded(State state, boolean asLeader, boolean withDigest) {}
+    private record Recorded(State state, boolean withDigest) {}
+
+    /** An outcome that waits at the gate. */
+    private record Answer(State state, boolean asLeader) {}
+
+    /** A snapshot on its way to the disk, which the rules may have asked for. */
+    private record Write(Image image, boolean asked) {}
 
     private final Cluster cluster;
     private final int number;
@@ -55,14 +62,21 @@ final class Member {
     private int delivered;
     private int foreseen;
     private long ledTerm;
-    private final Deque<Recorded> unanswered = new ArrayDeque<>();
+    private final Deque<Answer> unanswered = new ArrayDeque<>();
     private int readIndex = -1;
     private boolean readerAnnounced;
     private int answeredQueries;
     private State lastAnswer = State.INITIAL;
     private boolean replayedDifferently;
+    private boolean failsNextCommand;
+    private boolean failsNextWrite;
+    private boolean failed;
+
+    /** The summary of the state in memory when the member stopped applying; null if it could not read its snapshot. */
+    private @Nullable Summary stoppedAt;
+
     private Event.@Nullable Captured hashing;
-    private @Nullable Image writing;
+    private final Deque<Write> writing = new ArrayDeque<>();
     private Action.@Nullable RequestCopy copyRequest;
     private boolean copyRequestSent;
     private @Nullable Image arrivingCopy;
@@ -133,7 +147,12 @@ final class Member {
     }
 
     boolean isWriting() {
-        return writing != null;
+        return !writing.isEmpty();
+    }
+
+    /** Whether it has failed to apply a command since it started. */
+    boolean hasFailed() {
+        return failed;
     }
 
     boolean believesToLead() {
@@ -152,6 +171,8 @@ final class Member {
         committed = snapshot.index();
         Arrays.fill(heard, null);
         replayedDifferently = false;
+        failsNextCommand = false;
+        failed = false;
         cluster.trace(this, "starts with", build);
         cluster.checker().started(this);
         load(snapshot, false);
@@ -170,7 +191,10 @@ final class Member {
         cluster.checker().interrupted(bit());
         cluster.members().forEach(peer -> peer.refusedBy(this));
         for (int i = 0; i < unrecorded; i++) {
-            replayRecord.pollLastEntry();
+            Map.Entry<Integer, Recorded> lost = replayRecord.pollLastEntry();
+            if (lost != null) {
+                cluster.checker().losesRecord(this, lost.getKey());
+            }
         }
     }
 
@@ -178,8 +202,9 @@ final class Member {
     void shutDown() {
         step(new Event.SnapshotDue());
         finishHash();
-        finishSnapshot();
-        finishSnapshot();
+        while (isWriting()) {
+            finishSnapshot();
+        }
         crash(0);
     }
 
@@ -193,6 +218,10 @@ final class Member {
 
     void changeInput(int value) {
         input = value;
+    }
+
+    void failNextCommand(boolean fails) {
+        failsNextCommand = fails;
     }
 
     void tamper(int amount) {
@@ -229,19 +258,28 @@ final class Member {
         cluster.trace(this, "gets", event);
         Standing before = rules().standing();
         List<Action> actions = rules().step(event);
+        if ((before == Standing.CONFIRMED || before == Standing.UNCONFIRMED) && isStopped()) {
+            stoppedAt = rules().summary();
+        }
+        if (event instanceof Event.Loaded loaded && loaded.loaded() != null) {
+            stoppedAt = rules().summary();
+        }
         if (before == Standing.CONFIRMED && rules().standing() == Standing.COPYING && event instanceof Event.Heard) {
             cluster.checker().isOutvoted(this);
         }
         // The outcomes first, because a note that an action appends may cover them.
         while (!unanswered.isEmpty()
                 && rules().mayExpose(unanswered.element().state.command())) {
-            Recorded answer = unanswered.remove();
-            replayRecord.putIfAbsent(answer.state.command(), answer);
+            Answer answer = unanswered.remove();
             cluster.checker().exposesOutcome(this, answer.state, answer.asLeader);
         }
         for (int i = 0; i < actions.size(); i++) {
             perform(actions.get(i));
         }
+    }
+
+    private boolean isStopped() {
+        return rules().next() == Agreement.Next.PASS_OVER;
     }
 
     private void perform(Action action) {
@@ -257,9 +295,7 @@ final class Member {
                 answerQuery();
             }
         } else if (action instanceof Action.Store store) {
-            cluster.checker().exposesState(this);
-            cluster.countIf(store.summary().openMark() != 0, Reached.SNAPSHOT_AT_OPEN_MARK);
-            writing = new Image(store.summary(), state);
+            write(store.summary(), true);
         } else if (action instanceof Action.RequestCopy request) {
             cluster.checker().requestsCopy(this);
             copyRequest = request;
@@ -271,7 +307,7 @@ final class Member {
         } else if (action instanceof Action.RefuseCopy refusal) {
             cluster.member(refusal.peer()).refusedBy(this);
         } else if (action instanceof Action.Reload) {
-            load(snapshot, false);
+            reload();
         } else if (action instanceof Action.HandOver handOver) {
             successor = cluster.member(handOver.voter());
             cluster.checker().handsOver(this);
@@ -298,7 +334,9 @@ final class Member {
             if (next == Agreement.Next.LOOK_AHEAD) {
                 cluster.count(Reached.PAUSE_AT_MARK);
                 foreseen = index;
-                step(new Event.Foreseen(logged.entry()));
+                if (!isGap(logged)) {
+                    step(new Event.Foreseen(logged.entry()));
+                }
                 continue;
             }
             delivered = index;
@@ -307,35 +345,57 @@ final class Member {
                 step(cluster.raft().votersAt(index));
             }
             // A change of the voters can decide a vote against this member, so the question is asked again.
-            boolean passes = rules().next() == Agreement.Next.PASS_OVER;
-            step(passes ? new Event.PassedOver(logged.entry()) : run(logged));
+            if (isGap(logged)) {
+                cluster.count(Reached.GAP_IN_THE_LOG);
+            } else if (isStopped() || !run(logged)) {
+                step(new Event.PassedOver(logged.entry()));
+            }
             serveQuery();
         }
         return true;
     }
 
-    private Event run(Logged logged) {
-        Event.Replay replay = Event.Replay.UNKNOWN;
+    /** Raft does not deliver an entry that only changes the voters. */
+    private boolean isGap(Logged logged) {
+        return logged.entry().note() == null
+                && logged.voters() != cluster.raft().get(logged.index() - 1).voters();
+    }
+
+    /** Returns false if the entry has failed. */
+    private boolean run(Logged logged) {
         Call call = logged.call();
-        if (call != null) {
-            int index = logged.index();
-            state = state.run(index, call, build, input, logged.deciding() == build.id());
-            Recorded recorded = replayRecord.get(index);
-            if (recorded != null && differs(recorded, state)) {
-                replay = Event.Replay.DIFFERENT;
-                replayedDifferently = true;
-                cluster.checker().contradictsRecord(this);
-            } else if (recorded != null && recorded.asLeader) {
-                replay = Event.Replay.ANSWERED;
-            }
-            cluster.countIf(!unanswered.isEmpty() && believesToLead(), Reached.ANSWER_HELD);
-            unanswered.add(new Recorded(state, logged.entry().term() == ledTerm, index % 3 == 0));
+        if (call == null) {
+            step(new Event.Applied(logged.entry(), state.outcomes(), false, false));
+            return true;
         }
-        return new Event.Applied(logged.entry(), state.outcomes(), replay);
+        int index = logged.index();
+        boolean decides = logged.deciding() == build.id();
+        State next = state.run(index, call, build, input, decides);
+        boolean contradicts = remembersOtherThan(next);
+        if (contradicts || failsNextCommand) {
+            cluster.countIf(contradicts, Reached.REPLAY_CONTRADICTED);
+            replayedDifferently |= contradicts;
+            failed |= failsNextCommand;
+            failsNextCommand = false;
+            cluster.checker().fails(this);
+            step(new Event.Failed());
+            return false;
+        }
+        state = next;
+        boolean recorded = replayRecord.containsKey(index) || cluster.setup().members() == 1;
+        if (decides && rules().standing() == Standing.CONFIRMED) {
+            replayRecord.putIfAbsent(index, new Recorded(state, index % 3 == 0));
+        }
+        cluster.countIf(!unanswered.isEmpty() && believesToLead(), Reached.ANSWER_HELD);
+        unanswered.add(new Answer(state, logged.entry().term() == ledTerm));
+        // The analysis misses one kind of hidden input, and suspects one harmless command.
+        boolean erratic = cluster.setup().hints() && (call == Call.INPUT_VOID || call == Call.READ);
+        step(new Event.Applied(logged.entry(), state.outcomes(), recorded, erratic));
+        return true;
     }
 
     private static boolean differs(Recorded recorded, State replayed) {
-        return recorded.state.outcomes() != replayed.outcomes()
+        return recorded.state.outcome() != replayed.outcome()
                 || (recorded.withDigest && recorded.state.value() != replayed.value());
     }
 
@@ -345,10 +405,9 @@ final class Member {
         return recorded != null && differs(recorded, replayed);
     }
 
-    /** Whether the replay record shows that this member has answered the last command of its state, as the leader. */
-    boolean remembersAnswering() {
-        Recorded recorded = replayRecord.get(state.command());
-        return recorded != null && recorded.asLeader;
+    /** Whether the replay record has the last command of this member's state. */
+    boolean remembersLastCommand() {
+        return replayRecord.containsKey(state.command());
     }
 
     boolean finishHash() {
@@ -363,14 +422,39 @@ final class Member {
 
     // Snapshots and copies
 
-    boolean finishSnapshot() {
-        Image image = writing;
-        if (image != null) {
-            writing = null;
-            snapshot = image;
-            step(new Event.Stored(image.summary));
+    /** Takes a snapshot that the rules have not asked for, if they allow it. */
+    void checkpoint() {
+        if (!isWriting() && rules().mayStore()) {
+            write(rules().summary(), false);
         }
-        return image != null;
+    }
+
+    private void write(Summary summary, boolean asked) {
+        cluster.checker().exposesState(this);
+        cluster.countIf(summary.openMark() != 0, Reached.SNAPSHOT_AT_OPEN_MARK);
+        writing.add(new Write(new Image(summary, state), asked));
+    }
+
+    boolean finishSnapshot() {
+        Write write = writing.poll();
+        if (write == null) {
+            return false;
+        }
+        if (!failsNextWrite) {
+            snapshot = write.image;
+            step(new Event.Stored(snapshot.summary));
+            return true;
+        }
+        failsNextWrite = false;
+        if (write.asked) {
+            cluster.count(Reached.SNAPSHOT_FAILED);
+            step(new Event.StoreFailed());
+        }
+        return true;
+    }
+
+    void failNextWrite(boolean fails) {
+        failsNextWrite = fails;
     }
 
     void compact() {
@@ -382,24 +466,54 @@ final class Member {
         logStart = image.index();
         logEnd = image.index();
         committed = image.index();
-        replayRecord.clear();
         load(image, false);
     }
 
     private void load(Image image, boolean copy) {
         State loaded = image.state.loadWith(build, image.index());
-        Digest digest = loaded == null ? null : loaded.digest();
-        state = loaded == null ? State.INITIAL : loaded;
-        delivered = image.index();
+        Digest written = image.state.digest();
+        cluster.countIf(loaded == null, Reached.FORWARDING);
+        if (loaded != null) {
+            state = loaded;
+            resume(new Event.Loaded(image.summary, written, loaded.digest(), copy), false);
+        } else if (copy) {
+            resume(new Event.Loaded(rules().summary(), written, null, true), false);
+        } else {
+            state = State.INITIAL;
+            stoppedAt = null;
+            resume(new Event.Loaded(initialAt(image.summary), written, null, false), false);
+        }
+    }
+
+    /** A member that cannot read a snapshot knows only its position in the log. */
+    private static Summary initialAt(Summary unread) {
+        Entry.Seal none = Summary.INITIAL.lastSeal();
+        return new Summary(
+                unread.index(), unread.term(), 0, none, List.of(), 0, false, Agreement.NEVER, null, List.of(), null);
+    }
+
+    private void reload() {
+        cluster.count(Reached.RELOAD);
+        if (stoppedAt == null) {
+            resume(new Event.Loaded(rules().summary(), state.digest(), null, false), true);
+        } else {
+            resume(new Event.Loaded(stoppedAt, state.digest(), state.digest(), false), true);
+        }
+    }
+
+    private void resume(Event.Loaded loaded, boolean doubted) {
+        delivered = (int) loaded.summary().index();
         foreseen = 0;
         unanswered.clear();
         hashing = null;
-        writing = null;
+        writing.clear();
         copyRequest = null;
         arrivingCopy = null;
-        cluster.countIf(loaded == null, Reached.FORWARDING);
-        cluster.checker().loads(this, image.summary);
-        step(new Event.Loaded(image.summary, image.state.digest(), digest, copy));
+        cluster.checker().loads(this, loaded.summary());
+        step(loaded);
+        if (doubted) {
+            step(new Event.Doubted());
+        }
         step(cluster.raft().votersAt(delivered));
         serveQuery();
     }
@@ -436,7 +550,6 @@ final class Member {
             source.step(new Event.CopyRequested(name(), request.atLeast()));
         } else if (arrivingCopy != null && arrivingCopy.index() <= committed) {
             Image copy = arrivingCopy;
-            replayRecord.clear();
             load(copy, true);
             cluster.countIf(rules().standing() == Standing.COPYING, Reached.COPY_REJECTED);
             if (rules().standing() == Standing.CONFIRMED) {
@@ -448,12 +561,10 @@ final class Member {
         return true;
     }
 
-    /** A copy replaces the state in place, so a failure leaves nothing usable. */
     void failCopy() {
         if (copyRequest != null) {
             cluster.count(Reached.COPY_FAILED);
             copyRequest = null;
-            state = State.INITIAL;
             step(new Event.CopyFailed());
         }
     }
@@ -471,7 +582,7 @@ final class Member {
         if (readIndex < 0 || readIndex > delivered) {
             return;
         }
-        if (rules().mayExposeState()) {
+        if (rules().mayServeReaders()) {
             answerQuery();
         } else if (!readerAnnounced) {
             readerAnnounced = true;

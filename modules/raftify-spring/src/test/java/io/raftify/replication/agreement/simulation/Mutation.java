@@ -3,6 +3,7 @@ package io.raftify.replication.agreement.simulation;
 import io.raftify.replication.agreement.Agreement;
 import java.io.File;
 import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
 import java.net.URI;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -11,17 +12,27 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import javax.tools.ToolProvider;
+import org.assertj.core.api.Assertions;
 import org.jspecify.annotations.Nullable;
 
-/** Removes one condition from a copy of the source of {@link Agreement}. White space in {@code original} does not count. */
-record Mutation(String rule, String original, String replacement) {
+/**
+ * Removes one condition from a copy of the source of {@link Agreement}. White space in {@code original} does not count.
+ *
+ * @param script the method of {@link AgreementScriptTests} that fails without the condition; null if the random runs must fail
+ */
+record Mutation(
+        String rule,
+        String original,
+        String replacement,
+        @Nullable String script) {
 
     private static final String PACKAGE = Agreement.class.getPackageName();
-    private static final Path SOURCE = Path.of("src/test/java", PACKAGE.replace('.', '/'), "Agreement.java");
+    private static final Path SOURCE = Path.of("src/main/java", PACKAGE.replace('.', '/'), "Agreement.java");
     private static final Path LIST = Path.of("src/test/resources/agreement-mutations.txt");
 
     static List<Mutation> all() throws IOException {
@@ -29,11 +40,14 @@ record Mutation(String rule, String original, String replacement) {
                 .filter(line -> !line.isBlank() && !line.startsWith("#"))
                 .toList();
         List<Mutation> mutations = new ArrayList<>();
-        for (int i = 0; i < lines.size(); i += 3) {
+        for (int i = 0; i < lines.size(); ) {
+            boolean scripted = i + 3 < lines.size() && lines.get(i + 3).startsWith("=");
             mutations.add(new Mutation(
                     lines.get(i),
                     lines.get(i + 1).substring(1),
-                    lines.get(i + 2).substring(1)));
+                    lines.get(i + 2).substring(1),
+                    scripted ? lines.get(i + 3).substring(1).strip() : null));
+            i += scripted ? 4 : 3;
         }
         return mutations;
     }
@@ -56,6 +70,30 @@ record Mutation(String rule, String original, String replacement) {
     @SuppressWarnings("unchecked")
     Map.@Nullable Entry<Long, String> simulate(Path directory, long firstSeed, int runs)
             throws IOException, ReflectiveOperationException {
+        try (URLClassLoader loader = compile(directory)) {
+            var method = loader.loadClass(Simulation.class.getName())
+                    .getDeclaredMethod("firstFailure", long.class, int.class);
+            method.setAccessible(true);
+            return (Map.Entry<Long, String>) method.invoke(null, firstSeed, runs);
+        }
+    }
+
+    /** Compiles the mutated class into that directory, and runs the script. Returns its failure; null if it passes. */
+    @Nullable Throwable runScript(Path directory) throws IOException, ReflectiveOperationException {
+        try (URLClassLoader loader = compile(directory)) {
+            Class<?> scripts = loader.loadClass(AgreementScriptTests.class.getName());
+            var constructor = scripts.getDeclaredConstructor();
+            var method = scripts.getDeclaredMethod(Objects.requireNonNull(script));
+            constructor.setAccessible(true);
+            method.setAccessible(true);
+            method.invoke(constructor.newInstance());
+            return null;
+        } catch (InvocationTargetException failure) {
+            return failure.getCause();
+        }
+    }
+
+    private URLClassLoader compile(Path directory) throws IOException {
         Path source = Files.writeString(directory.resolve("Agreement.java"), mutatedSource());
         URL classes = locationOf(Agreement.class);
         String classPath = String.join(File.pathSeparator, pathOf(classes), pathOf(locationOf(Nullable.class)));
@@ -63,13 +101,10 @@ record Mutation(String rule, String original, String replacement) {
         if (ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments) != 0) {
             throw new IllegalStateException("The mutation '" + rule + "' does not compile. Update it in " + LIST + ".");
         }
-        URL[] mutatedFirst = {directory.toUri().toURL(), classes};
-        try (URLClassLoader loader = new URLClassLoader(mutatedFirst, ClassLoader.getPlatformClassLoader())) {
-            var method = loader.loadClass(Simulation.class.getName())
-                    .getDeclaredMethod("firstFailure", long.class, int.class);
-            method.setAccessible(true);
-            return (Map.Entry<Long, String>) method.invoke(null, firstSeed, runs);
-        }
+        URL[] mutatedFirst = {
+            directory.toUri().toURL(), classes, locationOf(Simulation.class), locationOf(Assertions.class)
+        };
+        return new URLClassLoader(mutatedFirst, ClassLoader.getPlatformClassLoader());
     }
 
     private static URL locationOf(Class<?> type) {

@@ -37,7 +37,8 @@ final class Plan {
                 oneIn(2) ? 0 : 1 + random.nextInt(2),
                 List.of(new Build(1, 1, Build.ALL_FIELDS, false), build(2, harmless, drops), build(3, harmless, drops)),
                 harmless ? Setup.Ending.LOSE_LAST_MEMBER : Setup.Ending.RECOVER,
-                oneIn(4) ? random.nextInt(builds) : -1);
+                oneIn(4) ? random.nextInt(builds) : -1,
+                oneIn(3));
         length = 20 + random.nextInt(180);
 
         mix(5 + random.nextInt(60), Kind.ROUND);
@@ -47,13 +48,15 @@ final class Plan {
         mix(1 + random.nextInt(8), Kind.QUERY);
         mix(6, Kind.START);
         sometimes(2, Kind.RETRY, Kind.SNAPSHOT, Kind.COMPACT, Kind.COMPARE, Kind.TIME_OUT, Kind.REDEPLOY);
+        sometimes(2, Kind.CHECKPOINT, Kind.TRY_AGAIN);
         sometimes(4, Kind.STOP, Kind.TRANSFER, Kind.PROMOTE, Kind.DEMOTE, Kind.REMOVE);
         if (orderly) {
             mix(4, Kind.REDEPLOY);
             sometimes(2, Kind.REMOVE, Kind.PROMOTE);
         } else {
             sometimes(2, Kind.CRASH, Kind.RESTART, Kind.RESTART, Kind.ELECT);
-            sometimes(4, Kind.RESTART_ALL, Kind.LOSE_DISK, Kind.PARTITION, Kind.FAIL_COPY);
+            sometimes(4, Kind.RESTART_ALL, Kind.LOSE_DISK, Kind.PARTITION, Kind.FAIL_COPY, Kind.FAIL_WRITE);
+            sometimes(8, Kind.FAIL_COMMAND);
             sometimes(40, Kind.TRUST);
         }
         calls.add(Call.VOID);

@@ -20,8 +20,13 @@ final class Script {
 
     /** Starts all members with the first build, and settles. The builds must have the ids 1, 2 and 3, in this order. */
     Script(int voters, int learners, Build... builds) {
+        this(voters, learners, false, builds);
+    }
+
+    /** The same. With {@code hints}, the analysis calls some commands erratic. */
+    Script(int voters, int learners, boolean hints, Build... builds) {
         this.builds = List.of(builds);
-        cluster = new Cluster(new Setup(voters, learners, this.builds, Setup.Ending.RECOVER, -1), null);
+        cluster = new Cluster(new Setup(voters, learners, this.builds, Setup.Ending.RECOVER, -1, hints), null);
         settle();
     }
 

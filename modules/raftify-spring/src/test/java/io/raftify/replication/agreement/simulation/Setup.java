@@ -6,8 +6,9 @@ import java.util.List;
  * How a run begins and ends. All members begin with the first build.
  *
  * @param target the build that is deployed on all members at the end
+ * @param hints whether the analysis calls some commands erratic
  */
-record Setup(int voters, int learners, List<Build> builds, Ending ending, int target) {
+record Setup(int voters, int learners, List<Build> builds, Ending ending, int target, boolean hints) {
 
     /** What happens when the faults have ended, before {@code target} is deployed. */
     enum Ending {

@@ -46,6 +46,14 @@ record State(
         }
     }
 
+    private record Hash(long value) implements Digest {
+
+        @Override
+        public boolean matches(Digest other) {
+            return equals(other);
+        }
+    }
+
     State run(int index, Call call, Build build, int input, boolean decides) {
         boolean hidden = input != 0 && (call == Call.INPUT_RESULT || call == Call.INPUT_VOID);
         long effect = hidden ? input : call == Call.VOID ? build.rule() : 0;
@@ -109,7 +117,7 @@ record State(
     }
 
     Digest digest() {
-        return new Digest(mix(mix(mix(value, first.value), second.value), outcomes));
+        return new Hash(mix(mix(mix(value, first.value), second.value), outcomes));
     }
 
     private static long mix(long hash, long input) {

@@ -20,8 +20,10 @@ record Step(Kind kind, int member, int argument) {
         QUERY,
         RETRY,
         SNAPSHOT,
+        CHECKPOINT,
         COMPACT,
         COMPARE,
+        TRY_AGAIN,
         TIME_OUT,
         // What an operator does.
         STOP,
@@ -40,6 +42,8 @@ record Step(Kind kind, int member, int argument) {
         PARTITION,
         ELECT,
         FAIL_COPY,
+        FAIL_WRITE,
+        FAIL_COMMAND,
         CHANGE_INPUT,
         TAMPER
     }

@@ -27,7 +27,7 @@ public record Summary(
             0,
             0,
             0,
-            new Seal(0, new Digest(0), Agreement.NONE),
+            new Seal(0, Digest.NONE, Agreement.NONE),
             List.of(),
             0,
             false,

@@ -12,7 +12,7 @@ public sealed interface Action {
     /** Run the readers that wait. */
     record ServeReaders() implements Action {}
 
-    /** Write the current state as a snapshot, and answer with {@link Event.Stored}. The shell retries after a failure. */
+    /** Write the current state as a snapshot, and answer with {@link Event.Stored} or {@link Event.StoreFailed}. */
     record Store(Summary summary) implements Action {}
 
     /** Ask a peer for its state, and answer with {@link Event.Loaded} or {@link Event.CopyFailed}. The shell may pace its copies. */
@@ -24,7 +24,7 @@ public sealed interface Action {
     /** Tell a peer that its copy has failed, so that it asks another member at once. */
     record RefuseCopy(String peer) implements Action {}
 
-    /** Load the member's own snapshot again, and answer with {@link Event.Loaded}. */
+    /** Return to the last state that this member had, and answer with {@link Event.Loaded} and {@link Event.Doubted}. */
     record Reload() implements Action {}
 
     /** Transfer the leadership. */

@@ -19,18 +19,23 @@ public sealed interface Event {
      * The next committed entry was applied. No reader has seen its effect yet.
      *
      * @param outcomes the running hash of all outcomes so far
+     * @param recorded whether the member's replay record shows that the deciding build had the same outcome for this command
+     * @param erratic whether the analysis has found that this command may give every member another state
      */
-    record Applied(Entry entry, long outcomes, Replay replay) implements Event {}
+    record Applied(Entry entry, long outcomes, boolean recorded, boolean erratic) implements Event {}
 
-    /** How a command compares with the member's replay record, which holds only what has passed the gate. */
-    enum Replay {
-        /** The record has nothing else to say. */
-        UNKNOWN,
-        /** The member answered this command as the leader, with the same running hash. */
-        ANSWERED,
-        /** The record has another running hash, or another digest. */
-        DIFFERENT
-    }
+    /** The member could not apply the next entry, or the entry contradicts its replay record. Its state is no longer usable. */
+    record Failed() implements Event {}
+
+    /** The state that was just loaded has not passed the gate. An earlier release wrote it, or an operator has chosen it. */
+    record Doubted() implements Event {}
+
+    /**
+     * The shell has learned more about this member. The build can change only before the member applies its first command.
+     *
+     * @param canHold false if the state is too large for a digest after each batch of commands
+     */
+    record Runs(long build, boolean canHold) implements Event {}
 
     /** The next committed entry was read, but not applied. */
     record PassedOver(Entry entry) implements Event {}
@@ -44,14 +49,20 @@ public sealed interface Event {
     /** The snapshot that {@link Action.Store} asked for is on disk. */
     record Stored(Summary summary) implements Event {}
 
+    /** The snapshot that {@link Action.Store} asked for could not be written. The shell waits a moment before it says so. */
+    record StoreFailed() implements Event {}
+
     /** A linearizable query has reached its read index, or an outcome is needed, but the gate is closed. */
     record ReaderWaits() implements Event {}
 
     /** The member needs a snapshot, a checkpoint or a backup. */
     record SnapshotDue() implements Event {}
 
-    /** It is time for a routine comparison, and for another attempt at whatever was given up. */
+    /** It is time for a routine comparison. */
     record ComparisonDue() implements Event {}
+
+    /** It is time for another attempt at whatever was given up. The shell sends this also while the log is idle. */
+    record RetryDue() implements Event {}
 
     /** A peer has performed {@link Action.RequestCopy}. */
     record CopyRequested(String peer, long atLeast) implements Event {}
@@ -65,7 +76,7 @@ public sealed interface Event {
     /** A peer is unreachable or was removed. The shell repeats this event after every election. */
     record Silent(String peer) implements Event {}
 
-    /** These are the voters, as of the last entry that the shell has delivered. */
+    /** These are the voters. */
     record Voters(List<String> voters) implements Event {}
 
     /** This member leads in that term. */

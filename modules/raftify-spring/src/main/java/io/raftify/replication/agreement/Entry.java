@@ -9,8 +9,13 @@ public record Entry(
     /** What an entry holds besides its note. */
     public sealed interface Content {}
 
-    /** A call that changes the state. */
-    public record Command() implements Content {}
+    /**
+     * A call that changes the state.
+     *
+     * @param build the build of the leader that took the call; {@link Agreement#NONE} if that leader wrote no notes, as beside a member
+     *     of an earlier release
+     */
+    public record Command(long build) implements Content {}
 
     /** Anything that does not change the state, such as the first entry of a term, or an entry that only carries a note. */
     public record Blank() implements Content {}
@@ -21,6 +26,6 @@ public record Entry(
     /** The digest that counts at a mark, and the build that decides from here on. A seal that changes that build is a switch. */
     public record Seal(long mark, Digest digest, long build) implements Content {}
 
-    /** The running hash of the outcomes, events and written rows of all commands up to and including {@code command}. */
+    /** The running hash of the outcomes and events of all commands up to and including {@code command}. */
     public record Note(long command, long outcomes) {}
 }

@@ -1,6 +1,6 @@
 /**
  * The rules that decide whose state counts. {@link io.raftify.replication.agreement.Agreement} holds all of them, and the other types
- * are its inputs and outputs. Members do not use this package yet.
+ * are its inputs and outputs.
  */
 @NullMarked
 package io.raftify.replication.agreement;

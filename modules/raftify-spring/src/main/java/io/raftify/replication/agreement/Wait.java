@@ -9,7 +9,7 @@ public enum Wait {
     HAND_OVER("The leader hands over to a voter that can continue."),
     SEAL("Commands wait until the members have compared their states."),
     SNAPSHOT("Commands wait until the leader has written a snapshot."),
-    DEPARTURE("The leader is about to leave, and commands wait until another voter continues."),
+    DEPARTURE("A member is about to leave, and commands wait until another voter continues."),
     SWITCH("The switch to another build waits until a quorum of the voters has stored the state."),
     DECIDING_BUILD("No running voter has the deciding build. Start a voter with that build, which loses nothing."
             + " If that is impossible, choose a state with 'raftify trust', which can change answers."),

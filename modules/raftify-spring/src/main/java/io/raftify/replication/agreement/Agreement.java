@@ -9,7 +9,6 @@ import io.raftify.replication.agreement.Entry.Command;
 import io.raftify.replication.agreement.Entry.Mark;
 import io.raftify.replication.agreement.Entry.Note;
 import io.raftify.replication.agreement.Entry.Seal;
-import io.raftify.replication.agreement.Event.Replay;
 import io.raftify.replication.agreement.Report.Claim;
 import io.raftify.replication.agreement.Report.Vote;
 import io.raftify.replication.agreement.Summary.Loss;
@@ -40,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>A member is confirmed until it runs a command that another build decides. A seal that it matches confirms it again.
  *   <li>Only confirmed state leaves a member. {@link #mayExpose} is the one gate.
- *   <li>A member that contradicts a note or a seal copies sealed state from a peer.
+ *   <li>A member that contradicts a note is no longer confirmed. If it contradicts a seal, it copies sealed state from a peer.
  *   <li>A leader takes commands only if it is confirmed and runs the deciding build. Otherwise it switches or hands over.
  *   <li>Only a switch changes the deciding build. It needs a quorum that has left the old build, and one that has stored the state.
  *   <li>A seal is final, so the voters can outvote the leader before it seals, but not on outcomes that callers may have seen.
@@ -49,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>For example, build X charges a fee of 1, and build Y charges 2. A member restarts with Y and runs a payment, so it is unconfirmed
- * and answers no query. The next note contradicts it, so it copies the state with the fee of 1. When a second member of three runs Y,
+ * and answers no query. The next seal contradicts it, so it copies the state with the fee of 1. When a second member of three runs Y,
  * the leader pauses commands and seals. Both members copy and store that state, the leader hands over, and its successor appends the
  * switch. Only payments after the switch cost 2.
  *
@@ -77,8 +76,9 @@ public final class Agreement {
     }
 
     private final String self;
-    private final long build;
     private final List<Action> actions = new ArrayList<>();
+    private long build;
+    private boolean canHold = true;
 
     // What the log says, up to the last entry that was applied or passed over.
 
@@ -129,14 +129,20 @@ public final class Agreement {
     /** Whether this build has matched a seal or loaded a copy. Until then, no leader pauses commands for a switch to it. */
     private boolean prepared;
 
-    /** Whether the replay record shows that this member answered the last command, with the outcomes that it has now. */
+    /** Whether the replay record shows that the last command was answered with the outcome that it has here. */
     private boolean answeredLastCommand;
 
-    /** The last command that has contradicted the replay record. */
-    private long lastReplayDifference;
+    /** The last command whose note this member has contradicted. */
+    private long lastContradiction;
+
+    /** The last command that may give every member another state. */
+    private long lastErratic;
 
     /** The entry up to which an operator accepts this member's state, or 0. */
     private long trustedThrough;
+
+    /** Whether the member is returning to a state that it had given up. That state must not pass the gate when it is loaded. */
+    private boolean reloading;
 
     // What waits for this member's state.
 
@@ -188,7 +194,7 @@ public final class Agreement {
 
     private boolean handingOver;
 
-    /** Whether a switch took too long. The deciding build continues until the next routine comparison. */
+    /** Whether a switch took too long. The deciding build continues until a retry is due. */
     private boolean postponed;
 
     private boolean comparisonDue;
@@ -232,12 +238,24 @@ public final class Agreement {
             storing = false;
             stored = snapshot.summary().lastCommand();
             mustStore &= snapshotDue;
+        } else if (event instanceof Event.StoreFailed) {
+            storing = false;
+            snapshotDue |= mustStore;
+        } else if (event instanceof Event.Failed) {
+            stop(COPYING);
+        } else if (event instanceof Event.Doubted) {
+            reloading = false;
+            doubtLoaded();
+        } else if (event instanceof Event.Runs runs) {
+            build = runs.build();
+            canHold = runs.canHold();
         } else if (event instanceof Event.ReaderWaits) {
             readerWaits = true;
         } else if (event instanceof Event.SnapshotDue) {
             snapshotDue = true;
         } else if (event instanceof Event.ComparisonDue) {
             comparisonDue = leads();
+        } else if (event instanceof Event.RetryDue) {
             postponed = false;
             copyWasWrong = false;
             standing = standing == FORWARDING ? COPYING : standing;
@@ -272,12 +290,32 @@ public final class Agreement {
      * with the index of its command. Whatever reads the current state asks {@link #mayExposeState}.
      */
     public boolean mayExpose(long command) {
-        return command <= confirmedThrough && command <= heldAfter && !disputed && earlySeal == null;
+        return command <= exposedThrough();
+    }
+
+    /** The last entry that {@link #mayExpose} lets out; -1 if there is none. */
+    public long exposedThrough() {
+        return disputed || earlySeal != null ? -1 : Math.min(confirmedThrough, heldAfter);
     }
 
     /** Whether the current state may leave this member. */
     public boolean mayExposeState() {
         return mayExpose(lastCommand);
+    }
+
+    /** Whether a linearizable query may read the current state. After an erratic command, a follower first compares it. */
+    public boolean mayServeReaders() {
+        return mayExposeState() && (leads() || lastErratic <= lastSeal.mark());
+    }
+
+    /** Whether the current state may be stored with its {@link #summary}. Whoever loads it needs the digest for the coming seal. */
+    public boolean mayStore() {
+        return mayExposeState() && (openMark == 0 || captured != null);
+    }
+
+    /** Whether the gate stays open after a command that this build has taken. */
+    public boolean staysOpenAfter(Command command) {
+        return heldAfter == NEVER && (command.build() == build || command.build() == NONE);
     }
 
     /**
@@ -302,8 +340,9 @@ public final class Agreement {
             boolean keepsUp = takesStateAlong
                     ? voter.sealedMark() == lastSeal.mark()
                     : leads() || voter.waitsFor() != null || voter.build() == deciding();
-            boolean mayLead = !replaced.contains(voter.build())
-                    || 2L * count(staying, other -> other.build() == voter.build()) > remaining;
+            // A member that could not read its snapshot does not know which builds were replaced.
+            boolean needsQuorum = isStopped() ? voter.build() != deciding() : replaced.contains(voter.build());
+            boolean mayLead = !needsQuorum || 2L * count(staying, other -> other.build() == voter.build()) > remaining;
             if (voter.standing() == CONFIRMED && keepsUp && mayLead) {
                 return true;
             }
@@ -314,7 +353,7 @@ public final class Agreement {
     /** Whether a member that has started and caught up may report that it is ready. An orchestrator then stops the next member, so the member that completes the quorum of a new build waits until that build can continue. */
     public boolean isReady() {
         List<Report> current = currentVoters();
-        if (build == deciding()) {
+        if (mayTakeCommandsWith(build)) {
             return true;
         }
         if (buildOfQuorum(current) != build) {
@@ -328,7 +367,16 @@ public final class Agreement {
 
     /** Whether an operator may transfer the leadership to that member. Any other member would hand it back at once. */
     public boolean mayTransferTo(String member) {
-        return find(currentVoters(), voter -> voter.member().equals(member) && decides(voter)) != null;
+        Report voter = find(currentVoters(), each -> each.member().equals(member));
+        Digest vote = voteOf(member);
+        boolean differs =
+                vote != null && captured != null && !beforeLoss(captured).matches(vote);
+        // The first command of a cluster may be on its way, and then the build that has taken it decides.
+        return voter != null
+                && decides(voter)
+                && (lastCommand > 0 || voter.build() == build)
+                && !voter.leaving()
+                && !differs;
     }
 
     /** Whether the shell may append a command now. */
@@ -349,7 +397,12 @@ public final class Agreement {
         return standing;
     }
 
-    /** The build that decides the next command; {@link #NONE} in a new cluster. */
+    /** The last seal that this member has read. */
+    public Seal lastSeal() {
+        return lastSeal;
+    }
+
+    /** The build that decides the next command. With {@link #NONE}, as in a new cluster, that is the build of whoever leads. */
     public long deciding() {
         return lastSeal.build();
     }
@@ -392,13 +445,15 @@ public final class Agreement {
     private void apply(Event.Applied applied) {
         require(!isStopped() && earlySeal == null && !mustStore, "the shell applies an entry only if next() allows it");
         Entry entry = applied.entry();
-        if (entry.content() instanceof Command) {
+        if (entry.content() instanceof Command command) {
             unchecked.add(new Note(entry.index(), applied.outcomes()));
-            answeredLastCommand = applied.replay() == Replay.ANSWERED;
-            if (applied.replay() == Replay.DIFFERENT) {
-                lastReplayDifference = entry.index();
-            }
-            if (build != deciding() || applied.replay() == Replay.DIFFERENT) {
+            answeredLastCommand = applied.recorded();
+            lastErratic = applied.erratic() ? entry.index() : lastErratic;
+            if (command.build() == NONE) {
+                // Without notes there is no evidence. The members then vote on their digests, as in earlier releases.
+                standing = CONFIRMED;
+                loss = null;
+            } else if (command.build() != build) {
                 standing = UNCONFIRMED;
                 lastDoubt = entry.index();
             }
@@ -407,14 +462,14 @@ public final class Agreement {
             confirmedThrough = entry.index();
         }
         if (entry.note() != null && !matches(entry.note())) {
-            contradict(entry.index());
+            contradict(entry.note());
         }
         read(entry);
     }
 
     /** Learns what an entry says about the cluster. A member does this even if it has no usable state. */
     private void read(Entry entry) {
-        require(entry.index() == index + 1, "entries arrive in order");
+        require(entry.index() > index, "entries arrive in order");
         index = entry.index();
         if (entry.term() != term) {
             term = entry.term();
@@ -424,8 +479,13 @@ public final class Agreement {
             reached = index;
             appending &= !(term == ledTerm && (entry.content() instanceof Mark || entry.content() instanceof Seal));
         }
-        if (entry.content() instanceof Command) {
+        if (entry.content() instanceof Command command) {
             lastCommand = index;
+            if (command.build() != deciding()) {
+                // This is the first command of a cluster, or a leader of an earlier release has taken it.
+                replaced = List.of();
+                lastSeal = new Seal(lastSeal.mark(), lastSeal.digest(), command.build());
+            }
         } else if (entry.content() instanceof Mark mark) {
             open(mark);
         } else if (entry.content() instanceof Seal seal && seal.mark() == openMark) {
@@ -468,7 +528,7 @@ public final class Agreement {
         require(next() == Next.LOOK_AHEAD, "the shell looks ahead only if next() says so");
         if (entry.term() != term || entry.content() instanceof Mark) {
             abandonedMark = openMark;
-        } else if (entry.content() instanceof Seal seal) {
+        } else if (entry.content() instanceof Seal seal && seal.mark() == openMark) {
             receive(seal);
         }
     }
@@ -488,10 +548,12 @@ public final class Agreement {
             earlySeal = seal;
             return;
         }
-        if (seal.build() != deciding()) {
-            replaceBuild(seal.build());
+        // The first command of a cluster can overtake a seal that names no build yet.
+        long successor = seal.build() == NONE ? deciding() : seal.build();
+        if (successor != deciding() && deciding() != NONE) {
+            replaceBuild(successor);
         }
-        lastSeal = seal;
+        lastSeal = new Seal(seal.mark(), seal.digest(), successor);
         heldAfter = markHolds ? seal.mark() : NEVER;
         disputed = false;
         copyWasWrong = false;
@@ -511,19 +573,20 @@ public final class Agreement {
     /** A matching seal confirms the state as it was at the mark. The member may have run doubtful commands since then. */
     private void compare(Digest own, Seal seal) {
         boolean endsTrust = trustedThrough != 0 && seal.mark() > trustedThrough;
-        if (loss != null && loss.index() < seal.mark() && own.equals(seal.digest())) {
+        boolean takesOver = standing == UNCONFIRMED && term == ledTerm;
+        if (loss != null && loss.index() < seal.mark() && own.matches(seal.digest())) {
             // The state that counts lacks the same data, as after a switch to the build that dropped it.
             loss = null;
         }
-        if (!beforeLoss(own).equals(seal.digest())) {
+        if (!beforeLoss(own).matches(seal.digest())) {
             contradict(seal.mark());
         } else if (loss == null || loss.build() == build) {
             unchecked.removeIf(note -> note.command() < seal.mark());
             prepared = true;
-            standing = lastDoubt < seal.mark() ? CONFIRMED : UNCONFIRMED;
+            standing = Math.min(lastDoubt, lastCommand) < seal.mark() ? CONFIRMED : UNCONFIRMED;
             confirmedThrough = standing == CONFIRMED ? index : Math.max(confirmedThrough, seal.mark());
             // After a restart, nobody would vouch for the replay that has led to this state.
-            if (endsTrust && standing == CONFIRMED && isSealed()) {
+            if ((endsTrust || takesOver) && standing == CONFIRMED && isSealed()) {
                 mustStore = true;
                 snapshotDue = true;
             }
@@ -535,7 +598,7 @@ public final class Agreement {
 
     /** A state that this build has only loaded stands for the complete state from which it was loaded. */
     private Digest beforeLoss(Digest digest) {
-        return loss != null && loss.build() == build && loss.after().equals(digest) ? loss.before() : digest;
+        return loss != null && loss.build() == build && loss.after().matches(digest) ? loss.before() : digest;
     }
 
     /** The leader's vote shows a difference long before the seal does, if the seal waits for a voter that is down. */
@@ -544,8 +607,9 @@ public final class Agreement {
         // seal.
         if (captured != null && !mustStore && !leads() && leader != null && leader.build() == build) {
             Vote vote = leader.vote();
-            disputed |=
-                    vote != null && vote.mark() == openMark && !vote.digest().equals(beforeLoss(captured));
+            disputed |= vote != null
+                    && vote.mark() == openMark
+                    && !beforeLoss(captured).matches(vote.digest());
         }
     }
 
@@ -561,15 +625,11 @@ public final class Agreement {
         if (standing == CONFIRMED && waitsFor() == Wait.SWITCH && stored < lastCommand && !storing) {
             snapshotDue = true;
         }
-        if (!mayExposeState()) {
-            return;
-        }
-        if (readerWaits) {
+        if (readerWaits && mayServeReaders()) {
             readerWaits = false;
             actions.add(new Action.ServeReaders());
         }
-        if (openMark != 0 && captured == null) {
-            // Without this digest, whoever loads the state could not check it against the coming seal.
+        if (!mayStore()) {
             return;
         }
         if (snapshotDue && !storing) {
@@ -593,17 +653,21 @@ public final class Agreement {
 
     /** Whether something waits that only the seal of the current state can let out. */
     private boolean needsSealedState() {
-        return ((readerWaits || snapshotDue) && !mayExposeState()) || (!copyRequests.isEmpty() && !isSealed());
+        return (readerWaits && !mayServeReaders())
+                || (snapshotDue && !mayExposeState())
+                || (!copyRequests.isEmpty() && !isSealed());
     }
 
     private boolean wantsSeal() {
         if (isStopped()) {
             return copyWasWrong;
         }
-        return needsSealedState() || (standing == UNCONFIRMED && (!prepared || waitsFor() == Wait.SWITCH));
+        boolean urgent = !prepared || waitsFor() == Wait.SWITCH || lastContradiction > lastSeal.mark();
+        return needsSealedState() || (standing == UNCONFIRMED && urgent);
     }
 
-    private Summary summary() {
+    /** What a snapshot or a copy of the current state carries. */
+    public Summary summary() {
         return new Summary(
                 index,
                 term,
@@ -624,15 +688,27 @@ public final class Agreement {
         return standing == COPYING || standing == FORWARDING;
     }
 
+    /** A result can differ while the state does not, as with a clock reading. So a note only casts doubt, and the next seal decides. */
+    private void contradict(Note note) {
+        standing = UNCONFIRMED;
+        confirmedThrough = Math.min(confirmedThrough, Math.min(lastSeal.mark(), note.command() - 1));
+        lastDoubt = Math.max(lastDoubt, note.command());
+        lastContradiction = note.command();
+    }
+
     /** The log shows that this state is wrong. Only an operator's trust lets the member keep it. */
     private void contradict(long entry) {
         if (entry <= trustedThrough) {
-            standing = UNCONFIRMED;
-            confirmedThrough = -1;
-            lastDoubt = Math.max(lastDoubt, entry);
+            doubtAll(entry);
         } else {
             stop(COPYING);
         }
+    }
+
+    private void doubtAll(long entry) {
+        standing = UNCONFIRMED;
+        confirmedThrough = -1;
+        lastDoubt = Math.max(lastDoubt, entry);
     }
 
     private void stop(Standing reason) {
@@ -672,7 +748,7 @@ public final class Agreement {
             stop(FORWARDING);
             return;
         }
-        if (event.copy() && !beforeLoss(event.written()).equals(lastSeal.digest())) {
+        if (event.copy() && !beforeLoss(event.written()).matches(lastSeal.digest())) {
             // The source has changed since the seal, or another build has dropped data from it.
             copyWasWrong = true;
             copyAttempts++;
@@ -680,7 +756,7 @@ public final class Agreement {
             return;
         }
         boolean lostByOtherBuild = loss != null && loss.build() != build;
-        if (!loaded.equals(event.written())) {
+        if (!loaded.matches(event.written())) {
             loss = new Loss(build, index, event.written(), loaded);
             if (lostByOtherBuild) {
                 // No seal can tell whether both losses together have left the state that counts.
@@ -688,7 +764,13 @@ public final class Agreement {
                 return;
             }
         }
-        if (lostByOtherBuild) {
+        if (reloading) {
+            doubtLoaded();
+            if (openMark != 0 && captured == null) {
+                // The seal of that mark would wait for a digest forever.
+                actions.add(new Action.Capture(openMark));
+            }
+        } else if (lostByOtherBuild) {
             // If the log goes on with a switch to that build, its seal confirms this state.
             standing = UNCONFIRMED;
             confirmedThrough = -1;
@@ -697,6 +779,13 @@ public final class Agreement {
             stored = -1;
             mustStore = true;
             snapshotDue = true;
+        }
+    }
+
+    private void doubtLoaded() {
+        if (!isStopped()) {
+            doubtAll(index);
+            stored = -1;
         }
     }
 
@@ -720,7 +809,8 @@ public final class Agreement {
         reached = Math.max(reached, index);
         stored = lastCommand;
         lastDoubt = 0;
-        lastReplayDifference = 0;
+        lastContradiction = 0;
+        lastErratic = 0;
         abandonedMark = 0;
         earlySeal = null;
         disputed = false;
@@ -791,11 +881,15 @@ public final class Agreement {
     }
 
     private boolean decides() {
-        return standing == CONFIRMED && build == deciding();
+        return standing == CONFIRMED && loss == null && mayTakeCommandsWith(build);
+    }
+
+    private boolean mayTakeCommandsWith(long candidate) {
+        return candidate == deciding() || deciding() == NONE;
     }
 
     private boolean decides(Report voter) {
-        return voter.standing() == CONFIRMED && voter.build() == deciding();
+        return voter.standing() == CONFIRMED && voter.complete() && mayTakeCommandsWith(voter.build());
     }
 
     /** Whether this leader has paused commands and has sealed all that it took. */
@@ -835,7 +929,7 @@ public final class Agreement {
             wait = Wait.HAND_OVER;
         } else if (standing != CONFIRMED) {
             wait = leadUnconfirmed();
-        } else if (build != deciding()) {
+        } else if (!decides()) {
             wait = leadWithOtherBuild();
         } else {
             wait = leadWithDecidingBuild();
@@ -859,7 +953,7 @@ public final class Agreement {
         if (handingOver) {
             return Wait.HAND_OVER;
         }
-        boolean hold = mixed && isAlone();
+        boolean hold = mixed && canHold && isAlone();
         boolean holdChanges = hold != (heldAfter != NEVER);
         boolean settles = pause != Wait.NOTHING && !mustStore && !quiet;
         Wait vote = seal(holdChanges || lastCommand > heldAfter || settles ? Purpose.NOW : Purpose.ON_REQUEST, hold);
@@ -914,7 +1008,7 @@ public final class Agreement {
     /** A confirmed leader whose build does not decide takes no commands. It switches if it may, and otherwise hands over. */
     private Wait leadWithOtherBuild() {
         List<Report> current = currentVoters();
-        Report decider = find(current, this::decides);
+        Report decider = find(current, voter -> decides(voter) && !voter.leaving());
         if (mayDecide(build, current) && !(postponed && decider != null)) {
             boolean safe = deciding() == NONE
                     || count(current, voter -> hasStored(voter) && isUsableBy(build, voter)) >= quorum();
@@ -925,7 +1019,10 @@ public final class Agreement {
         boolean informed = postponed || knowsAllVoters(current);
         Report successor = decider != null
                 ? decider
-                : find(current, voter -> voter.standing() == CONFIRMED && mayDecide(voter.build(), current));
+                : find(
+                        current,
+                        voter ->
+                                voter.standing() == CONFIRMED && !voter.leaving() && mayDecide(voter.build(), current));
         if (informed && successor != null) {
             return handOver(successor);
         }
@@ -936,7 +1033,7 @@ public final class Agreement {
 
     /** Whether the builds that the voters run allow that one to decide. No timeout makes this true. */
     private boolean mayDecide(long candidate, List<Report> current) {
-        if (candidate == deciding() || deciding() == NONE) {
+        if (mayTakeCommandsWith(candidate)) {
             return true;
         }
         long ofQuorum = buildOfQuorum(current);
@@ -979,7 +1076,7 @@ public final class Agreement {
             appendMark(hold);
             return Wait.NOTHING;
         }
-        if (standing == CONFIRMED && loss != null && !digest.equals(loss.after())) {
+        if (standing == CONFIRMED && loss != null && !loss.after().matches(digest)) {
             // This state has changed since it was loaded, so it no longer stands for the complete state.
             return resign();
         }
@@ -1023,7 +1120,8 @@ public final class Agreement {
 
     private boolean anyoneWantsSeal() {
         for (Report peer : reports.values()) {
-            if (peer.wantsSeal() && peer.sealedMark() == lastSeal.mark()) {
+            // A peer that has loaded the snapshot of an earlier release does not know the last seal.
+            if (peer.wantsSeal() && (peer.sealedMark() == lastSeal.mark() || peer.index() >= index)) {
                 return true;
             }
         }
@@ -1046,9 +1144,10 @@ public final class Agreement {
         int largest = 0;
         for (String voter : voters) {
             Digest digest = voteOf(voter);
-            if (digest != null && !digest.equals(own)) {
+            if (digest != null && !own.matches(digest)) {
                 long group = voters.stream()
-                        .filter(other -> digest.equals(voteOf(other)))
+                        .map(this::voteOf)
+                        .filter(other -> other != null && digest.matches(other))
                         .count();
                 largest = Math.max(largest, (int) group);
             }
@@ -1062,9 +1161,13 @@ public final class Agreement {
         return vote != null && vote.mark() == openMark ? vote.digest() : null;
     }
 
+    /** After an erratic command, a voter that is down would compute yet another state, so the leader does not wait for it. */
     private int missingVotes() {
         int missing = 0;
         for (String voter : voters) {
+            if (lastErratic > lastSeal.mark() && silent.contains(voter)) {
+                continue;
+            }
             Report report = reports.get(voter);
             if (!voter.equals(self) && voteOf(voter) == null && (report == null || !abstains(report))) {
                 missing++;
@@ -1105,7 +1208,9 @@ public final class Agreement {
         if (trustedThrough != 0 && trustedThrough >= lastCommand) {
             return Claim.TRUSTED;
         }
-        boolean contradictsNothing = confirmedThrough >= lastSeal.mark() && lastReplayDifference <= lastSeal.mark();
+        // An only voter has nobody to copy from. It goes by its replay record, which tolerates results that vary.
+        boolean matchesNotes = lastContradiction <= lastSeal.mark() || voters.size() == 1;
+        boolean contradictsNothing = confirmedThrough >= lastSeal.mark() && matchesNotes;
         return answeredLastCommand && contradictsNothing ? Claim.ANSWERED : Claim.NONE;
     }
 
@@ -1134,7 +1239,10 @@ public final class Agreement {
     }
 
     private Wait stranded(List<Report> current) {
-        return find(current, voter -> voter.build() == deciding()) == null ? Wait.DECIDING_BUILD : Wait.STATE;
+        if (find(current, voter -> decides(voter) && voter.leaving()) != null) {
+            return Wait.DEPARTURE;
+        }
+        return find(current, voter -> mayTakeCommandsWith(voter.build())) == null ? Wait.DECIDING_BUILD : Wait.STATE;
     }
 
     private void trust(long through) {
@@ -1142,6 +1250,7 @@ public final class Agreement {
         if (isStopped()) {
             // No copy is requested in between, because it would replace the state that the operator has chosen.
             awaitsCopy = true;
+            reloading = true;
             actions.add(new Action.Reload());
         }
     }

@@ -1,0 +1,102 @@
+package io.raftify.member.apply;
+
+import io.raftify.member.consensus.Outcome;
+import io.raftify.node.Referee;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The proposers of committed entries. Each waits until its entry is applied, and until the referee lets the outcome out. Thread-safe. */
+final class PendingOutcomes {
+
+    /** After this time, the proposer sends its entry again, possibly to another leader. */
+    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private static final Outcome UNCONFIRMED =
+            Outcome.of(Outcome.Kind.UNKNOWN, "the members have not confirmed the leader's state yet");
+
+    private static final class Proposer {
+        final long index;
+        final Consumer<Outcome> ended;
+        final long since = System.nanoTime();
+
+        @Nullable Outcome outcome;
+
+        long lastCommand;
+
+        Proposer(long index, Consumer<Outcome> ended) {
+            this.index = index;
+            this.ended = ended;
+        }
+    }
+
+    private final Referee referee;
+    private final Deque<Proposer> unapplied = new ArrayDeque<>();
+    private final Deque<Proposer> applied = new ArrayDeque<>();
+
+    PendingOutcomes(Referee referee) {
+        this.referee = referee;
+    }
+
+    synchronized void expect(long index, Consumer<Outcome> ended) {
+        unapplied.add(new Proposer(index, ended));
+    }
+
+    synchronized void applied(long index, Outcome outcome) {
+        if (!unapplied.isEmpty() && unapplied.element().index == index) {
+            Proposer proposer = unapplied.remove();
+            proposer.outcome = outcome;
+            proposer.lastCommand = referee.lastCommand();
+            applied.add(proposer);
+        }
+    }
+
+    /** The state from which the outcomes come is no longer used. */
+    synchronized void abandon(String reason) {
+        applied.addAll(unapplied);
+        unapplied.clear();
+        for (Proposer proposer : applied) {
+            if (proposer.outcome == null || isHeld(proposer)) {
+                proposer.outcome = Outcome.of(Outcome.Kind.UNKNOWN, reason);
+            }
+        }
+    }
+
+    /** Gives up the entries that a long pause has kept from being applied. */
+    synchronized void expire() {
+        while (!unapplied.isEmpty() && isOverdue(unapplied.element())) {
+            applied(unapplied.element().index, UNCONFIRMED);
+        }
+    }
+
+    /** Runs the code of the proposers, so the caller must hold no lock. */
+    void deliver() {
+        for (Proposer next = nextDue(); next != null; next = nextDue()) {
+            next.ended.accept(next.outcome != null ? next.outcome : UNCONFIRMED);
+        }
+    }
+
+    private synchronized @Nullable Proposer nextDue() {
+        Proposer first = applied.peek();
+        if (first != null && isHeld(first)) {
+            if (!isOverdue(first)) {
+                return null;
+            }
+            first.outcome = UNCONFIRMED;
+        }
+        return applied.poll();
+    }
+
+    /** Only a result depends on what the commands have computed. */
+    private boolean isHeld(Proposer proposer) {
+        return proposer.outcome != null
+                && proposer.outcome.kind() == Outcome.Kind.RESULT
+                && !referee.mayExpose(proposer.lastCommand);
+    }
+
+    private static boolean isOverdue(Proposer proposer) {
+        return System.nanoTime() - proposer.since > PATIENCE_NANOS;
+    }
+}

@@ -1,0 +1,165 @@
+package io.raftify.replication.deploy;
+
+import io.raftify.node.ReadUnavailableException;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The one gate, as the threads of the application see it. It is open until a member starts, and it closes before a command that may not
+ * leave the member changes anything. Thread-safe.
+ */
+public final class Exposure {
+
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    /** How long the next entry waits for the queries that a seal has let through. */
+    private static final long START_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    /**
+     * What may leave the member.
+     *
+     * @param through the last command whose outcome, events and effects may leave it
+     * @param current whether a linearizable query may read the state
+     * @param stale whether any other query may
+     */
+    record Gate(long through, boolean current, boolean stale) {
+        static final Gate OPEN = new Gate(Long.MAX_VALUE, true, true);
+    }
+
+    private final AtomicLong arrived = new AtomicLong();
+    private final AtomicLong left = new AtomicLong();
+    private volatile Gate gate = Gate.OPEN;
+    private final AtomicLong replacements = new AtomicLong();
+    private volatile long lastCommand;
+    private volatile Runnable wake = () -> {};
+    private volatile Supplier<@Nullable String> obstacle = () -> null;
+    private volatile Supplier<String> cause = () -> "";
+
+    /** The queries up to this number have been let through, and the state stays as it is until they have started. */
+    private volatile long admitted;
+
+    private long admittedAt;
+
+    /**
+     * Connects the gate to a member.
+     *
+     * @param wake is told that a query waits or has started
+     * @param obstacle gives the reason why waiting is of no use, or null
+     * @param cause says what the member waits for
+     */
+    void connect(Runnable wake, Supplier<@Nullable String> obstacle, Supplier<String> cause) {
+        this.wake = wake;
+        this.obstacle = obstacle;
+        this.cause = cause;
+    }
+
+    void set(Gate now) {
+        if (!now.equals(gate)) {
+            gate = now;
+            synchronized (this) {
+                notifyAll();
+            }
+        }
+    }
+
+    Gate gate() {
+        return gate;
+    }
+
+    void running(long command) {
+        lastCommand = command;
+    }
+
+    void replaced(long command) {
+        replacements.incrementAndGet();
+        lastCommand = command;
+    }
+
+    long lastCommand() {
+        return lastCommand;
+    }
+
+    /** Whether the outcome, the events and the effects of that command may leave the member. */
+    public boolean mayExpose(long command) {
+        return command <= gate.through;
+    }
+
+    /**
+     * Whether a query may read the state. The caller must hold the state lock.
+     *
+     * @param current whether the query is linearizable
+     */
+    public boolean mayRead(boolean current) {
+        Gate now = gate;
+        return current ? now.current : now.stale;
+    }
+
+    /** Waits until what the caller has read of the state so far may leave the member. Returns false if that takes too long, or if the state is replaced. */
+    public boolean awaitCommandsSoFar(Duration timeout) {
+        long before = replacements.get();
+        long command = lastCommand;
+        return await(() -> mayExpose(command), timeout) && replacements.get() == before;
+    }
+
+    /**
+     * Asks for a seal, and waits until a query {@linkplain #mayRead may read}.
+     *
+     * @return to be run once the query holds the state lock, or has given up
+     * @throws ReadUnavailableException if that takes too long
+     */
+    public Runnable awaitReading(boolean current, Duration timeout) {
+        arrived.incrementAndGet();
+        AtomicBoolean done = new AtomicBoolean();
+        Runnable started = () -> {
+            if (!done.getAndSet(true) && left.incrementAndGet() == admitted) {
+                wake.run();
+            }
+        };
+        wake.run();
+        if (!timeout.isZero() && await(() -> mayRead(current), timeout)) {
+            return started;
+        }
+        started.run();
+        throw new ReadUnavailableException(
+                "The query was not answered, because this member's state is not confirmed. " + cause.get());
+    }
+
+    private boolean await(BooleanSupplier condition, Duration timeout) {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        try {
+            while (!condition.getAsBoolean()) {
+                if (System.nanoTime() - deadline >= 0 || obstacle.get() != null) {
+                    return false;
+                }
+                synchronized (this) {
+                    if (!condition.getAsBoolean()) {
+                        TimeUnit.NANOSECONDS.timedWait(this, POLL_NANOS);
+                    }
+                }
+            }
+            return true;
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    boolean isAwaited() {
+        return left.get() < arrived.get();
+    }
+
+    /** Called between entries, like the next method. */
+    void admitReaders() {
+        admitted = arrived.get();
+        admittedAt = System.nanoTime();
+    }
+
+    boolean holdsEntries() {
+        return left.get() < admitted && System.nanoTime() - admittedAt < START_NANOS;
+    }
+}

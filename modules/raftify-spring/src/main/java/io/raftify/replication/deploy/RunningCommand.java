@@ -1,0 +1,130 @@
+package io.raftify.replication.deploy;
+
+import io.raftify.node.UnsupportedEntryException;
+import io.raftify.replication.agreement.Agreement;
+import io.raftify.replication.agreement.Entry;
+import io.raftify.replication.agreement.Standing;
+import io.raftify.replication.deploy.Exposure.Gate;
+import io.raftify.replication.divergence.Divergence;
+import io.raftify.replication.wire.CommandOutcome;
+import java.util.Map;
+
+/** What the state machine tells the rules, and asks of them, while it runs a command. Used by the thread that applies. */
+public final class RunningCommand {
+
+    private final Shell shell;
+    private final Watch watch;
+    private final LocalState state;
+    private final Exposure exposure;
+    private final Divergence divergence;
+    private final Map<String, Distrust> distrusted;
+
+    RunningCommand(
+            Shell shell,
+            Watch watch,
+            LocalState state,
+            Exposure exposure,
+            Divergence divergence,
+            Map<String, Distrust> distrusted) {
+        this.shell = shell;
+        this.watch = watch;
+        this.state = state;
+        this.exposure = exposure;
+        this.divergence = divergence;
+        this.distrusted = distrusted;
+    }
+
+    /** Beside an earlier release, no seal can confirm a doubted state. Returns whether this member has one. */
+    boolean stopIfDoubted() {
+        if (shell.isDoubted() && divergence.reason() == null) {
+            divergence.found("the state of member " + shell.member.self()
+                    + " comes from a snapshot that was not verified, because " + Divergence.DIFFERENT_CODE
+                    + ", and a member of an earlier release cannot confirm it");
+        }
+        return shell.isDoubted();
+    }
+
+    /** The entry is about to change the state. */
+    public void begin(long index) {
+        watch.checkBuild();
+        Entry.Command command = shell.reader.running();
+        if (command.build() == Agreement.NONE && stopIfDoubted()) {
+            throw new UnsupportedEntryException(String.valueOf(divergence.reason()));
+        }
+        if (!shell.company().earlierRelease() && !shell.rules().staysOpenAfter(command)) {
+            shell.closeGate();
+        }
+        if (isOfOtherBuild()) {
+            shell.digests.runsOtherCommand(index, shell.rules().standing() == Standing.CONFIRMED);
+        }
+        exposure.running(index);
+    }
+
+    /** The name of the running command is known. It has not changed the state yet. */
+    public void named(String command) {
+        Distrust distrust = distrusted.get(command);
+        if (distrust != null && !shell.company().earlierRelease()) {
+            boolean erratic = shell.reader.distrust(command, distrust == Distrust.ALWAYS && !state.isLarge());
+            Gate gate = exposure.gate();
+            if (erratic && shell.ledTerm() == 0) {
+                exposure.set(new Gate(gate.through(), false, gate.stale()));
+            }
+        }
+    }
+
+    private boolean isOfOtherBuild() {
+        long decider = shell.reader.decider();
+        return decider != Agreement.NONE && decider != state.build();
+    }
+
+    /** The build that decides the running command; 0 if its entry does not say. */
+    public long decider() {
+        return shell.reader.decider();
+    }
+
+    /** Whether this build decides the running command, and the state has no unconfirmed command of another. */
+    public boolean isOwnDecision() {
+        return decider() == state.build() && !shell.digests.hasOtherCommands();
+    }
+
+    /** Whether the running command may be what callers are told, so that the replay record keeps it. */
+    public boolean counts() {
+        return shell.company().earlierRelease()
+                || shell.company().alone()
+                || decider() == Agreement.NONE
+                || (!isOfOtherBuild() && shell.rules().standing() == Standing.CONFIRMED);
+    }
+
+    /** Whether the leader has asked for a hash of the running command's events. */
+    public boolean hashesEvents() {
+        return shell.reader.hashesEvents();
+    }
+
+    /**
+     * The running command has ended.
+     *
+     * @param events the hash of its events; 0 if there is none
+     * @param recorded whether the deciding build's replay record has the same outcome
+     */
+    public void end(CommandOutcome outcome, int events, boolean recorded) {
+        shell.reader.ran(outcome, events, recorded || shell.company().alone());
+    }
+
+    /** What becomes of the events of the command that has just run. */
+    public enum Events {
+        DELIVER,
+        /** They wait until the gate lets their command out. */
+        HOLD,
+        /** No seal can show that they are the leader's, so listeners get a {@code Resync} instead. */
+        DROP
+    }
+
+    /** @param hash as for {@link #end} */
+    public Events eventsOf(CommandOutcome outcome, int hash) {
+        if (exposure.mayExpose(exposure.lastCommand())
+                || (isOfOtherBuild() && !shell.company().standbys())) {
+            return Events.DELIVER;
+        }
+        return isOfOtherBuild() && (hash == 0 || shell.hash.varies(outcome.getCommand())) ? Events.DROP : Events.HOLD;
+    }
+}

@@ -1,0 +1,214 @@
+package io.raftify.replication.deploy;
+
+import io.raftify.replication.agreement.Agreement;
+import io.raftify.replication.agreement.Event;
+import io.raftify.replication.agreement.Standing;
+import io.raftify.replication.agreement.Wait;
+import io.raftify.replication.wire.StandingReport;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Tells the rules what happens beside the log: elections, reports, waiting queries and the passing of time. */
+final class Watch {
+
+    private static final long WARNING_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long LONGEST_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
+
+    /** Routine comparisons are at least this far apart, however fast the log grows. */
+    private static final long COMPARISON_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    /** An idle leader gives a routine comparison this long to carry its last note, before it appends an entry for that. */
+    private static final long NOTE_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
+
+    private final Shell shell;
+    private final LocalState state;
+    private final Exposure exposure;
+
+    // Set by any thread.
+
+    private volatile boolean comparisonDue;
+    private volatile boolean snapshotDue;
+    private volatile long leavingUntil = System.nanoTime();
+    private volatile long waitingSince = System.nanoTime();
+
+    // Used between entries.
+
+    private long electedTerm;
+    private Event.@Nullable Runs runs;
+    private Set<String> voters = Set.of();
+    private boolean leaving;
+    private Wait waited = Wait.LEADER;
+    private long comparedAt = System.nanoTime();
+    private long retriedAt = System.nanoTime();
+    private long lastCommand;
+    private long idleSince = System.nanoTime();
+    private long stalledOn;
+    private long stalledSince;
+    private long timedOutAt = System.nanoTime();
+    private long patience;
+    private StandingReport announced = StandingReport.getDefaultInstance();
+
+    Watch(Shell shell, LocalState state, Exposure exposure) {
+        this.shell = shell;
+        this.state = state;
+        this.exposure = exposure;
+    }
+
+    /** A follower keeps the wish until it reads a mark, in case it leads by then. */
+    void comparisonDue(boolean due) {
+        comparisonDue = due;
+    }
+
+    void snapshotDue() {
+        snapshotDue = true;
+    }
+
+    void leaveFor(long nanos) {
+        leavingUntil = System.nanoTime() + nanos;
+    }
+
+    boolean isLeaving() {
+        return System.nanoTime() - leavingUntil < 0;
+    }
+
+    /** Whether the cluster has waited for the same thing for longer than an ordinary switch or election takes. */
+    boolean waitsLong() {
+        return System.nanoTime() - waitingSince > WARNING_NANOS;
+    }
+
+    /** Whether the states of the voters have differed for a while, and the missing votes will decide. */
+    boolean isUndecided() {
+        return shell.waitsFor() == Wait.VOTES && waitsLong();
+    }
+
+    /** Called between entries, like the following methods. */
+    void leads(long term) {
+        electedTerm = term;
+        look();
+    }
+
+    /** The build can change until the first command, so the member asks before each. */
+    void checkBuild() {
+        if (runs == null || runs.build() != state.build()) {
+            describeMember();
+        }
+    }
+
+    private void describeMember() {
+        Event.Runs now = new Event.Runs(state.build(), !state.isLarge());
+        if (!now.equals(runs)) {
+            runs = now;
+            shell.step(now);
+        }
+    }
+
+    void look() {
+        long now = System.nanoTime();
+        shell.runPosted();
+        describeMember();
+        describeCluster();
+        if (leaving != isLeaving()) {
+            leaving = !leaving;
+            shell.step(new Event.Leaving(leaving));
+        }
+        passOnWishes(now);
+        shell.checkStore(now);
+        checkStall(now);
+        if (lastCommand != exposure.lastCommand()) {
+            lastCommand = exposure.lastCommand();
+            idleSince = now;
+        }
+        shell.append(now - idleSince > NOTE_NANOS
+                && !shell.company().alone()
+                && shell.rules().note() != null);
+        if (waited != shell.waitsFor()) {
+            waited = shell.waitsFor();
+            waitingSince = now;
+        }
+    }
+
+    private void describeCluster() {
+        Peers.Company company = shell.peers.company(state.build());
+        shell.inCompany(company);
+        if (!voters.equals(shell.member.voters())) {
+            voters = Set.copyOf(shell.member.voters());
+            shell.step(new Event.Voters(voters.stream().sorted().toList()));
+        }
+        hearPeers();
+        long term = company.earlierRelease() ? 0 : electedTerm;
+        if (term != shell.ledTerm()) {
+            shell.lead(term);
+            shell.peers.repeatSilence();
+            hearPeers();
+        }
+    }
+
+    private void hearPeers() {
+        List<Event> news = shell.peers.news();
+        for (Event event : news) {
+            shell.step(event);
+            if (event instanceof Event.Silent silent) {
+                shell.answerCopy(silent.peer(), false);
+            }
+        }
+    }
+
+    private void passOnWishes(long now) {
+        boolean eventsWait = state.releaseEvents();
+        boolean readersWait = (eventsWait || exposure.isAwaited()) && !exposure.mayRead(true);
+        // A leader seals its own state anyway. Any other member lets it spend only a part of its time on that.
+        if (readersWait && (shell.ledTerm() != 0 || shell.digests.budget().isAvailable())) {
+            shell.step(new Event.ReaderWaits());
+        }
+        if (snapshotDue) {
+            snapshotDue = false;
+            shell.step(new Event.SnapshotDue());
+        }
+        if (comparisonDue && shell.ledTerm() != 0 && now - comparedAt > COMPARISON_NANOS) {
+            comparedAt = now;
+            shell.step(new Event.ComparisonDue());
+        }
+    }
+
+    /** Each timeout doubles the patience, so that a slow copy or digest can finish at a later attempt. */
+    private void checkStall(long now) {
+        Agreement rules = shell.rules();
+        boolean refuses = shell.ledTerm() != 0 && !shell.takesCommands();
+        long on = rules.next() == Agreement.Next.LOOK_AHEAD
+                ? rules.report().index()
+                : refuses ? -1L - shell.waitsFor().ordinal() : 0;
+        if (on != stalledOn) {
+            stalledOn = on;
+            stalledSince = now;
+        }
+        if (patience == 0 || (on == 0 && now - timedOutAt > LONGEST_PATIENCE_NANOS)) {
+            patience = shell.member.electionTimeout().toNanos();
+        }
+        if (on != 0 && now - stalledSince > patience) {
+            stalledSince = timedOutAt = retriedAt = now;
+            patience = Math.min(2 * patience, LONGEST_PATIENCE_NANOS);
+            shell.step(new Event.TimedOut());
+        } else if (now - retriedAt > RETRY_NANOS) {
+            retriedAt = now;
+            shell.step(new Event.RetryDue());
+        }
+    }
+
+    /** Whether the peers should hear from this member now, and not only within a second. Called by one thread. */
+    boolean hasNews() {
+        StandingReport report = shell.report();
+        StandingReport.Builder news = report.toBuilder().clearIndex().clearVote();
+        if (!shell.company().otherBuild()
+                && report.getStanding().equals(Standing.CONFIRMED.name())
+                && !report.getWantsSeal()) {
+            // Nobody waits to hear that a routine comparison has ended.
+            news.clearSealedMark().setVoteMark(Math.max(report.getVoteMark(), announced.getVoteMark()));
+        }
+        StandingReport before = announced;
+        announced = news.build();
+        return !announced.equals(before);
+    }
+}

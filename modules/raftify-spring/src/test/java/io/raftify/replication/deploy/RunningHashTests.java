@@ -1,0 +1,90 @@
+package io.raftify.replication.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.raftify.replication.wire.BusinessException;
+import io.raftify.replication.wire.CommandOutcome;
+import io.raftify.replication.wire.DigestParts;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import tools.jackson.dataformat.cbor.CBORMapper;
+
+@NullMarked
+class RunningHashTests {
+
+    private static final CBORMapper CBOR = new CBORMapper();
+
+    record Split(int mine, int yours) {}
+
+    record NotedSplit(@Nullable String note, int yours, int mine) {}
+
+    @Test
+    void everyValueCountsInItsPosition() {
+        assertThat(hashOf(result(new Split(30, 70))))
+                .isEqualTo(hashOf(result(new Split(30, 70))))
+                .isNotEqualTo(hashOf(result(new Split(70, 30))));
+        assertThat(hashOf(result(List.of(30, 70)))).isNotEqualTo(hashOf(result(List.of(70, 30))));
+    }
+
+    @Test
+    void missingFieldEqualsNull() {
+        assertThat(hashOf(result(new Split(30, 70))))
+                .isEqualTo(hashOf(result(new NotedSplit(null, 70, 30))))
+                .isNotEqualTo(hashOf(result(new NotedSplit(null, 71, 30))))
+                .isNotEqualTo(hashOf(result(new NotedSplit("", 70, 30))));
+    }
+
+    @Test
+    void typeOfAnExceptionCountsButNotItsText() {
+        assertThat(hashOf(thrown("Refused", "too much")))
+                .isEqualTo(hashOf(thrown("Refused", "far too much")))
+                .isNotEqualTo(hashOf(thrown("Overdrawn", "too much")));
+    }
+
+    @Test
+    void memberWhoseResultVariesContinuesFromTheSeal() {
+        RunningHash leader = new RunningHash();
+        RunningHash follower = new RunningHash();
+        leader.add(1, result(1_000), true, 0);
+        follower.add(1, result(1_001), true, 0);
+        assertThat(follower.total()).isNotEqualTo(leader.total());
+
+        follower.correct(partsOf(follower), partsOf(leader));
+        List.of(leader, follower).forEach(hash -> hash.exclude(List.of("pay".hashCode())));
+        leader.add(2, result(2_000), true, 0);
+        follower.add(2, result(2_002), true, 0);
+        assertThat(follower.total()).isEqualTo(leader.total());
+
+        leader.add(3, result(3_000), true, 0);
+        follower.add(3, thrown("Refused", ""), true, 0);
+        assertThat(follower.total()).isNotEqualTo(leader.total());
+    }
+
+    private static DigestParts partsOf(RunningHash hash) {
+        return DigestParts.newBuilder().addAllCommands(hash.parts()).build();
+    }
+
+    private static long hashOf(CommandOutcome outcome) {
+        RunningHash hash = new RunningHash();
+        hash.add(1, outcome, true, 0);
+        return hash.total();
+    }
+
+    private static CommandOutcome result(Object value) {
+        return CommandOutcome.newBuilder()
+                .setCommand("pay")
+                .setCodec("cbor")
+                .setValue(ByteString.copyFrom(CBOR.writeValueAsBytes(value)))
+                .build();
+    }
+
+    private static CommandOutcome thrown(String type, String message) {
+        return CommandOutcome.newBuilder()
+                .setCommand("pay")
+                .setException(BusinessException.newBuilder().setType(type).setMessage(message))
+                .build();
+    }
+}
