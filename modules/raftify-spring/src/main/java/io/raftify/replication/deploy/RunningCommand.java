@@ -119,7 +119,7 @@ public final class RunningCommand {
         DROP
     }
 
-    /** @param hash as for {@link #end} */
+    /** Decides about the events of the command that has ended, given their hash as for {@link #end}. */
     public Events eventsOf(CommandOutcome outcome, int hash) {
         if (exposure.mayExpose(exposure.lastCommand())
                 || (isOfOtherBuild() && !shell.company().standbys())) {

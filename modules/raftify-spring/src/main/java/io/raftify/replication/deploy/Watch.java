@@ -6,6 +6,7 @@ import io.raftify.replication.agreement.Standing;
 import io.raftify.replication.agreement.Wait;
 import io.raftify.replication.wire.StandingReport;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +46,10 @@ final class Watch {
     private long retriedAt = System.nanoTime();
     private long lastCommand;
     private long idleSince = System.nanoTime();
-    private long stalledOn;
+
+    /** The mark at which this member pauses, or why it refuses commands; null if it does neither. */
+    private @Nullable Object stalledOn;
+
     private long stalledSince;
     private long timedOutAt = System.nanoTime();
     private long patience;
@@ -177,17 +181,18 @@ final class Watch {
     private void checkStall(long now) {
         Agreement rules = shell.rules();
         boolean refuses = shell.ledTerm() != 0 && !shell.takesCommands();
-        long on = rules.next() == Agreement.Next.LOOK_AHEAD
-                ? rules.report().index()
-                : refuses ? -1L - shell.waitsFor().ordinal() : 0;
-        if (on != stalledOn) {
+        Object on = refuses ? shell.waitsFor() : null;
+        if (rules.next() == Agreement.Next.LOOK_AHEAD) {
+            on = rules.report().index();
+        }
+        if (!Objects.equals(on, stalledOn)) {
             stalledOn = on;
             stalledSince = now;
         }
-        if (patience == 0 || (on == 0 && now - timedOutAt > LONGEST_PATIENCE_NANOS)) {
+        if (patience == 0 || (on == null && now - timedOutAt > LONGEST_PATIENCE_NANOS)) {
             patience = shell.member.electionTimeout().toNanos();
         }
-        if (on != 0 && now - stalledSince > patience) {
+        if (on != null && now - stalledSince > patience) {
             stalledSince = timedOutAt = retriedAt = now;
             patience = Math.min(2 * patience, LONGEST_PATIENCE_NANOS);
             shell.step(new Event.TimedOut());
