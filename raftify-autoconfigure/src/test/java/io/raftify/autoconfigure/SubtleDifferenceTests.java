@@ -242,6 +242,7 @@ class SubtleDifferenceTests {
     }
 
     static class Desk {
+        @SuppressWarnings("UnusedVariable") // Only its digest is read.
         @ReplicatedState
         private int quoted;
 
@@ -267,6 +268,7 @@ class SubtleDifferenceTests {
     }
 
     static class SwappedDesk {
+        @SuppressWarnings("UnusedVariable") // Only its digest is read.
         @ReplicatedState
         private int quoted;
 
@@ -292,6 +294,7 @@ class SubtleDifferenceTests {
     }
 
     static class RepricedDesk {
+        @SuppressWarnings("UnusedVariable") // Only its digest is read.
         @ReplicatedState
         private int quoted;
 

@@ -87,7 +87,8 @@ final class StateCopier {
         lastSourceAt = System.nanoTime();
         if (cause == Cause.OTHER_BUILD && !standsBy && mayCopy()) {
             standsBy = true;
-            log.info("This member stands by, and serves from copies of a peer's state: {}", reason);
+            // The sentences after the first one advise a member that is parked.
+            log.info("This member stands by, and serves from copies of a peer's state: {}", reason.split("\\. ", 2)[0]);
         }
     }
 

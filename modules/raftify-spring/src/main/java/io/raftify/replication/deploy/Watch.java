@@ -70,8 +70,10 @@ final class Watch {
         snapshotDue = true;
     }
 
-    void leaveFor(long nanos) {
-        leavingUntil = System.nanoTime() + nanos;
+    /** A later call never shortens the departure. */
+    synchronized void leaveFor(long nanos) {
+        long now = System.nanoTime();
+        leavingUntil = now + Math.max(nanos, leavingUntil - now);
     }
 
     boolean isLeaving() {
