@@ -61,7 +61,8 @@ class SchemaChangeExamplesTests {
                                         Map.of(7, new Venue.Sale("Ada", 1_500)),
                                         Map.of(7, new Venue.Show("Hamlet")),
                                         Map.of("Ada", 1L),
-                                        Map.of()));
+                                        Map.of(),
+                                        Map.of("ride", new Venue.Money(250))));
         assertThatThrownBy(() -> assertThatBean(Venue.class).with(Seating.class).replays(directory))
                 .hasMessageContaining("Show.sponsor");
     }

@@ -33,6 +33,9 @@ class Theatre {
     private final Map<String, Integer> visits = new TreeMap<>();
 
     @ReplicatedState
+    private Transit ride = new Transit();
+
+    @ReplicatedState
     private final StoredMap<Integer, String> holds = StoredMap.create();
 
     @ReplicatedCommand("theatre.hold")
@@ -47,5 +50,14 @@ class Theatre {
         sales.put(seat, new Sale(buyer, 1_500));
         shows.put(seat, new Show("Hamlet", "Acme"));
         visits.merge(buyer, 1, Integer::sum);
+        ride.price = 250;
+    }
+
+    Integer fare() {
+        return ride.price;
+    }
+
+    static class Transit {
+        private Integer price;
     }
 }

@@ -36,6 +36,9 @@ class Venue {
     private final Map<String, Long> visits = new TreeMap<>();
 
     @ReplicatedState
+    private Transit ride = new Transit();
+
+    @ReplicatedState
     private final Map<Integer, String> refunds = new TreeMap<>();
 
     @ReplicatedCommand("theatre.sell")
@@ -45,9 +48,16 @@ class Venue {
         sales.put(seat, new Sale(buyer, 1_500));
         shows.put(seat, new Show("Hamlet"));
         visits.merge(buyer, 1L, Long::sum);
+        ride.price = new Money(250);
     }
 
     List<Map<?, ?>> fields() {
-        return List.of(places, buyers, sales, shows, visits, refunds);
+        return List.of(places, buyers, sales, shows, visits, refunds, Map.of("ride", ride.price));
     }
+
+    static class Transit {
+        private Money price;
+    }
+
+    record Money(int cents) {}
 }

@@ -208,7 +208,10 @@ public final class Calls {
         return begin(new Call(Entry.newBuilder(), 0, false, PATIENCE_WITH_QUESTIONS));
     }
 
-    /** See {@link io.raftify.node.Referee.Member#append}. The entry has priority, because commands may wait for it. */
+    /**
+     * See {@link io.raftify.node.Referee.Member#append}. The entry has priority, because commands may wait for it. It has no time, because
+     * it must not let idempotency keys expire.
+     */
     public CompletableFuture<byte[]> appendNote(byte[] note) {
         return begin(new Call(Entry.newBuilder().setNote(ByteString.copyFrom(note)), 0, true, PATIENCE_WITH_NOTES));
     }
@@ -337,7 +340,7 @@ public final class Calls {
             Entry named = entry.setFormatVersion(
                             entry.getFormatLevel() == 0 ? FormatVersion.WRITTEN : FormatLevel.LEVELED_VERSION)
                     .setProposer(self)
-                    .setProposedAtMillis(time.getAsLong())
+                    .setProposedAtMillis(entry.getNote().isEmpty() ? time.getAsLong() : 0)
                     .setSince(begun.id().session().since())
                     .setTag(begun.id().session().tag())
                     .setSequence(begun.id().sequence())

@@ -117,7 +117,8 @@ final class LogAdmission implements Calls.Leader {
     private synchronized @Nullable String append(byte[] entry, Entry parsed, Consumer<Outcome> ended) {
         String refusal = refusal(parsed);
         if (refusal == null) {
-            consensus.propose(time.stamp(NoteStamp.add(entry, parsed.getNote(), referee.note())), ended);
+            byte[] noted = NoteStamp.add(entry, parsed.getNote(), referee.note());
+            consensus.propose(parsed.getNote().isEmpty() ? time.stamp(noted) : noted, ended);
         }
         return refusal;
     }

@@ -109,7 +109,7 @@ record Departures(Shell shell, Watch watch, LocalState state, boolean hasFinding
             }
         } else if (shell.ask(Agreement::note) != null) {
             try {
-                shell.member.append(new byte[0]).get(limit / 2, TimeUnit.NANOSECONDS);
+                shell.appendNote().get(limit / 2, TimeUnit.NANOSECONDS);
             } catch (ExecutionException | TimeoutException notApplied) {
                 // An entry without a command has no result, and a slow one still precedes the transfer in the log.
             }

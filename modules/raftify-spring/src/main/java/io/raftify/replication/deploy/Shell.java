@@ -415,8 +415,14 @@ final class Shell {
     /** Repeats a mark or a seal that was not appended. Otherwise appends an entry that only carries the note, if that is wanted. */
     void append(boolean note) {
         if (appending.isDone() && (unappended != null || note)) {
-            appending = member.append(unappended != null ? unappended : new byte[0]);
+            appending = unappended != null ? member.append(unappended) : appendNote();
         }
+    }
+
+    /** Appends an entry that only carries this leader's note. Any thread may call this. */
+    CompletableFuture<?> appendNote() {
+        return member.append(
+                LeaderNote.newBuilder().setProposedIn(ledTerm).build().toByteArray());
     }
 
     private void capture(long mark) {
