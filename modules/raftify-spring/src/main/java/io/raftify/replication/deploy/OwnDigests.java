@@ -28,6 +28,7 @@ final class OwnDigests {
     private final LocalState state;
     private final RunningHash hash;
     private final Supplier<Peers.Company> company;
+    private final boolean mayStandBy;
 
     /** Limits the seals and copies that this member asks for to about a tenth of the time. Thread-safe. */
     private final CpuBudget budget = new CpuBudget(10);
@@ -45,7 +46,8 @@ final class OwnDigests {
     /** The last entry at which the state was the one that counts. */
     private volatile long equalThrough;
 
-    OwnDigests(LocalState state, RunningHash hash, Supplier<Peers.Company> company) {
+    OwnDigests(LocalState state, RunningHash hash, Supplier<Peers.Company> company, boolean mayStandBy) {
+        this.mayStandBy = mayStandBy;
         this.state = state;
         this.hash = hash;
         this.company = company;
@@ -170,9 +172,13 @@ final class OwnDigests {
         hash.restore(stored.getWritten().getCommandsList(), stored.getVaryingList());
         ofOtherCommands = false;
         boolean ownSnapshot = !copy && stored.getWritten().getBuild() == state.build();
-        return ownSnapshot || stored.getWritten().getFieldsCount() == 0
-                ? null
-                : capture(false).get();
+        if (ownSnapshot || stored.getWritten().getFieldsCount() == 0) {
+            return null;
+        }
+        StateDigest loaded = capture(false).get();
+        // The writer had peers. A starting member that lists only itself learns of them only after this load.
+        Tolerance ofWriter = mayStandBy ? Tolerance.NONE : Tolerance.ALL_UNKNOWN;
+        return company.get().alone() ? new StateDigest(loaded.parts(), false, ofWriter, Set.of()) : loaded;
     }
 
     /** @param verified whether the rows are known to be the ones that count, as those of a copy that has matched its seal */
