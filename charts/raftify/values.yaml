@@ -32,6 +32,9 @@ members:
   storageClass: ""
   # Spring properties of members only.
   config: {}
+  # Derive raftify.deployment.revision from image, config, members.config, members.javaOptions, env, envFrom, volumes and
+  # volumeMounts, so that every change of them is deployed as another build. A revision in these values takes precedence.
+  deriveRevision: false
   # A larger heap for the state, and a short DNS cache to find replaced pods.
   javaOptions: -XX:MaxRAMPercentage=60 -Dsun.net.inetaddr.ttl=2 -Djava.security.properties=/etc/raftify/config/dns.security
   # Set no CPU limit: a throttled member misses heartbeats.

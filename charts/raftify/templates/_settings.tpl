@@ -2,6 +2,10 @@
 {{- define "raftify.settings" -}}
 {{- $root := first . }}
 {{- $values := $root.Values -}}
+{{- if and (eq (last .) "members") $values.members.deriveRevision -}}
+raftify.deployment.revision: {{ include "raftify.revision" $root | quote }}
+---
+{{ end -}}
 {{ toYaml ($values.config | default dict) }}
 ---
 {{ toYaml ((get $values (last .)).config | default dict) }}
@@ -9,6 +13,16 @@
 server.port: {{ int $values.http.port }}
 management.server.port: {{ int ($values.http.managementPort | default $values.http.port) }}
 {{ include (print "raftify.settings." (last .)) $root }}
+{{- end }}
+
+{{/*
+A hash of the values that configure the members' application. The image is among them, because this revision hides one that the image sets.
+The JVM's -X options size the process, as its resources do.
+*/}}
+{{- define "raftify.revision" -}}
+{{- $inputs := pick .Values "image" "config" "env" "envFrom" "volumes" "volumeMounts" }}
+{{- $options := regexReplaceAll "(^|\\s)-X\\S*" (.Values.members.javaOptions | default "") "" | trim }}
+{{- list $inputs .Values.members.config $options | toJson | sha256sum | trunc 16 }}
 {{- end }}
 
 {{- define "raftify.settings.members" -}}

@@ -8,18 +8,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.sample.LocalTool;
 import io.raftify.testing.Processes;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.env.YamlPropertySourceLoader;
+import org.springframework.core.env.MutablePropertySources;
+import org.springframework.core.env.PropertySourcesPropertyResolver;
+import org.springframework.core.io.ByteArrayResource;
 import tools.jackson.databind.JsonNode;
 
 /** What the rendered objects must say so that the pods become a cluster, and remain one. */
 class ChartTests {
+
+    private static final String DERIVE = "--set=members.deriveRevision=true";
 
     @Test
     void alertRulesEqualThoseOfTheManual() {
@@ -99,6 +109,54 @@ class ChartTests {
         assertThat(scaled.clientTemplate()).isNotEqualTo(before.clientTemplate());
         assertThat(Release.render(backups, "--set=config.debug=true").memberTemplate())
                 .isNotEqualTo(before.memberTemplate());
+    }
+
+    @Test
+    @Tag("slow")
+    void derivesARevisionOnlyOnRequestAndOnlyForMembers() throws Exception {
+        Release derived = Release.render(DERIVE, "--set=clients.enabled=true");
+
+        assertThat(revision(derived.memberTemplate())).matches("[0-9a-f]{16}");
+        assertThat(revision(derived.clientTemplate())).isNull();
+        assertThat(revision(Release.render().memberTemplate())).isNull();
+    }
+
+    @ParameterizedTest
+    @Tag("slow")
+    @CsvSource(delimiter = '|', textBlock = """
+            true  | image=box-office:2
+            true  | config.shop.fee=2
+            true  | members.config.shop.fee=2
+            true  | members.javaOptions=-Xmx1g -Dshop.fee=2
+            true  | env[0].name=SHOP_FEE,env[0].value=2
+            true  | envFrom[0].configMapRef.name=fees-2
+            true  | volumes[0].name=fees,volumes[0].configMap.name=fees-2
+            true  | volumeMounts[0].name=tmp,volumeMounts[0].mountPath=/fees
+            false | members.replicas=5
+            false | members.resources.limits.memory=2Gi
+            false | members.javaOptions=-Xmx2g -Dshop.fee=1 -Xss1m
+            false | members.unreadySeconds=9,startupSeconds=60,http.actuatorPath=/manage
+            false | clients.enabled=true,clients.config.shop.fee=2
+            """)
+    void onlyTheConfigurationOfTheApplicationChangesTheRevision(boolean changes, String values) throws Exception {
+        String base = DERIVE + ",members.javaOptions=-Xmx1g -Dshop.fee=1";
+        String before = revision(Release.render(base).memberTemplate());
+        String after = revision(Release.render(base, "--set=" + values).memberTemplate());
+
+        assertThat(!after.equals(before)).as("%s became %s", before, after).isEqualTo(changes);
+    }
+
+    @ParameterizedTest
+    @Tag("slow")
+    @ValueSource(
+            strings = {
+                "config.raftify.deployment.revision",
+                "config.raftify\\.deployment\\.revision",
+                "members.config.raftify.deployment\\.revision"
+            })
+    void revisionOfTheUserWins(String key) throws Exception {
+        assertThat(revision(Release.render(DERIVE, "--set=" + key + "=mine").memberTemplate()))
+                .isEqualTo("mine");
     }
 
     @Test
@@ -233,6 +291,17 @@ class ChartTests {
     @Tag("slow")
     void rejectsAReleaseNameThatIsNoHostName() throws Exception {
         assertThat(Release.template("box.office").output()).contains("The release name becomes part of host names");
+    }
+
+    /** What Spring reads from the settings file of a pod, in which the last document wins. The environment ranks above that file. */
+    private static @Nullable String revision(JsonNode template) throws IOException {
+        MutablePropertySources documents = new MutablePropertySources();
+        new YamlPropertySourceLoader()
+                .load(
+                        "settings",
+                        new ByteArrayResource(Release.settings(template).getBytes(StandardCharsets.UTF_8)))
+                .forEach(documents::addFirst);
+        return new PropertySourcesPropertyResolver(documents).getProperty("raftify.deployment.revision");
     }
 
     private static JsonNode rules(String option) throws Exception {
